@@ -83,12 +83,27 @@ final class CompletionRules {
         if (history.deletedNs(id) == History.NEVER) {
           throw violation("no record is forgotten", id, List.of(history.of(id)));
         }
-        if (++mustBeCounted > deleted) {
+        if (!mayPrecedeStart(id) && ++mustBeCounted > deleted) {
           throw violation(
               "deleted records are counted", id, List.of(deleted + " counted", history.of(id)));
         }
       }
     }
+  }
+
+  /**
+   * Returns whether a deleted record may never have belonged to the group, which starts at the log
+   * start offset when it first uses the partition. A confirmed delivery proves that the start is
+   * stored, and that it is not after the delivered record.
+   */
+  private boolean mayPrecedeStart(RecordId id) {
+    long deletedNs = history.deletedNs(id);
+    return history.records().stream()
+        .filter(other -> other.partition().equals(id.partition()))
+        .noneMatch(other ->
+            history.of(other).confirmedDeliveries().stream()
+                .anyMatch(
+                    it -> other.offset() <= id.offset() || it.call().confirmedNs() < deletedNs));
   }
 
   void checkKeyOrder(PartitionId partition, List<LogRecord> visible) {
