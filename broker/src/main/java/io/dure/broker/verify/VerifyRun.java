@@ -212,9 +212,15 @@ final class VerifyRun {
     if (difference.isPresent()) {
       finish(Verification.State.DIFFERENT, difference.get());
     } else if (comparison.position() == before) {
+      // The copy's last stable offset is higher if it never had the start of an open transaction.
+      boolean isUnstable =
+          current.compacted() && data.lastStableOffset() <= before && before < data.highWatermark();
       fail(
-          "The source returned no records at offset %d. It may have deleted them meanwhile."
-              .formatted(before));
+          isUnstable
+              ? "An open transaction on the source blocks reading at offset %d. Try again when it has ended."
+                  .formatted(before)
+              : "The source returned no records at offset %d. It may have deleted them meanwhile."
+                  .formatted(before));
     } else if (comparison.position() < current.end()) {
       finish(Verification.State.RUNNING, "");
     } else {

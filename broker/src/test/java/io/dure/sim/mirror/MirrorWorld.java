@@ -203,10 +203,7 @@ final class MirrorWorld {
         found.equals(expected),
         "a complete copy has the source's records",
         () -> Contents.difference(expected, found));
-    // A transaction whose records are all deleted still blocks committed reads on the source.
-    if (!isCompacted || open.size() == original.transactions().open().size()) {
-      reports.awaitEqual(log);
-    }
+    reports.awaitEqual(log);
   }
 
   private void switchAll() {

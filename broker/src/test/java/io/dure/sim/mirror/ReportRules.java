@@ -107,19 +107,41 @@ final class ReportRules {
             });
   }
 
-  /** Waits until a verification finds that a complete and correct copy is equal. */
+  /**
+   * Waits until a verification finds that a complete and correct copy is equal, or reports the
+   * transaction that prevents the comparison.
+   */
   void awaitEqual(CopiedLog log) {
     var results = new ArrayList<Verification>();
     verifyUntilDecided(log, results);
     cluster.await(
         () -> "%s is verified: %s".formatted(log, results.stream().distinct().toList()),
         MirrorWorld.TIMEOUT_MS,
-        () -> results.stream().anyMatch(it -> it.state() != Verification.State.FAILED));
+        () -> results.stream().anyMatch(it -> isDecided(log, it)));
+    if (isBlocked(log, results.getLast())) {
+      return;
+    }
     log.require(
         results.getLast().state() == Verification.State.EQUAL,
         "a correct copy is verified as equal",
         results.getLast()::toString);
     coverage.count(Coverage.Case.EQUAL_VERIFICATIONS);
+  }
+
+  private static boolean isDecided(CopiedLog log, Verification result) {
+    return result.state() != Verification.State.FAILED || isBlocked(log, result);
+  }
+
+  /**
+   * An open transaction whose first record is deleted blocks all committed reads on the source. The
+   * copy may never have had that record, so its last stable offset can be higher.
+   */
+  private static boolean isBlocked(CopiedLog log, Verification result) {
+    return result.state() == Verification.State.FAILED
+        && result.detail().contains("open transaction")
+        && log.topic.original.isCompacted()
+        && log.original.transactions().open().values().stream()
+            .anyMatch(it -> it.getFirst().base() < log.original.start());
   }
 
   private void verifyUntilDecided(CopiedLog log, List<Verification> results) {
@@ -129,7 +151,7 @@ final class ReportRules {
         0,
         result -> {
           results.add(result);
-          if (result.state() == Verification.State.FAILED) {
+          if (!isDecided(log, result)) {
             cluster.scheduler().afterMs(50, () -> verifyUntilDecided(log, results));
           }
         });
