@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.base.CopySeal;
 import io.dure.base.PartitionId;
 import io.dure.base.ProgramName;
 import io.dure.base.SortedTree;
@@ -61,6 +62,18 @@ public record MirrorsImage(
 
   public MirroredPartition partition(PartitionId id) {
     return partitions.get(id).orElse(MirroredPartition.INITIAL);
+  }
+
+  /** Returns the seal after which the log may have records that are not from the source. */
+  public Optional<CopySeal> finalSeal(PartitionId id) {
+    return topic(id.topic())
+        .flatMap(topic ->
+            switch (topic.phase()) {
+              case FOLLOWING, CATCHING_UP, SEALING -> Optional.empty();
+              case FAILING_OVER ->
+                  mirror(topic.mirror()).flatMap(it -> partition(id).sealIn(it.step()));
+              case PROMOTED, FAILED_OVER -> partition(id).seal();
+            });
   }
 
   /** Returns whether only a mirror may change the topic's records. */

@@ -2,14 +2,12 @@ package io.dure.broker.verify;
 
 import io.dure.base.CopySeal;
 import io.dure.base.DiskException;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.broker.source.MirrorServices;
 import io.dure.config.TopicKeys;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirroredPartition;
-import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.mirror.LogComparison;
@@ -48,18 +46,17 @@ record CopyPart(
     ClusterImage image = services.cluster().image();
     Optional<LeaderLog> found = services.partitions().leaderLog(id);
     Optional<TopicImage> topic = image.topic(id.topic());
-    Optional<MirrorPhase> phase = image.mirrors().topic(id.topic()).map(MirroredTopic::phase);
-    if (found.isEmpty() || topic.isEmpty() || phase.isEmpty()) {
+    if (found.isEmpty() || topic.isEmpty() || image.mirrors().topic(id.topic()).isEmpty()) {
       return Optional.empty();
     }
     LeaderLog log = found.get();
     MirroredPartition state = image.mirrors().partition(id);
-    boolean isFinal = phase.get().isWritable();
-    long end = state.seal().filter(_ -> isFinal).map(CopySeal::end).orElse(log.highWatermark());
+    Optional<CopySeal> seal = image.mirrors().finalSeal(id);
+    long end = seal.map(CopySeal::end).orElse(log.highWatermark());
     // A failover aborts transactions that the source may have committed.
     long firstOpen =
-        state.seal().filter(_ -> isFinal).stream()
-            .flatMap(seal -> seal.transactions().stream())
+        seal.stream()
+            .flatMap(it -> it.transactions().stream())
             .mapToLong(CopySeal.OpenTransaction::firstOffset)
             .min()
             .orElse(end);

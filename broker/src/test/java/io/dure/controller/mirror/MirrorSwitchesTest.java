@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.CopyStop;
 import io.dure.base.MirrorPhase;
+import io.dure.base.PartitionId;
 import io.dure.controller.TestCluster;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
@@ -31,6 +32,23 @@ class MirrorSwitchesTest {
 
   private MirrorChange cancel() {
     return new MirrorChange.CancelPromotion(ID, mirror.step());
+  }
+
+  @Test
+  void sealOfAFailoverIsFinalBeforeItsTransactionsAreAborted() {
+    var partition = new PartitionId(mirror.id("a"), 0);
+    mirror.accept(mirror.begin(false));
+    mirror.accept(mirror.advance(SEALING));
+    mirror.sealAll();
+    assertThat(mirror.mirrors().finalSeal(partition)).isEmpty();
+    mirror.accept(cancel());
+    mirror.accept(mirror.begin(true));
+    assertThat(mirror.mirrors().finalSeal(partition)).isEmpty();
+
+    mirror.seal("a", 0, false);
+
+    assertThat(mirror.mirrors().finalSeal(partition))
+        .contains(TestMirror.seal(mirror.step(), false));
   }
 
   @Test
