@@ -43,10 +43,16 @@ public final class SecurityKeys {
                   + " secure cluster, such as the name of a load balancer. They are added to the"
                   + " broker's certificate.");
   public static final Setting<Boolean> AUTHORIZER =
-      KEYS.node("authorizer.class.name", onlyClass(STANDARD_AUTHORIZER))
+      KEYS.node(
+              "authorizer.class.name",
+              onlyClass(
+                  STANDARD_AUTHORIZER,
+                  "kafka.security.authorizer.AclAuthorizer",
+                  "kafka.security.auth.SimpleAclAuthorizer"))
           .text(
               "The authorizer class, which enables ACLs. If not set, all clients have all"
-                  + " permissions. Must be the same on every broker.");
+                  + " permissions. Kafka's former AclAuthorizer and SimpleAclAuthorizer are aliases."
+                  + " Must be the same on every broker.");
   public static final Setting<Set<String>> SUPER_USERS =
       KEYS.node("super.users", PRINCIPALS)
           .text(

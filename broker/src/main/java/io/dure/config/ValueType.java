@@ -143,10 +143,10 @@ public final class ValueType<T> {
    * Returns a type that accepts only the name of one Kafka class whose function is built in. The
    * parsed value is whether the class is specified.
    */
-  static ValueType<Boolean> onlyClass(String name) {
+  static ValueType<Boolean> onlyClass(String name, String... formerNames) {
     return new ValueType<Boolean>(Code.CLASS, name + " or empty", text -> !text.isBlank())
         .where((text, isNamed) -> {
-          if (isNamed && !text.trim().equals(name)) {
+          if (isNamed && !text.trim().equals(name) && !List.of(formerNames).contains(text.trim())) {
             throw new InvalidValue("custom classes are not supported");
           }
         });

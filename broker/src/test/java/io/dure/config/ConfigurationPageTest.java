@@ -66,7 +66,7 @@ class ConfigurationPageTest {
       | `advertised.listeners` | An empty host is replaced by the machine's host name. `0.0.0.0` is rejected. |
       | `listeners` is not set | The broker listens on 127.0.0.1:9092, whereas Kafka listens on all interfaces. A warning is logged if the advertised address does not reach this listener. |
       | `controller.quorum.voters`, `process.roles` | The voters form a cluster, and the other brokers join it. `cluster` and `join` take precedence. |
-      | `zookeeper.connect` | The broker starts as a single-broker cluster. The setting is rejected if a replication factor above 1 is configured and neither `cluster` nor `join` is set. |
+      | `zookeeper.connect` | The broker starts as a single-broker cluster. The setting is rejected if the configuration [indicates several brokers](install.md#compose-files-for-kafka) and neither `cluster` nor `join` is set. |
       | `config.providers` | Kafka's environment variable, file and directory providers are supported, including their parameters. A reference that cannot be resolved is rejected. |
       | `java.security.auth.login.config`, also as a system property | The path of a JAAS file. Its `LISTENER.KafkaServer` or `KafkaServer` section defines the users for mechanisms that have no `sasl.jaas.config`. |
       | A size, count or interval outside the valid range | The nearest valid value is used, and a warning is logged. Invalid IDs, partition counts and replication factors are rejected instead. |

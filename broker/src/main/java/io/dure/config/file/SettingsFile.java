@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /**
  * Reads a settings file with one {@code key=value} per line, in UTF-8 or the encoding of its byte
@@ -22,7 +23,30 @@ import java.util.Properties;
 public final class SettingsFile {
   private static final char MARK = '\ufeff';
 
+  private static final Pattern ESCAPE_OR_LINE_BREAK =
+      Pattern.compile("(?s)(\\\\(?:\r\n|.))|\r\n?|\n");
+
   private SettingsFile() {}
+
+  /**
+   * Reads text as a value in a file, where a backslash escapes a character or continues a line. A
+   * line break without one is kept, although it would end the value in a file.
+   *
+   * @param name the origin of the text, for the error message
+   */
+  @SuppressWarnings("UnusedException") // the message says all
+  public static String value(String name, String text) throws ConfigException {
+    String line =
+        ESCAPE_OR_LINE_BREAK.matcher(text).replaceAll(it -> it.group(1) == null ? "\\\\n" : "$1");
+    var properties = new Properties();
+    try {
+      properties.load(new StringReader("value=" + line));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ConfigException(
+          name + " contains \\u without four hexadecimal digits; write a backslash as \\\\");
+    }
+    return properties.getProperty("value", "");
+  }
 
   /** Returns the raw settings; see {@link SettingValues}. */
   public static Map<String, String> read(String name) throws ConfigException {

@@ -129,7 +129,7 @@ public final class Arguments {
             environment ? variables : Map.of(),
             arguments.fromFlags);
     Map<String, String> all = sources.combine(variables);
-    ZooKeeperSettings.rejectCluster(all);
+    ZooKeeperSettings.rejectCluster(all, new ImageVariables(sources.variables()));
     return all;
   }
 

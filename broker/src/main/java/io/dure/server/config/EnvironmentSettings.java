@@ -3,6 +3,7 @@ package io.dure.server.config;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.file.SettingValues;
+import io.dure.config.file.SettingsFile;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +66,10 @@ public final class EnvironmentSettings {
 
   private EnvironmentSettings() {}
 
-  /** Returns the settings. {@code DURE_} variables take precedence over those of other images. */
+  /**
+   * Returns the settings. {@code DURE_} variables take precedence over those of other images, and
+   * are literal. The other images write each variable to a properties file, which Kafka reads.
+   */
   static Map<String, String> read(Map<String, String> variables) throws ConfigException {
     var settings = new HashMap<String, String>();
     for (String prefix : List.of(KAFKA, BITNAMI, DURE_PREFIX)) {
@@ -74,7 +78,10 @@ public final class EnvironmentSettings {
         if (name.startsWith(prefix)
             && !(prefix.equals(KAFKA) && name.startsWith(BITNAMI))
             && isSetting(name, variable.getValue())) {
-          settings.put(key(name.substring(prefix.length())), variable.getValue());
+          String value = variable.getValue();
+          settings.put(
+              key(name.substring(prefix.length())),
+              prefix.equals(DURE_PREFIX) ? value : SettingsFile.value(name, value));
         }
       }
     }

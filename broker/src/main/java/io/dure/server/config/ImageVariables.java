@@ -3,6 +3,7 @@ package io.dure.server.config;
 import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
+import io.dure.config.file.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,16 @@ final class ImageVariables {
     return variables.keySet().stream().filter(name -> get(name).isPresent()).toList();
   }
 
+  /**
+   * Returns whether the variables appear to be for Confluent's image. With advertised listeners,
+   * wurstmeister's image requires the listeners, and Bitnami's requires consent to plaintext.
+   */
+  boolean isForConfluent() {
+    return names().stream().anyMatch(name -> name.matches("(KAFKA_)?CONFLUENT_.*"))
+        || (get(ADVERTISED).isPresent()
+            && get("KAFKA_LISTENERS").or(() -> get("ALLOW_PLAINTEXT_LISTENER")).isEmpty());
+  }
+
   /** Resolves one of the images' fixed paths. */
   Path path(String absolute) {
     return Path.of(get(ROOT).orElse("") + absolute);
@@ -163,7 +174,12 @@ final class ImageVariables {
       String key = SECRETS.get(name);
       if (key != null && (override || !settings.containsKey(key))) {
         Path file = path("/etc/kafka/secrets/" + get(name).orElseThrow());
-        settings.put(key, key.endsWith(".password") ? content(name, file) : existing(name, file));
+        // The images copy a password to a variable, and from there to a properties file.
+        settings.put(
+            key,
+            key.endsWith(".password")
+                ? SettingsFile.value(file.toString(), content(name, file))
+                : existing(name, file));
       }
     }
   }

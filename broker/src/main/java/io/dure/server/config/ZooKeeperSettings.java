@@ -9,6 +9,8 @@ import java.util.Optional;
 
 /** Applies or rejects the identity and membership settings of Kafka's ZooKeeper mode. */
 final class ZooKeeperSettings {
+  private static final String CONNECT = "zookeeper.connect";
+  private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
   private static final String BROKER_ID = "broker.id";
   private static final String NODE_ID = NodeKeys.NODE_ID.key();
 
@@ -20,7 +22,7 @@ final class ZooKeeperSettings {
       List.of(
           "default.replication.factor",
           "min.insync.replicas",
-          "offsets.topic.replication.factor",
+          OFFSETS_REPLICAS,
           "transaction.state.log.replication.factor",
           "transaction.state.log.min.isr");
 
@@ -66,7 +68,8 @@ final class ZooKeeperSettings {
   }
 
   /** Rejects a configuration that relies on ZooKeeper to discover other brokers. */
-  static void rejectCluster(Map<String, String> settings) throws ConfigException {
+  static void rejectCluster(Map<String, String> settings, ImageVariables image)
+      throws ConfigException {
     boolean listsMembers =
         List.of(
                 NodeKeys.CLUSTER.key(),
@@ -76,14 +79,18 @@ final class ZooKeeperSettings {
                 VoterSettings.BOOTSTRAP_SERVERS)
             .stream()
             .anyMatch(key -> !settings.getOrDefault(key, "").isEmpty());
-    if (settings.getOrDefault("zookeeper.connect", "").isEmpty() || listsMembers) {
+    if (settings.getOrDefault(CONNECT, "").isEmpty() || listsMembers) {
       return;
     }
-    Optional<String> evidence = evidenceOfPeers(settings);
-    if (evidence.isPresent()
-        && DataLocation.owner(settings).filter(DataLocation.Owner::hasPeers).isEmpty()) {
+    Optional<DataLocation.Owner> owner = DataLocation.owner(settings);
+    Optional<String> evidence =
+        replicatedSetting(settings)
+            .map(setting -> setting + " requires")
+            // A broker that has data keeps starting, because these signs are not conclusive.
+            .or(() -> signOfPeers(settings, image).filter(_ -> owner.isEmpty()));
+    if (evidence.isPresent() && owner.filter(DataLocation.Owner::hasPeers).isEmpty()) {
       throw new ConfigException(
-          ("zookeeper.connect is not supported: %s requires several brokers, and brokers do"
+          ("zookeeper.connect is not supported: %s several brokers, and brokers do"
                   + " not discover each other through ZooKeeper. List them on each broker with"
                   + " cluster=ID@HOST:PORT,... (--cluster, DURE_CLUSTER). For a single broker, remove"
                   + " zookeeper.connect")
@@ -91,7 +98,20 @@ final class ZooKeeperSettings {
     }
   }
 
-  private static Optional<String> evidenceOfPeers(Map<String, String> settings)
+  private static Optional<String> signOfPeers(Map<String, String> settings, ImageVariables image) {
+    String id = settings.getOrDefault(NODE_ID, "");
+    if (id.matches("\\d{1,9}") && Integer.parseInt(id) > 1) {
+      return Optional.of("the broker ID " + id + " suggests");
+    }
+    if (settings.getOrDefault(CONNECT, "").matches("(?s)[^/]+,.+")) {
+      return Optional.of("a list of ZooKeeper servers suggests");
+    }
+    return image.isForConfluent() && !settings.containsKey(OFFSETS_REPLICAS)
+        ? Optional.of("in Confluent's image, the default " + OFFSETS_REPLICAS + "=3 requires")
+        : Optional.empty();
+  }
+
+  private static Optional<String> replicatedSetting(Map<String, String> settings)
       throws ConfigException {
     for (String key : REPLICA_COUNTS) {
       String value = settings.getOrDefault(key, "");

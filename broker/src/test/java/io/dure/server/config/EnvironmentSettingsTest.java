@@ -6,10 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the environment variables used in Compose files for Kafka's container images. */
 class EnvironmentSettingsTest {
@@ -102,6 +109,64 @@ class EnvironmentSettingsTest {
   void dashesAndUnderscoresAreEscapedAsInKafkaImages() throws Exception {
     assertThat(EnvironmentSettings.read(Map.of("KAFKA_A_B__C___D", "x")))
         .containsOnly(Map.entry("a.b_c-d", "x"));
+  }
+
+  /** The images write {@code KEY=VALUE} to a file, which Kafka loads as properties. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RULE:^CN=(\\\\w+)\\\\.example$/$1/,DEFAULT",
+        "Module required \\\n  username=\"admin\" \\\r\n  password=\"one\";",
+        "Module required \\ username=\"a\\\\\"b\";",
+        "-----BEGIN-----\\nAAAA\\n-----END-----",
+        "\\u00e9\\t\\w",
+        "=a:#b!",
+        "a \\\n#b",
+        "ends with \\"
+      })
+  void kafkaVariablesAreReadAsValuesOfAPropertiesFile(String value) throws Exception {
+    var file = new Properties();
+    file.load(new StringReader("a=" + value));
+
+    assertThat(EnvironmentSettings.read(Map.of("KAFKA_A", value))).isEqualTo(file);
+    assertThat(EnvironmentSettings.read(Map.of("KAFKA_CFG_A", value))).isEqualTo(file);
+    assertThat(EnvironmentSettings.read(Map.of("DURE_A", value))).containsEntry("a", value);
+  }
+
+  @Test
+  void lineWithoutBackslashNeitherEndsTheValueNorStartsAnotherSetting() throws Exception {
+    assertThat(EnvironmentSettings.read(Map.of("KAFKA_A", "one\\\\\nb=two\r\n\n#three")))
+        .containsOnly(Map.entry("a", "one\\\nb=two\n\n#three"));
+  }
+
+  @Test
+  void malformedEscapeIsRejectedWithoutItsValue() {
+    assertThatThrownBy(() -> EnvironmentSettings.read(Map.of("KAFKA_A", "secret\\user")))
+        .hasMessageContainingAll("KAFKA_A", "backslash")
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void passwordFileOfAnImageIsReadLikeAVariable(@TempDir Path root) throws Exception {
+    Path secrets = Files.createDirectories(root.resolve("etc/kafka/secrets"));
+    Files.writeString(secrets.resolve("key"), "a\\\\b\n");
+    var settings = new HashMap<String, String>();
+
+    new ImageVariables(
+            Map.of(ImageVariables.ROOT, root.toString(), "KAFKA_SSL_KEY_CREDENTIALS", "key"))
+        .addSecrets(settings);
+
+    assertThat(settings).containsEntry("ssl.key.password", "a\\b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kafka.security.authorizer.AclAuthorizer",
+        "kafka.security.auth.SimpleAclAuthorizer"
+      })
+  void formerNamesOfKafkasAuthorizerEnableAcls(String name) throws Exception {
+    assertThat(config(Map.of("KAFKA_AUTHORIZER_CLASS_NAME", name)).authorizer()).isPresent();
   }
 
   @Test
