@@ -6,10 +6,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,11 +45,32 @@ class ArchitectureTest {
           "controller",
           "balance",
           "coordinator",
-          "share",
-          "mirror",
+          "share.core",
+          "mirror.core",
           "group",
           "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
+
+  /** The packages of the features that are built on {@code broker}, except their pure cores. */
+  private static final Set<String> FEATURES =
+      Set.of(
+          "share.host",
+          "share.api",
+          "mirror.link",
+          "mirror.source",
+          "mirror.verify",
+          "mirror.copy",
+          "mirror.coordinator",
+          "mirror.check",
+          "mirror.admin");
+
+  /**
+   * The packages that run on event loops. {@code mirror.link} owns sockets, as {@code net} does.
+   */
+  private static final Set<String> HANDLERS =
+      union(FEATURES, Set.of("broker")).stream()
+          .filter(name -> !name.equals("mirror.link"))
+          .collect(Collectors.toSet());
 
   /** The allowed dependencies of each package. Every package must be listed. */
   private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = allowedDependencies();
@@ -119,16 +141,7 @@ class ArchitectureTest {
               "fetch",
               "produce",
               "group",
-              "share",
-              "sharefetch",
-              "queue",
               "txn",
-              "source",
-              "verify",
-              "copy",
-              "sync",
-              "check",
-              "mirror",
               "replica",
               "telemetry"));
 
@@ -160,14 +173,36 @@ class ArchitectureTest {
     allowedDependencies.put("balance", Set.of("base", "metadata"));
     allowedDependencies.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
     allowedDependencies.put("coordinator", Set.of());
-    allowedDependencies.put("share", union(DATA, Set.of("metadata", "rpc")));
+    allowedDependencies.put("share.core", union(DATA, Set.of("metadata", "rpc")));
     allowedDependencies.put(
-        "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share")));
-    allowedDependencies.put("mirror", union(DATA, Set.of("security", "metadata", "rpc")));
+        "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share.core")));
+    allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
-    allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));
+    allowedDependencies.put("broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime")));
+    BiConsumer<String, String> feature =
+        (name, uses) ->
+            allowedDependencies.put(
+                name,
+                union(
+                    DATA,
+                    Set.of("security", "metadata", "rpc", "runtime", "broker.request"),
+                    Set.of(uses.split(" "))));
+    feature.accept("share.host", "share.core broker.coordinator broker.forward broker.topic");
+    feature.accept(
+        "share.api",
+        "share.core share.host group broker.admin broker.audit broker.coordinator broker.fetch broker.group");
+    allowedDependencies.put("mirror.link", union(DATA, Set.of("mirror.core", "net.login")));
+    String source = "mirror.core mirror.link mirror.source ";
+    feature.accept("mirror.source", source);
+    feature.accept("mirror.check", source);
+    feature.accept("mirror.verify", source);
+    feature.accept("mirror.copy", source + "mirror.verify");
+    feature.accept("mirror.coordinator", source + "broker.coordinator broker.forward broker.topic");
+    feature.accept(
+        "mirror.admin",
+        source + "mirror.check mirror.copy mirror.coordinator broker.admin broker.audit");
     // The console accesses its node through two interfaces that it declares and the server
     // implements.
     allowedDependencies.put("doctor", Set.of("base"));
@@ -178,7 +213,12 @@ class ArchitectureTest {
         "console", Set.of("base", "security", "metadata", "rpc", "doctor", "schema"));
     allowedDependencies.put(
         "server",
-        union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "doctor", "pki", "schema")));
+        union(
+            DATA,
+            PROTOCOL,
+            SHELL,
+            FEATURES,
+            Set.of("config", "console", "doctor", "pki", "schema")));
     // No package may depend on compat, so that it can be deleted.
     allowedDependencies.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
@@ -240,12 +280,7 @@ class ArchitectureTest {
 
   @Test
   void everyClassIsInAKnownPackage() {
-    Set<String> names =
-        DURE.stream()
-            .map(c ->
-                c.getPackageName().replaceFirst("^io\\.dure\\.?", "").replaceFirst("\\..*", ""))
-            .collect(Collectors.toCollection(TreeSet::new));
-    assertThat(ALLOWED_DEPENDENCIES.keySet()).containsAll(names);
+    classes().should().resideInAnyPackage(packages(ALLOWED_DEPENDENCIES.keySet())).check(DURE);
   }
 
   @Test
@@ -308,7 +343,7 @@ class ArchitectureTest {
         .check(DURE);
     noClasses()
         .that()
-        .resideInAnyPackage(packages(Set.of("broker", "server")))
+        .resideInAnyPackage(packages(union(HANDLERS, Set.of("server"))))
         .should()
         .dependOnClassesThat(
             resideInAPackage("org.apache.kafka..")
@@ -340,7 +375,7 @@ class ArchitectureTest {
 
   @Test
   void onlyRuntimeNetAndEntryPackagesUseThreadsAndLocks() {
-    String[] threadless = packages(union(DATA, PROTOCOL, Set.of("broker")));
+    String[] threadless = packages(union(DATA, PROTOCOL, HANDLERS));
     noClasses()
         .that()
         .resideInAnyPackage(threadless)

@@ -1,7 +1,7 @@
 package io.dure.group;
 
 import io.dure.group.consumer.ConsumerSettings;
-import io.dure.share.ShareDefaults;
+import io.dure.share.core.ShareDefaults;
 
 /**
  * Group settings and limits. Times are in milliseconds.

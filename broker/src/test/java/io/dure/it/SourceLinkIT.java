@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.dure.base.MirrorSource;
-import io.dure.mirror.SourceSettings;
+import io.dure.mirror.core.SourceSettings;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceLinks;
 import io.dure.net.login.TokenIssuer;
-import io.dure.net.source.SourceLinks;
 import io.dure.net.tls.CertificateAuthority;
-import io.dure.wire.SourceLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Helpers shared by the group API handlers. */
-final class GroupResponses {
+public final class GroupResponses {
   /** The number of characters that always fit into a response string, even at three bytes each. */
   private static final int MAX_MESSAGE_CHARS = Short.MAX_VALUE / 3;
 
@@ -18,7 +18,7 @@ final class GroupResponses {
    * Truncates an error message, which may contain IDs that are themselves of the maximum string
    * length.
    */
-  static String message(String text) {
+  public static String message(String text) {
     int half = MAX_MESSAGE_CHARS / 2 - 2;
     return text.length() <= MAX_MESSAGE_CHARS
         ? text
@@ -32,7 +32,7 @@ final class GroupResponses {
   /**
    * Maps the coordinator's result, or the error if the coordinator is unavailable, to a response.
    */
-  static <A extends GroupResponse, R> R either(
+  public static <A extends GroupResponse, R> R either(
       CoordinatorReply<A> coordinatorReply,
       Function<A, R> answered,
       Function<WireError, R> unavailable) {

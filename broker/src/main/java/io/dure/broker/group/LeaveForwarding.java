@@ -19,8 +19,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -79,22 +77,11 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
         ConsumerGroupHeartbeatResponseData::errorCode);
   }
 
-  static Handler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> of(
-      Cluster cluster, ShareGroupHeartbeatHandler local) {
-    return new LeaveForwarding<>(
-        ApiKeys.SHARE_GROUP_HEARTBEAT,
-        local,
-        cluster,
-        beat -> beat.memberEpoch() < 0,
-        ShareGroupHeartbeatRequestData::groupId,
-        ShareGroupHeartbeatResponseData::errorCode);
-  }
-
   /**
    * @param local the local handler, which receives every request first
    * @param isLeave true for requests that are forwarded if the coordinator is on another node
    */
-  private LeaveForwarding(
+  public LeaveForwarding(
       ApiKeys api,
       Handler<Q, R> local,
       Cluster cluster,

@@ -14,9 +14,9 @@ import java.util.Optional;
  * @param rejection the error that applies to all partitions of the topic; NONE if the client may
  *     change their offsets
  */
-record OffsetTopic(Optional<TopicImage> image, WireError rejection) {
+public record OffsetTopic(Optional<TopicImage> image, WireError rejection) {
   /** Resolves a topic that the request specifies by name. */
-  static OffsetTopic named(String name, Optional<TopicImage> image, Access access) {
+  public static OffsetTopic named(String name, Optional<TopicImage> image, Access access) {
     if (!access.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
       return new OffsetTopic(image, WireError.TOPIC_AUTHORIZATION_FAILED);
     }
@@ -39,7 +39,7 @@ record OffsetTopic(Optional<TopicImage> image, WireError rejection) {
     return new OffsetTopic(Optional.empty(), error);
   }
 
-  WireError rejectionOf(int partition) {
+  public WireError rejectionOf(int partition) {
     if (rejection != WireError.NONE) {
       return rejection;
     }

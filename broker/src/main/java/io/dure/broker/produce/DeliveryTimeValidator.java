@@ -6,7 +6,7 @@ import io.dure.config.TopicKeys;
 import io.dure.log.format.HeaderScan;
 import io.dure.log.format.RecordInspection;
 import io.dure.metadata.TopicSettings;
-import io.dure.share.DeliveryTime;
+import io.dure.share.core.DeliveryTime;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.dure.group.share;
 
 import io.dure.rpc.ShareRequest;
-import io.dure.share.ShareDefaults;
+import io.dure.share.core.ShareDefaults;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
 import java.util.Map;

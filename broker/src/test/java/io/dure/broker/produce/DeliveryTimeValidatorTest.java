@@ -9,7 +9,7 @@ import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord.Header;
 import io.dure.log.format.Recompression;
 import io.dure.metadata.TopicSettings;
-import io.dure.share.DeliveryTime;
+import io.dure.share.core.DeliveryTime;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.config.TopicKeys;
-import io.dure.share.DeliveryTime;
+import io.dure.share.core.DeliveryTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;

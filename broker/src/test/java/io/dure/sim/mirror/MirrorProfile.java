@@ -1,6 +1,6 @@
 package io.dure.sim.mirror;
 
-import io.dure.mirror.MirrorTiming;
+import io.dure.mirror.core.MirrorTiming;
 import io.dure.sim.SimRng;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;

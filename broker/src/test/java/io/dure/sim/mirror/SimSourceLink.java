@@ -1,11 +1,11 @@
 package io.dure.sim.mirror;
 
 import io.dure.base.Endpoint;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
-import io.dure.wire.SourceLink;
-import io.dure.wire.SourceResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

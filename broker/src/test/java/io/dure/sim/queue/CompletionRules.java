@@ -4,7 +4,7 @@ import static io.dure.sim.queue.DeliveryRules.violation;
 
 import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
-import io.dure.share.Acknowledgement;
+import io.dure.share.core.Acknowledgement;
 import io.dure.sim.queue.History.Call;
 import io.dure.sim.queue.History.Delivery;
 import io.dure.sim.queue.History.Events;

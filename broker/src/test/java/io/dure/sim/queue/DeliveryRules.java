@@ -4,8 +4,8 @@ import static io.dure.sim.queue.History.NS_PER_MS;
 
 import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
-import io.dure.share.Acknowledgement;
-import io.dure.share.DeliveryTime;
+import io.dure.share.core.Acknowledgement;
+import io.dure.share.core.DeliveryTime;
 import io.dure.sim.Violation;
 import io.dure.sim.queue.History.Ack;
 import io.dure.sim.queue.History.Delivery;

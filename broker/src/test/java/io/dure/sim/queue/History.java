@@ -1,7 +1,7 @@
 package io.dure.sim.queue;
 
 import io.dure.base.PartitionId;
-import io.dure.share.Acknowledgement;
+import io.dure.share.core.Acknowledgement;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimScheduler;
 import java.util.ArrayList;

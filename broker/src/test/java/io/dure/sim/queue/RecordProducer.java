@@ -5,7 +5,7 @@ import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.runtime.partition.api.Partitions;
-import io.dure.share.DeliveryTime;
+import io.dure.share.core.DeliveryTime;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import java.nio.ByteBuffer;

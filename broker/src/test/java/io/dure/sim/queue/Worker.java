@@ -1,13 +1,13 @@
 package io.dure.sim.queue;
 
 import io.dure.base.PartitionId;
-import io.dure.broker.share.Deliveries;
-import io.dure.broker.share.Deliveries.Acquisition;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
-import io.dure.share.Acknowledgement;
-import io.dure.share.AcquiredRange;
-import io.dure.share.ShareError;
+import io.dure.share.core.Acknowledgement;
+import io.dure.share.core.AcquiredRange;
+import io.dure.share.core.ShareError;
+import io.dure.share.host.Deliveries;
+import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.sim.SimRng;
 import io.dure.sim.queue.Brokers.Broker;
 import io.dure.sim.queue.History.Call;

@@ -1,5 +1,0 @@
-/** Checks whether a cluster can be mirrored, without changing either cluster. */
-@NullMarked
-package io.dure.broker.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.dure.broker.source;
-
-/** A partition of a source cluster. */
-public record SourcePartition(String topic, int index) {
-  @Override
-  public String toString() {
-    return topic + "-" + index;
-  }
-}

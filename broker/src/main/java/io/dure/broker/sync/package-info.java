@@ -1,8 +1,0 @@
-/**
- * The coordinator of mirrors, which runs on the active controller. It copies topics, settings,
- * group offsets and ACLs, and completes promotions and failovers.
- */
-@NullMarked
-package io.dure.broker.sync;
-
-import org.jspecify.annotations.NullMarked;

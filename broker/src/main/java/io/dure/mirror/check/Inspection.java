@@ -1,0 +1,100 @@
+package io.dure.mirror.check;
+
+import io.dure.base.Endpoint;
+import io.dure.base.MirrorOptions;
+import io.dure.metadata.ClusterImage;
+import io.dure.mirror.core.MirrorSelection;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.Source;
+import io.dure.mirror.source.SourceMetadata;
+import io.dure.mirror.source.SourcePartition;
+import io.dure.mirror.source.SourceRequests;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The state that the parts of one check share. Confined to the home event loop.
+ *
+ * @param topics the topics that would be copied, sorted by name
+ * @param sampleUntilMs the monotonic time after which no further partition is sampled
+ */
+record Inspection(
+    MirrorServices services,
+    Source source,
+    SourceMetadata metadata,
+    MirrorOptions options,
+    MirrorSelection selection,
+    List<SourceMetadata.Topic> topics,
+    long sampleUntilMs,
+    Findings findings) {
+
+  /** The number of topics that a mirror can have. */
+  private static final int MAX_TOPICS = 10_000;
+
+  static Inspection of(
+      MirrorServices services,
+      Source source,
+      SourceMetadata metadata,
+      MirrorOptions options,
+      long sampleUntilMs) {
+    MirrorSelection selection = MirrorSelection.of(options);
+    List<SourceMetadata.Topic> topics =
+        metadata.topics().values().stream()
+            .filter(it -> selection.copiesTopic(it.name(), it.internal()))
+            .toList();
+    var findings = new Findings();
+    if (topics.size() > MAX_TOPICS) {
+      findings.block(
+          "%d topics are selected, but a mirror can have at most %d. The other topics were not checked."
+              .formatted(topics.size(), MAX_TOPICS),
+          "Divide the topics among several mirrors with --topics.");
+      topics = topics.subList(0, MAX_TOPICS);
+    }
+    return new Inspection(
+        services, source, metadata, options, selection, topics, sampleUntilMs, findings);
+  }
+
+  ClusterImage image() {
+    return services.cluster().image();
+  }
+
+  SourceRequests requests() {
+    return new SourceRequests(source.link(), services.home(), services.timing().requestTimeoutMs());
+  }
+
+  List<String> names() {
+    return topics.stream().map(SourceMetadata.Topic::name).toList();
+  }
+
+  List<SourcePartition> partitions() {
+    return topics.stream().flatMap(Inspection::partitions).toList();
+  }
+
+  static Stream<SourcePartition> partitions(SourceMetadata.Topic topic) {
+    return IntStream.range(0, topic.leaders().size())
+        .mapToObj(index -> new SourcePartition(topic.name(), index));
+  }
+
+  /** Groups partitions by the address of their leader, and omits those without one. */
+  Map<Endpoint, List<SourcePartition>> byLeader(Collection<SourcePartition> partitions) {
+    var byLeader = new LinkedHashMap<Endpoint, List<SourcePartition>>();
+    for (SourcePartition partition : partitions) {
+      metadata
+          .leader(partition)
+          .ifPresent(
+              it -> byLeader.computeIfAbsent(it.endpoint(), _ -> new ArrayList<>()).add(partition));
+    }
+    return byLeader;
+  }
+
+  <T> void askAny(SourceRequests.Query<T> query, Consumer<SourceResult<T>> done) {
+    requests().askAny(List.copyOf(metadata.brokers().values()), query, done);
+  }
+}

@@ -1,0 +1,52 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.base.PrintableText;
+import io.dure.base.ProgramName;
+import io.dure.metadata.MirrorImage;
+import io.dure.rpc.SyncStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The wording that the problems and blockers of a mirror share. */
+final class Messages {
+  private static final int MAX_NAME_CHARS = 250;
+  private static final int MAX_MESSAGE_CHARS = 1_500;
+
+  private Messages() {}
+
+  /** Returns a name from the source in quotes, shortened if necessary. */
+  static String quoted(String name) {
+    return "'" + shortened(name, MAX_NAME_CHARS) + "'";
+  }
+
+  /** Returns the statement, followed by the reason, as complete sentences. */
+  static String because(String statement, String reason) {
+    return statement + ": " + reason + (reason.endsWith(".") ? "" : ".");
+  }
+
+  /** Returns the command line for an action on a mirror. */
+  static String command(String action, MirrorImage mirror) {
+    return "%s mirror %s %s".formatted(ProgramName.DURE, action, mirror.name());
+  }
+
+  /** Returns at most {@link SyncStatus#MAX_ENTRIES} distinct messages that are safe to print. */
+  static List<String> limited(List<String> messages) {
+    List<String> distinct = messages.stream().distinct().toList();
+    int shown =
+        distinct.size() > SyncStatus.MAX_ENTRIES ? SyncStatus.MAX_ENTRIES - 1 : distinct.size();
+    List<String> limited = new ArrayList<>();
+    distinct.subList(0, shown).forEach(message -> limited.add(printable(message)));
+    if (shown < distinct.size()) {
+      limited.add("%d more are not shown.".formatted(distinct.size() - shown));
+    }
+    return limited;
+  }
+
+  static String printable(String message) {
+    return PrintableText.escape(shortened(message, MAX_MESSAGE_CHARS));
+  }
+
+  private static String shortened(String text, int maxChars) {
+    return text.length() <= maxChars ? text : text.substring(0, maxChars) + "...";
+  }
+}

@@ -1,0 +1,213 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.base.PartitionId;
+import io.dure.metadata.MirrorImage;
+import io.dure.mirror.source.SourcePartition;
+import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.PeerRequest;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Sends the group offsets of a mirror's source to the group coordinators of this cluster. */
+final class OffsetSync {
+  private static final int OFFSETS_PER_REQUEST = 200;
+  private static final int CONCURRENT_REQUESTS = 64;
+  private static final int ATTEMPTS = 4;
+
+  /**
+   * A request.
+   *
+   * @param switching whether the switch in progress covers its partitions
+   */
+  private record Batch(MirrorRequest.CopyOffsets request, boolean switching) {}
+
+  /** The requests of the last run that succeeded. Equal requests are not sent again. */
+  private Map<Batch, PeerRequest.Outcome> stored = Map.of();
+
+  /** The start of the last round that listed all groups. */
+  private Optional<Long> listedMs = Optional.empty();
+
+  /** For each group that the last run skipped, the last time at which it was copied, if known. */
+  private Map<String, Optional<Long>> skipped = Map.of();
+
+  private int groupCount;
+
+  int groupCount() {
+    return groupCount;
+  }
+
+  /** Returns the monotonic time since which the offsets of every group have been copied. */
+  Optional<Long> copiedAtMs() {
+    return skipped.containsValue(Optional.<Long>empty())
+        ? Optional.empty()
+        : skipped.values().stream().flatMap(Optional::stream).min(Long::compare).or(() -> listedMs);
+  }
+
+  /** Makes the next run send all offsets, which renews them and undoes any late request. */
+  void resendAll() {
+    stored = Map.of();
+  }
+
+  /**
+   * Copies the offsets of the groups for the given partitions.
+   *
+   * @param ends the committed end of each copy, at which offsets are capped. The offsets of a
+   *     partition without an entry are not copied
+   */
+  void run(
+      Round round,
+      SourceGroups source,
+      List<MirrorTopics.Partition> partitions,
+      Map<PartitionId, Long> ends,
+      Consumer<List<SyncProblem>> done) {
+    Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
+    partitions.stream()
+        .filter(it -> ends.containsKey(it.id()))
+        .forEach(it -> copies.put(it.source(), it));
+    Set<String> incomplete = new HashSet<>(source.unreadable().keySet());
+    List<Batch> batches = new ArrayList<>();
+    source
+        .groups()
+        .forEach((id, group) -> {
+          batches.addAll(batches(round.mirror(), id, group, copies, ends));
+          if (!group.pending().isEmpty()
+              || !copies.keySet().containsAll(group.committed().keySet())) {
+            incomplete.add(id);
+          }
+        });
+    Map<Batch, PeerRequest.Outcome> outcomes = new HashMap<>(stored);
+    outcomes.keySet().retainAll(new HashSet<>(batches));
+    stored = Map.of();
+    send(
+        round,
+        batches,
+        outcomes,
+        ATTEMPTS,
+        () -> {
+          List<SyncProblem> problems = new ArrayList<>();
+          source.failures().forEach(it -> problems.add(new SyncProblem(it, true)));
+          for (Batch batch : batches) {
+            Optional<PeerRequest.Outcome> outcome = Optional.ofNullable(outcomes.get(batch));
+            problem(round.mirror(), batch, outcome).ifPresent(problems::add);
+            if (outcome.isEmpty()) {
+              incomplete.add(batch.request().groupId());
+            }
+          }
+          outcomes.values().removeIf(it -> it.errorCode() != WireError.NONE.code());
+          stored = outcomes;
+          if (source.incomplete().isEmpty()) {
+            onListed(round.startMs(), source.groups().size(), incomplete);
+          }
+          done.accept(problems);
+        });
+  }
+
+  private void onListed(long atMs, int groups, Set<String> incomplete) {
+    Map<String, Optional<Long>> next = new HashMap<>();
+    incomplete.forEach(id -> next.put(id, skipped.getOrDefault(id, listedMs)));
+    skipped = next;
+    listedMs = Optional.of(atMs);
+    groupCount = groups;
+  }
+
+  private static List<Batch> batches(
+      MirrorImage mirror,
+      String groupId,
+      SourceGroups.Positions group,
+      Map<SourcePartition, MirrorTopics.Partition> copies,
+      Map<PartitionId, Long> ends) {
+    List<Batch> batches = new ArrayList<>();
+    for (boolean switching : List.of(true, false)) {
+      List<MirrorTopics.Partition> partitions =
+          group.committed().keySet().stream()
+              .flatMap(it -> Optional.ofNullable(copies.get(it)).stream())
+              .filter(it -> it.switching() == switching)
+              .toList();
+      for (List<MirrorTopics.Partition> chunk : Tasks.chunks(partitions, OFFSETS_PER_REQUEST)) {
+        Map<PartitionId, MirrorRequest.CopiedOffset> offsets = new LinkedHashMap<>();
+        for (MirrorTopics.Partition partition : chunk) {
+          var offset = Objects.requireNonNull(group.committed().get(partition.source()));
+          long end = Objects.requireNonNull(ends.get(partition.id()));
+          offsets.put(
+              partition.id(),
+              new MirrorRequest.CopiedOffset(Math.min(offset.offset(), end), offset.metadata()));
+        }
+        batches.add(
+            new Batch(
+                new MirrorRequest.CopyOffsets(groupId, mirror.id(), mirror.step(), offsets),
+                switching));
+      }
+    }
+    return batches;
+  }
+
+  /** Sends the batches that have no outcome yet, and adds the outcomes that are not temporary. */
+  private static void send(
+      Round round,
+      List<Batch> batches,
+      Map<Batch, PeerRequest.Outcome> outcomes,
+      int attempts,
+      Runnable done) {
+    List<Batch> unsent = batches.stream().filter(it -> !outcomes.containsKey(it)).toList();
+    if (unsent.isEmpty()) {
+      done.run();
+      return;
+    }
+    Runnable retry =
+        () -> {
+          if (attempts == 1 || outcomes.keySet().containsAll(unsent)) {
+            done.run();
+          } else {
+            round.after(
+                round.timing().switchMs(), () -> send(round, unsent, outcomes, attempts - 1, done));
+          }
+        };
+    GroupCoordinators.create(
+        round,
+        () ->
+            Tasks.run(
+                unsent,
+                CONCURRENT_REQUESTS,
+                (batch, next) ->
+                    GroupCoordinators.send(
+                        round,
+                        batch.request(),
+                        outcome -> {
+                          outcome.ifPresent(it -> outcomes.put(batch, it));
+                          next.run();
+                        }),
+                retry));
+  }
+
+  private static Optional<SyncProblem> problem(
+      MirrorImage mirror, Batch batch, Optional<PeerRequest.Outcome> outcome) {
+    String subject = "The offsets of group " + Messages.quoted(batch.request().groupId());
+    if (outcome.isEmpty()) {
+      return Optional.of(
+          new SyncProblem(
+              subject
+                  + " are not copied yet, because its coordinator in this cluster is unavailable.",
+              batch.switching()));
+    }
+    short error = outcome.get().errorCode();
+    boolean tolerated =
+        error == WireError.NONE.code()
+            || (error == WireError.NON_EMPTY_GROUP.code()
+                && mirror.activeSwitch().filter(MirrorImage.Switch::allowActiveGroups).isPresent());
+    return outcome
+        .get()
+        .message()
+        .map(reason ->
+            new SyncProblem(
+                subject + " are not copied. " + reason, batch.switching() && !tolerated));
+  }
+}

@@ -1,0 +1,68 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.mirror.source.SourcePartition;
+import io.dure.rpc.MirrorRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The groups of a source that have offsets for certain partitions.
+ *
+ * @param groups by ID, in order
+ * @param unreadable the reason for each group whose offsets could not be read
+ * @param incomplete the reason why groups may be missing, if any may
+ */
+record SourceGroups(
+    Map<String, SourceGroups.Positions> groups,
+    Map<String, String> unreadable,
+    Optional<String> incomplete) {
+
+  /**
+   * The offsets of one group.
+   *
+   * @param active whether the group has members
+   * @param pending the partitions whose offsets an open transaction may change
+   */
+  record Positions(
+      boolean active,
+      Map<SourcePartition, MirrorRequest.CopiedOffset> committed,
+      Set<SourcePartition> pending) {
+
+    /** Returns the offsets for the given partitions, or empty if there are none. */
+    Optional<Positions> of(Set<SourcePartition> partitions) {
+      Map<SourcePartition, MirrorRequest.CopiedOffset> offsets = new HashMap<>(committed);
+      offsets.keySet().removeIf(it -> !partitions.contains(it));
+      Set<SourcePartition> open = new HashSet<>(pending);
+      open.removeIf(it -> !partitions.contains(it));
+      return offsets.isEmpty() && open.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Positions(active, offsets, open));
+    }
+  }
+
+  /** Returns the groups that have offsets for the given partitions. */
+  SourceGroups of(Set<SourcePartition> partitions) {
+    Map<String, Positions> found = new TreeMap<>();
+    groups.forEach((id, positions) -> positions.of(partitions).ifPresent(it -> found.put(id, it)));
+    return new SourceGroups(found, unreadable, incomplete);
+  }
+
+  /** Returns the reasons why offsets may be missing. */
+  List<String> failures() {
+    List<String> failures = new ArrayList<>();
+    incomplete.ifPresent(failures::add);
+    unreadable.forEach((id, reason) ->
+        failures.add(
+            Messages.because(
+                "The offsets of group %s cannot be read from the source"
+                    .formatted(Messages.quoted(id)),
+                reason)));
+    return failures;
+  }
+}

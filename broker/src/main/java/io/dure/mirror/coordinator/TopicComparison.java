@@ -1,0 +1,116 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.MirrorSelection;
+import io.dure.mirror.source.SourceMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The differences between the topics of a source and those of its mirror.
+ *
+ * @param followed the topics that can be copied, sorted by name
+ * @param problems the topics that cannot be copied
+ */
+record TopicComparison(
+    MirrorTopics topics, Map<String, Followed> followed, List<SyncProblem> problems) {
+
+  /**
+   * A topic of the source.
+   *
+   * @param local its copy, if that has been created
+   */
+  record Followed(SourceMetadata.Topic source, Optional<TopicImage> local) {
+    String name() {
+      return source.name();
+    }
+
+    int partitions() {
+      return source.leaders().size();
+    }
+
+    boolean hasAllPartitions() {
+      return local.filter(it -> it.partitions().size() == partitions()).isPresent();
+    }
+  }
+
+  static TopicComparison of(MirrorTopics topics, MirrorSelection selection, SourceMetadata source) {
+    Map<String, Followed> followed = new TreeMap<>();
+    List<SyncProblem> problems = new ArrayList<>();
+    topics
+        .readOnly()
+        .forEach((name, topic) -> {
+          Optional<SourceMetadata.Topic> found = Optional.ofNullable(source.topics().get(name));
+          difference(topics, topic, found)
+              .ifPresentOrElse(
+                  it -> problems.add(new SyncProblem(it, topics.isSwitching(name))),
+                  () ->
+                      followed.put(
+                          name,
+                          new Followed(found.orElseThrow(), Optional.of(topics.local(topic)))));
+        });
+    new TreeMap<>(source.topics())
+        .forEach((name, topic) -> {
+          if (topics.contains(name) || !selection.copiesTopic(name, topic.internal())) {
+            return;
+          }
+          if (topics.image().topic(name).isPresent()) {
+            problems.add(
+                new SyncProblem(
+                    ("Topic %s is not copied, because this cluster has another topic with that name."
+                            + " Delete that topic, or promote only the other topics with --topics.")
+                        .formatted(Messages.quoted(name)),
+                    topics.isSwitching(name)));
+          } else {
+            followed.put(name, new Followed(topic, Optional.empty()));
+          }
+        });
+    return new TopicComparison(topics, followed, problems);
+  }
+
+  /** Returns why a read-only topic no longer follows the source, if it does not. */
+  private static Optional<String> difference(
+      MirrorTopics topics, MirroredTopic topic, Optional<SourceMetadata.Topic> source) {
+    String name = topic.name();
+    String keep =
+        "To keep the copy and make it writable, run: %s --topics %s"
+            .formatted(Messages.command("failover", topics.mirror()), name);
+    String recopyOrKeep =
+        "To copy the topic again, run: %s --recopy --topics %s. %s"
+            .formatted(Messages.command("resume", topics.mirror()), name, keep);
+    if (source.isEmpty()) {
+      return Optional.of(
+          "Topic '%s' was deleted on the source, or the mirror's user may no longer describe it. %s"
+              .formatted(name, keep));
+    }
+    if (topic.isReplacedBy(source.get().id())) {
+      return Optional.of(
+          "Topic '%s' was deleted and created again on the source. %s"
+              .formatted(name, recopyOrKeep));
+    }
+    int partitions = topics.local(topic).partitions().size();
+    if (source.get().leaders().size() < partitions) {
+      return Optional.of(
+          "Topic '%s' has %d partitions, but only %d on the source. %s"
+              .formatted(name, partitions, source.get().leaders().size(), recopyOrKeep));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the differences that block the promotion in progress. */
+  List<String> blockers() {
+    List<String> blockers = new ArrayList<>(SyncProblem.blockers(problems));
+    followed.forEach((name, topic) -> {
+      if (topics.isSwitching(name) && !topic.hasAllPartitions()) {
+        blockers.add(
+            "Topic %s has partitions on the source that have not been created here yet."
+                .formatted(Messages.quoted(name)));
+      }
+    });
+    return blockers;
+  }
+}

@@ -1,0 +1,134 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.base.Rng;
+import io.dure.base.TopicId;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.CopiedSettings;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.Source;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Creates the topics of a mirror, adds their partitions and copies their settings. */
+final class TopicSync {
+  private static final int TOPICS_PER_REQUEST = 100;
+
+  /** The reasons why the last attempt for a topic failed, by topic name. */
+  private final Map<String, List<String>> failures = new TreeMap<>();
+
+  /**
+   * Copies the topics that lack partitions or have failed before.
+   *
+   * @param all whether the settings of the other topics are read again too
+   * @param done receives the problems of all topics
+   */
+  void run(Round round, TopicComparison comparison, boolean all, Consumer<List<SyncProblem>> done) {
+    failures.keySet().retainAll(comparison.followed().keySet());
+    List<TopicComparison.Followed> due =
+        comparison.followed().values().stream()
+            .filter(it -> all || !it.hasAllPartitions() || failures.containsKey(it.name()))
+            .toList();
+    Tasks.run(
+        Tasks.chunks(due, TOPICS_PER_REQUEST),
+        1,
+        (topics, next) ->
+            round
+                .source()
+                .settings(
+                    topics.stream().map(TopicComparison.Followed::name).toList(),
+                    round.guard(settings -> follow(round, changes(round, topics, settings), next))),
+        () -> done.accept(problems(comparison)));
+  }
+
+  private List<MirrorChange.FollowedTopic> changes(
+      Round round,
+      List<TopicComparison.Followed> topics,
+      Map<String, SourceResult<Map<String, Source.SettingValue>>> settings) {
+    List<MirrorChange.FollowedTopic> changes = new ArrayList<>();
+    for (TopicComparison.Followed topic : topics) {
+      failures.remove(topic.name());
+      Objects.requireNonNull(settings.get(topic.name()))
+          .map(TopicSync::translated)
+          .handle(
+              copied -> {
+                if (!copied.isComplete()) {
+                  fail(
+                      topic.name(), "The source does not report its retention and cleanup policy.");
+                } else if (!topic.hasAllPartitions()
+                    || !copied.matches(topic.local().orElseThrow().configs())) {
+                  changes.add(change(topic, copied, round.services().rng()));
+                }
+              },
+              reason ->
+                  fail(topic.name(), Messages.because("Its settings cannot be read", reason)));
+    }
+    return changes;
+  }
+
+  private static CopiedSettings translated(Map<String, Source.SettingValue> settings) {
+    Map<String, String> effective = new HashMap<>();
+    Set<String> overridden = new HashSet<>();
+    settings.forEach((key, setting) -> {
+      effective.put(key, setting.value());
+      if (setting.overridden()) {
+        overridden.add(key);
+      }
+    });
+    return CopiedSettings.of(effective, overridden);
+  }
+
+  private static MirrorChange.FollowedTopic change(
+      TopicComparison.Followed topic, CopiedSettings settings, Rng rng) {
+    TopicId id =
+        topic
+            .local()
+            .map(TopicImage::id)
+            .orElseGet(() -> new TopicId(new UUID(rng.nextLong(), rng.nextLong())));
+    return new MirrorChange.FollowedTopic(
+        id, topic.name(), topic.source().id(), topic.partitions(), settings.values());
+  }
+
+  private void follow(Round round, List<MirrorChange.FollowedTopic> topics, Runnable done) {
+    if (topics.isEmpty()) {
+      done.run();
+      return;
+    }
+    round.change(
+        new MirrorChange.FollowTopics(round.mirror().id(), round.mirror().step(), topics),
+        problems -> {
+          problems.forEach(problem -> fail(problem.topic(), problem.message()));
+          done.run();
+        },
+        reason -> {
+          topics.forEach(topic -> fail(topic.name(), reason));
+          done.run();
+        });
+  }
+
+  private void fail(String topic, String reason) {
+    failures.computeIfAbsent(topic, _ -> new ArrayList<>()).add(reason);
+  }
+
+  private List<SyncProblem> problems(TopicComparison comparison) {
+    List<SyncProblem> problems = new ArrayList<>(comparison.problems());
+    failures.forEach((topic, reasons) -> {
+      for (String reason : reasons) {
+        problems.add(
+            new SyncProblem(
+                "Topic %s could not be copied completely. %s"
+                    .formatted(Messages.quoted(topic), reason),
+                comparison.topics().isSwitching(topic)));
+      }
+    });
+    return problems;
+  }
+}

@@ -1,0 +1,77 @@
+package io.dure.mirror.copy;
+
+import io.dure.base.MemoryShare;
+import io.dure.runtime.loop.MemoryAccounts;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Limits the memory of fetched records, whatever the number of partitions. A fetch reserves its
+ * maximum size before it is sent, and keeps its actual size until its records are committed.
+ */
+final class FetchMemory {
+  private static final int MIN_FETCH_BYTES = 64 << 10;
+  private static final int MAX_FETCH_BYTES = 4 << 20;
+
+  private final MemoryAccounts accounts;
+  private final Set<Runnable> waiting = new LinkedHashSet<>();
+  private long reservedBytes;
+  private int lanes;
+
+  FetchMemory(MemoryAccounts accounts) {
+    this.accounts = accounts;
+  }
+
+  void addLanes(int count) {
+    lanes += count;
+  }
+
+  /** Returns a size that lets each lane fetch while its previous response is being committed. */
+  int fetchBytes() {
+    long perFetch = accounts.limit(MemoryShare.MIRRORS) / (2L * Math.max(1, lanes));
+    return Math.clamp(perFetch, MIN_FETCH_BYTES, MAX_FETCH_BYTES);
+  }
+
+  /** Reserves memory, or returns empty and runs {@code retry} once some has been released. */
+  Optional<Reservation> reserve(int bytes, Runnable retry) {
+    if (reservedBytes > 0 && reservedBytes + bytes > accounts.limit(MemoryShare.MIRRORS)) {
+      waiting.add(retry);
+      return Optional.empty();
+    }
+    var reservation = new Reservation();
+    reservation.resize(bytes);
+    return Optional.of(reservation);
+  }
+
+  /** The memory of one response. It is freed when it has been released as often as it was held. */
+  final class Reservation {
+    private long bytes;
+    private int holders = 1;
+
+    /** Sets the size. A source exceeds the requested size if its first batch is larger. */
+    void resize(long newBytes) {
+      long change = newBytes - bytes;
+      bytes = newBytes;
+      reservedBytes += change;
+      accounts.add(MemoryShare.MIRRORS, change);
+      if (change < 0 && !waiting.isEmpty()) {
+        List<Runnable> woken = List.copyOf(waiting);
+        waiting.clear();
+        woken.forEach(Runnable::run);
+      }
+    }
+
+    Reservation hold() {
+      holders++;
+      return this;
+    }
+
+    void release() {
+      if (--holders == 0) {
+        resize(0);
+      }
+    }
+  }
+}

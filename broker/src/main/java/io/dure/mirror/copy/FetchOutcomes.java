@@ -1,0 +1,88 @@
+package io.dure.mirror.copy;
+
+import io.dure.base.CopyStop;
+import io.dure.mirror.core.Fetched;
+import io.dure.mirror.source.SourceMetadata;
+import io.dure.wire.WireError;
+import io.dure.wire.WireRecords;
+import java.util.Optional;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Applies the partitions of one fetch response to their copiers.
+ *
+ * @param afterwards the broker's metadata after the fetch, if the fetch named its topics
+ */
+record FetchOutcomes(
+    long sentWallMs,
+    long receivedWallMs,
+    FetchMemory.Reservation memory,
+    Optional<SourceMetadata> afterwards) {
+
+  /** Returns whether the partition was fetched successfully. */
+  boolean apply(Route route, FetchResponseData.PartitionData data) {
+    PartitionCopier copier = route.copier;
+    if (afterwards.isPresent() && !confirmTopic(route, afterwards.get())) {
+      return false;
+    }
+    if (data.errorCode() == WireError.OFFSET_OUT_OF_RANGE.code()) {
+      route.fail(
+          "The source has no offset %d.".formatted(copier.copy().fetchOffset().orElseThrow()));
+      route.outOfRange = true;
+      return false;
+    }
+    if (data.errorCode() != 0) {
+      route.fail(errorText(data.errorCode()));
+      return false;
+    }
+    if (data.divergingEpoch().epoch() >= 0 || data.divergingEpoch().endOffset() >= 0) {
+      route.fail("The source's log differs from the copy.");
+      copier.update(it -> it.onDiverged(data.divergingEpoch().endOffset()));
+      return false;
+    }
+    if (data.preferredReadReplica() >= 0) {
+      route.fail("The source redirects consumers to a follower, which mirrors do not support.");
+      return false;
+    }
+    if (data.logStartOffset() < 0 || data.logStartOffset() > data.highWatermark()) {
+      route.fail("The source did not report valid log start and end offsets.");
+      return false;
+    }
+    route.confirmed = true;
+    route.problem = Optional.empty();
+    copier.onFetched(
+        new Fetched(
+            WireRecords.bytes(data),
+            data.logStartOffset(),
+            data.highWatermark(),
+            route.leaderEpoch,
+            sentWallMs,
+            receivedWallMs),
+        memory);
+    return true;
+  }
+
+  /** Returns whether the source still has the mirrored topic. Otherwise, fails the partition. */
+  static boolean confirmTopic(Route route, SourceMetadata metadata) {
+    PartitionCopier copier = route.copier;
+    SourceMetadata.Topic topic = metadata.topics().get(copier.topic().name());
+    if (topic == null) {
+      route.fail("The topic does not exist on the source, or the mirror may not describe it.");
+      return false;
+    }
+    if (copier.topic().isReplacedBy(topic.id())) {
+      String detail = "The topic was deleted on the source and created again.";
+      route.fail(detail);
+      copier.update(it -> it.stop(new CopyStop(CopyStop.Cause.TOPIC_RECREATED, it.end(), detail)));
+      return false;
+    }
+    return true;
+  }
+
+  static String errorText(short code) {
+    return code == WireError.TOPIC_AUTHORIZATION_FAILED.code()
+        ? "The source denies access to the topic. Grant READ on it to the mirror's user."
+        : "The source rejected the fetch with %s.".formatted(Errors.forCode(code).name());
+  }
+}

@@ -1,0 +1,272 @@
+package io.dure.mirror.copy;
+
+import io.dure.base.CopyStop;
+import io.dure.base.MirrorPhase;
+import io.dure.base.PartitionId;
+import io.dure.metadata.MirrorChange.PartitionUpdate;
+import io.dure.metadata.MirroredPartition;
+import io.dure.metadata.MirroredTopic;
+import io.dure.mirror.core.CopyStep;
+import io.dure.mirror.core.Fetched;
+import io.dure.mirror.core.PartitionCopy;
+import io.dure.mirror.source.SourcePartition;
+import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hosts the {@link PartitionCopy} of one partition in one leader epoch, and executes its steps one
+ * at a time.
+ */
+final class PartitionCopier implements StateSaver.Requester {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionCopier.class);
+  private static final long TRIM_TIMEOUT_MS = 5_000;
+
+  /** The parts of the image that decide what the partition does. */
+  record Orders(MirroredTopic topic, long step, PartitionCopy.Compaction compaction) {}
+
+  private final CopyContext context;
+  private final MirrorLogs logs;
+  private final PartitionId id;
+  private final int epoch;
+  private final PartitionCopy copy = new PartitionCopy();
+  private final Consumer<PartitionCopier> onChange;
+  private Orders orders;
+
+  /** Whether the core knows the log. A failed step invalidates this until the next tick. */
+  private boolean loaded;
+
+  private boolean everLoaded;
+  private boolean busy;
+  private boolean closed;
+  private int uncommittedAppends;
+  private long savingVersion;
+  private long copiedBytes;
+  private Optional<FetchMemory.Reservation> response = Optional.empty();
+  private Optional<String> problem = Optional.empty();
+
+  /**
+   * @param onChange called whenever the partition may have become ready to fetch, or stopped being
+   */
+  PartitionCopier(
+      CopyContext context,
+      PartitionId id,
+      int epoch,
+      Orders orders,
+      Consumer<PartitionCopier> onChange) {
+    this.context = context;
+    this.logs = context.services().partitions().mirrorLogs();
+    this.id = id;
+    this.epoch = epoch;
+    this.orders = orders;
+    this.onChange = onChange;
+  }
+
+  PartitionId id() {
+    return id;
+  }
+
+  int epoch() {
+    return epoch;
+  }
+
+  MirroredTopic topic() {
+    return orders.topic();
+  }
+
+  SourcePartition onSource() {
+    return new SourcePartition(topic().name(), id.index());
+  }
+
+  /** Returns the core for queries. Events must be passed through {@link #update}. */
+  PartitionCopy copy() {
+    return copy;
+  }
+
+  long copiedBytes() {
+    return copiedBytes;
+  }
+
+  /** Returns the condition in this cluster that prevents progress, if any. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  /** Returns whether the log has been described, so that the core's offsets are meaningful. */
+  boolean hasOffsets() {
+    return everLoaded;
+  }
+
+  /** Returns whether the partition should be fetched, now or after its current step. */
+  boolean isCopying() {
+    return !closed && topic().phase().isCopying() && !copy.isStopped();
+  }
+
+  /** Returns whether the core accepts a response from the source. */
+  boolean isReady() {
+    return isCopying() && loaded && !busy && !copy.hasResponse();
+  }
+
+  void onImage(Orders next, MirroredPartition state) {
+    if (!next.equals(orders) || state.version() > copy.state().version()) {
+      orders = next;
+      update(it -> it.onState(state));
+    }
+  }
+
+  void onTick() {
+    // After an append has timed out, no callback reports its commit.
+    boolean commitUnknown = uncommittedAppends == 0 && copy.committed() < copy.end();
+    if (busy || closed) {
+      return;
+    }
+    if (!loaded || commitUnknown) {
+      load();
+    } else {
+      drive();
+    }
+  }
+
+  void onFetched(Fetched fetched, FetchMemory.Reservation memory) {
+    response = Optional.of(memory.hold());
+    update(it -> it.onFetched(fetched));
+  }
+
+  /** Passes an event to the core, and executes the steps that follow from it. */
+  void update(Consumer<PartitionCopy> event) {
+    event.accept(copy);
+    drive();
+  }
+
+  void close() {
+    closed = true;
+    update(PartitionCopy::discardResponse);
+  }
+
+  private void drive() {
+    if (loaded && !busy && !closed) {
+      MirrorPhase phase = topic().phase();
+      execute(
+          phase.isCopying()
+              ? copy.next(orders.compaction())
+              : copy.seal(orders.step(), phase == MirrorPhase.FAILING_OVER, context.wallMs()));
+    }
+    if (!copy.hasResponse()) {
+      response.ifPresent(FetchMemory.Reservation::release);
+      response = Optional.empty();
+    }
+    onChange.accept(this);
+  }
+
+  private void execute(CopyStep step) {
+    switch (step) {
+      case CopyStep.Idle _, CopyStep.AwaitCommit _ -> {}
+      case CopyStep.Append append -> append(append);
+      case CopyStep.Trim(long start) -> trim(start);
+      case CopyStep.Save(MirroredPartition state) -> {
+        busy = true;
+        savingVersion = state.version();
+        context.saver().save(new PartitionUpdate(id, epoch, state), this);
+      }
+    }
+  }
+
+  private void load() {
+    busy = true;
+    logs.describe(
+        id,
+        epoch,
+        context.home(),
+        tail -> {
+          tail.ifPresent(it -> copy.onLog(it.start(), it.committed(), it.end(), it.open()));
+          loaded = tail.isPresent();
+          everLoaded |= loaded;
+          finish(
+              loaded
+                  ? Optional.empty()
+                  : Optional.of("The partition is waiting for its replicas."));
+        });
+  }
+
+  private void append(CopyStep.Append append) {
+    busy = true;
+    uncommittedAppends++;
+    int sizeBytes = append.batches().remaining();
+    long end = append.end();
+    Optional<FetchMemory.Reservation> memory = response.map(FetchMemory.Reservation::hold);
+    logs.append(
+        id,
+        epoch,
+        append.batches(),
+        append.start(),
+        context.home(),
+        rejection -> {
+          copiedBytes += rejection.isEmpty() ? sizeBytes : 0;
+          finish(rejection.map(reason -> "The records cannot be written: " + reason + "."));
+        },
+        committed -> {
+          uncommittedAppends--;
+          memory.ifPresent(FetchMemory.Reservation::release);
+          update(committed ? it -> it.onCommitted(end) : PartitionCopy::discardResponse);
+        });
+  }
+
+  private void trim(long start) {
+    busy = true;
+    // The outcome is posted, because it may otherwise be delivered inline.
+    Executor later = task -> context.home().execute(task);
+    context
+        .services()
+        .partitions()
+        .deleteRecords(
+            id,
+            start,
+            context.nowMs() + TRIM_TIMEOUT_MS,
+            later,
+            outcome -> {
+              if (outcome instanceof DeleteOutcome.Deleted) {
+                copy.onTrimmed(start);
+                finish(Optional.empty());
+              } else {
+                finish(Optional.of("The log start offset cannot be stored on enough replicas."));
+              }
+            });
+  }
+
+  @Override
+  public void onDecided(MirroredPartition state) {
+    copy.onState(state);
+    state.stop().ifPresent(this::logStop);
+    // After a rejection, the image is about to change. The next tick continues.
+    finish(
+        state.version() < savingVersion
+            ? Optional.of("The partition is waiting for newer metadata.")
+            : Optional.empty());
+  }
+
+  private void logStop(CopyStop stop) {
+    if (topic().phase().isCopying()) {
+      LOG.warn("The mirrored partition {} has stopped. {}", onSource(), stop.detail());
+    }
+  }
+
+  @Override
+  public void onDelayed() {
+    problem = Optional.of("The partition is waiting for the controller.");
+    update(PartitionCopy::discardResponse);
+  }
+
+  private void finish(Optional<String> failure) {
+    busy = false;
+    problem = failure;
+    if (failure.isPresent()) {
+      loaded = false;
+      copy.discardResponse();
+    }
+    drive();
+  }
+}

@@ -1,0 +1,129 @@
+package io.dure.mirror.copy;
+
+import io.dure.mirror.core.PartitionCopy;
+import io.dure.rpc.CopyProgress;
+import java.util.Optional;
+
+/** The connection between a partition's copier and the source's leader of that partition. */
+final class Route {
+  private static final long RATE_WINDOW_MS = 2_000;
+
+  final PartitionCopier copier;
+
+  /** The lane of the source's leader, and that leader's epoch. */
+  Optional<FetchLane> lane = Optional.empty();
+
+  int leaderEpoch = -1;
+
+  /** Whether the lane's last response confirms what the core knows about the source. */
+  boolean confirmed;
+
+  /** Whether the source has rejected the fetch offset, and its offsets must be looked up. */
+  boolean outOfRange;
+
+  /** Whether a fetch has failed. It is repeated once the source's metadata has been read. */
+  boolean failed;
+
+  /** The condition on the source that prevents copying, if any. */
+  Optional<String> problem = Optional.empty();
+
+  Optional<Long> contactMs = Optional.empty();
+
+  private long windowStartMs;
+  private long windowStartBytes;
+  private long bytesPerSecond;
+
+  Route(PartitionCopier copier, long nowMs) {
+    this.copier = copier;
+    this.windowStartMs = nowMs;
+  }
+
+  /**
+   * Returns the parameters of the next fetch, or empty if the partition must not be fetched now.
+   */
+  Optional<SourceSession.Position> position() {
+    PartitionCopy copy = copier.copy();
+    // A leader of an earlier epoch than the copy's last batch would report a false divergence.
+    if (!copier.isReady() || outOfRange || failed || leaderEpoch < copy.lastFetchedEpoch()) {
+      return Optional.empty();
+    }
+    return copy.fetchOffset()
+        .map(offset ->
+            new SourceSession.Position(
+                copier.topic().sourceId(), offset, copy.lastFetchedEpoch(), leaderEpoch));
+  }
+
+  /** Moves the partition to another lane or epoch. */
+  void assign(Optional<FetchLane> next, int nextEpoch) {
+    if (!next.equals(lane) || nextEpoch != leaderEpoch) {
+      catchUpWithLane();
+      confirmed = false;
+      lane.ifPresent(it -> it.remove(this));
+      lane = next;
+      leaderEpoch = nextEpoch;
+      next.ifPresent(it -> it.add(this));
+    }
+    lane.ifPresent(it -> it.onChange(this));
+  }
+
+  void fail(String reason) {
+    catchUpWithLane();
+    confirmed = false;
+    failed = true;
+    problem = Optional.of(reason);
+  }
+
+  /** Takes into account that an incremental response omits a partition that has not changed. */
+  void catchUpWithLane() {
+    if (confirmed && lane.isPresent()) {
+      contactMs = Optional.of(lane.get().respondedMs());
+      copier.copy().onUnchanged(lane.get().confirmedWallMs());
+    }
+  }
+
+  void onTick(long nowMs) {
+    catchUpWithLane();
+    if (nowMs - windowStartMs >= RATE_WINDOW_MS) {
+      bytesPerSecond = (copier.copiedBytes() - windowStartBytes) * 1000 / (nowMs - windowStartMs);
+      windowStartMs = nowMs;
+      windowStartBytes = copier.copiedBytes();
+    }
+    copier.onTick();
+  }
+
+  /**
+   * Returns the progress.
+   *
+   * @param silenceMs the time without a response after which the lag is unknown
+   */
+  CopyProgress progress(long nowMs, long wallMs, long silenceMs) {
+    catchUpWithLane();
+    PartitionCopy copy = copier.copy();
+    Optional<Long> contactAgeMs = contactMs.map(it -> nowMs - it);
+    boolean responding =
+        copier.isCopying()
+            && lane.isPresent()
+            && problem.isEmpty()
+            && contactAgeMs.filter(it -> it <= silenceMs).isPresent();
+    Optional<Long> lag =
+        copy.sourceEnd().filter(_ -> responding).map(end -> lag(copy, Math.max(end, copy.end())));
+    Optional<Long> behindMs =
+        lag.equals(Optional.of(0L)) ? lag : copy.completeAtMs().map(it -> Math.max(1, wallMs - it));
+    return new CopyProgress(
+        copy.start(),
+        copy.committed(),
+        copy.sourceEnd(),
+        lag,
+        behindMs,
+        contactAgeMs,
+        copier.problem().or(() -> problem.filter(_ -> copier.isCopying())),
+        copier.copiedBytes(),
+        bytesPerSecond);
+  }
+
+  /** The offsets that the source deleted before copying began are not counted. */
+  private static long lag(PartitionCopy copy, long end) {
+    long from = Math.max(copy.committed(), copy.state().origin().orElse(0L));
+    return copy.committed() >= end ? 0 : Math.max(1, end - from);
+  }
+}

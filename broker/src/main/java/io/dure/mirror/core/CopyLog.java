@@ -1,0 +1,67 @@
+package io.dure.mirror.core;
+
+import io.dure.base.CopySeal;
+import io.dure.metadata.MirroredPartition;
+import java.util.List;
+
+/** The offsets and open transactions of a leader's log, assuming that its appends succeed. */
+final class CopyLog {
+  private CopiedTransactions transactions = new CopiedTransactions(List.of());
+  private long start;
+  private long durableStart;
+  private long committed;
+  private long end;
+
+  void reset(long logStart, long logEnd, List<CopySeal.OpenTransaction> open) {
+    start = logStart;
+    end = logEnd;
+    transactions = new CopiedTransactions(open);
+  }
+
+  void onCommitted(long committedEnd) {
+    committed = Math.max(committed, committedEnd);
+  }
+
+  void onTrimmed(long offset) {
+    start = Math.max(start, offset);
+    durableStart = Math.max(durableStart, offset);
+  }
+
+  long start() {
+    return start;
+  }
+
+  long durableStart() {
+    return durableStart;
+  }
+
+  long committed() {
+    return committed;
+  }
+
+  long end() {
+    return end;
+  }
+
+  boolean isCommitted() {
+    return committed >= end;
+  }
+
+  CopiedTransactions transactions() {
+    return transactions;
+  }
+
+  /**
+   * Appends a run, and hides the records before {@code deletedBefore} as far as the log reaches.
+   */
+  CopyStep append(BatchRun run, long deletedBefore) {
+    end = run.end();
+    start = Math.max(start, Math.min(deletedBefore, end));
+    return new CopyStep.Append(run.toBuffer(), end, start);
+  }
+
+  /** A state describes the end of the log, so it is saved only while no leader can truncate it. */
+  CopyStep save(MirroredPartition next) {
+    return isCommitted() ? new CopyStep.Save(next) : new CopyStep.AwaitCommit();
+  }
+}

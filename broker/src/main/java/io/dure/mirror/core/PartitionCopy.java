@@ -1,0 +1,273 @@
+package io.dure.mirror.core;
+
+import io.dure.base.CopySeal;
+import io.dure.base.CopySeal.OpenTransaction;
+import io.dure.base.CopyStop;
+import io.dure.base.CopyStop.Cause;
+import io.dure.metadata.MirroredPartition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The copy of one partition in one leader epoch, as a protocol core. The host passes it the
+ * source's responses, and executes its steps one at a time.
+ *
+ * <p>The core assumes that an {@link CopyStep.Append} succeeds. If any step fails, the host must
+ * call {@link #onLog} before it requests another.
+ */
+public final class PartitionCopy {
+  private static final CopyStep IDLE = new CopyStep.Idle();
+
+  /**
+   * The topic's settings that concern compaction on the source.
+   *
+   * @param checkpointMs see {@link MirrorTiming}
+   */
+  public record Compaction(boolean enabled, long deleteRetentionMs, long checkpointMs) {}
+
+  private final CopyLog log = new CopyLog();
+  private final CopyHorizon horizon = new CopyHorizon();
+  private MirroredPartition state = MirroredPartition.INITIAL;
+
+  /** The source's log start offset, once it is known. */
+  private Optional<Long> sourceStart = Optional.empty();
+
+  private Optional<Long> sourceEnd = Optional.empty();
+
+  /** The response whose remaining batches are yet to be appended. */
+  private Optional<PendingResponse> pending = Optional.empty();
+
+  private Optional<CopyStop> stopping = Optional.empty();
+
+  // ---- events ----
+
+  /** Adopts the state of the leader's log. */
+  public void onLog(long logStart, long committedEnd, long logEnd, List<OpenTransaction> open) {
+    log.reset(logStart, logEnd, open);
+    discardResponse();
+    onCommitted(committedEnd);
+  }
+
+  /** Adopts a committed state, unless a later one is known. */
+  public void onState(MirroredPartition next) {
+    if (next.version() <= state.version()) {
+      return;
+    }
+    if (next.origin().isEmpty() || next.stop().isPresent()) {
+      sourceStart = Optional.empty();
+      stopping = Optional.empty();
+      discardResponse();
+    }
+    state = next;
+    horizon.onStored(next.completeAtMs());
+  }
+
+  public void onCommitted(long committedEnd) {
+    log.onCommitted(committedEnd);
+    horizon.onCommitted(log.committed());
+  }
+
+  public void onTrimmed(long offset) {
+    log.onTrimmed(offset);
+  }
+
+  /** Sets the offset at which copying begins, while {@link #fetchOffset} is empty. */
+  public void beginAt(long logStart) {
+    if (logStart > SourceBatches.MAX_OFFSET) {
+      stopping = SourceBatches.invalid(logStart, "the offset is above " + SourceBatches.MAX_OFFSET);
+    } else if (state.version() == 0 && log.end() > 0 && logStart > log.end()) {
+      // The log is newer than the metadata, which was recovered from an incomplete replica.
+      onDeleted(log.end(), logStart);
+    } else {
+      sourceStart = Optional.of(logStart);
+    }
+  }
+
+  /** Accepts the response to a fetch at {@link #fetchOffset}. */
+  public void onFetched(Fetched fetched) {
+    if (log.end() <= origin()) {
+      horizon.restart(fetched.sentWallMs());
+    }
+    if (state.origin().isPresent()) {
+      sourceStart = Optional.of(fetched.logStart());
+    }
+    sourceEnd = Optional.of(fetched.highWatermark());
+    onUnchanged(fetched.sentWallMs());
+    pending = Optional.of(new PendingResponse(fetched, log, horizon, origin()));
+  }
+
+  /** Records that the source's high watermark was unchanged at or after {@code wallMs}. */
+  public void onUnchanged(long wallMs) {
+    sourceEnd.ifPresent(it -> horizon.observe(it, wallMs, log.committed()));
+  }
+
+  /** Accepts the source's offsets after it has rejected {@link #fetchOffset} as out of range. */
+  public void onOutOfRange(long logStart, long highWatermark) {
+    long offset = Math.max(log.end(), origin());
+    if (state.origin().isEmpty() && logStart > offset) {
+      beginAt(logStart);
+    } else if (logStart > offset) {
+      onDeleted(offset, logStart);
+    } else if (highWatermark < offset) {
+      onDiverged(highWatermark);
+    } else if (state.origin().isEmpty()) {
+      sourceStart = Optional.empty();
+    }
+  }
+
+  private void onDeleted(long from, long end) {
+    stop(
+        new CopyStop(
+            Cause.RECORDS_DELETED,
+            from,
+            "The source deleted offsets %d to %d before they were copied."
+                .formatted(from, end - 1)));
+  }
+
+  /** Records that the source's log differs from the copy, at the latest from {@code offset}. */
+  public void onDiverged(long offset) {
+    if (log.end() == 0 && state.origin().isEmpty()) {
+      sourceStart = Optional.empty();
+      return;
+    }
+    long from = Math.clamp(offset, 0, log.end());
+    stop(
+        new CopyStop(
+            Cause.SOURCE_TRUNCATED,
+            from,
+            "The source has truncated its log near offset %d. The copy ends at offset %d, and has records that the source no longer has."
+                .formatted(from, log.end())));
+  }
+
+  public void stop(CopyStop reason) {
+    if (state.stop().isEmpty()) {
+      stopping = Optional.of(reason);
+    }
+    discardResponse();
+  }
+
+  public void discardResponse() {
+    pending = Optional.empty();
+  }
+
+  // ---- queries ----
+
+  public MirroredPartition state() {
+    return state;
+  }
+
+  public boolean isStopped() {
+    return state.stop().isPresent() || stopping.isPresent();
+  }
+
+  public boolean hasResponse() {
+    return pending.isPresent();
+  }
+
+  /** Returns the offset to fetch, or empty if the source's log start offset is required first. */
+  public Optional<Long> fetchOffset() {
+    return state.origin().or(() -> sourceStart).map(origin -> Math.max(log.end(), origin));
+  }
+
+  /** Returns the source's epoch of the batch before {@link #fetchOffset}, or -1. */
+  public int lastFetchedEpoch() {
+    return log.end() >= origin() ? state.epochs().lastAt(log.end()) : -1;
+  }
+
+  private long origin() {
+    return state.origin().or(() -> sourceStart).orElse(0L);
+  }
+
+  public long start() {
+    return log.start();
+  }
+
+  public long committed() {
+    return log.committed();
+  }
+
+  public long end() {
+    return log.end();
+  }
+
+  public Optional<Long> sourceEnd() {
+    return sourceEnd;
+  }
+
+  /** Returns the last time at which this leader saw the copy complete, or began it. */
+  public Optional<Long> completeAtMs() {
+    return horizon.observedAtMs();
+  }
+
+  // ---- copying ----
+
+  /** Returns the next step while the topic is in a copying phase. */
+  public CopyStep next(Compaction compaction) {
+    if (stopping.isPresent()) {
+      return log.save(state.with(stopping.get()));
+    }
+    if (pending.isPresent()) {
+      Optional<CopyStep> step = pending.get().next(state, compaction.deleteRetentionMs());
+      if (step.isPresent()) {
+        return step.get();
+      }
+      stopping = pending.get().stop();
+      discardResponse();
+      return next(compaction);
+    }
+    if (startBelow(log.committed()) > log.start()) {
+      return new CopyStep.Trim(startBelow(log.committed()));
+    }
+    long intervalMs = Math.max(compaction.deleteRetentionMs() / 4, compaction.checkpointMs());
+    boolean checkpointDue =
+        compaction.enabled()
+            && state.origin().isPresent()
+            && horizon.completeAtMs() - state.completeAtMs() >= intervalMs;
+    return checkpointDue ? log.save(state.completeAt(horizon.completeAtMs())) : IDLE;
+  }
+
+  /** Returns the offset before which the source has deleted its records, at most {@code limit}. */
+  private long startBelow(long limit) {
+    return state
+        .origin()
+        .map(origin -> Math.min(limit, Math.max(origin, sourceStart.orElse(0L))))
+        .orElse(0L);
+  }
+
+  // ---- sealing ----
+
+  /**
+   * Returns the next step while the topic is sealing or failing over. The open transactions are
+   * recorded before they are aborted, so that they are reported even if the leader changes.
+   */
+  public CopyStep seal(long step, boolean failover, long wallMs) {
+    discardResponse();
+    Optional<CopySeal> seal = state.sealIn(step);
+    if (seal.isEmpty()) {
+      long finalStart = Math.max(log.start(), startBelow(log.end()));
+      if (log.isCommitted() && finalStart > log.durableStart()) {
+        return new CopyStep.Trim(finalStart);
+      }
+      return log.save(
+          state.with(
+              new CopySeal(
+                  step,
+                  finalStart,
+                  log.end(),
+                  sourceEnd,
+                  completeAtMs().orElse(-1L),
+                  log.transactions().oldest(CopySeal.MAX_TRANSACTIONS),
+                  log.transactions().count(),
+                  log.transactions().count() == 0)));
+    }
+    if (!failover || seal.get().closed()) {
+      return IDLE;
+    }
+    if (log.transactions().count() == 0) {
+      return log.save(state.with(seal.get().asClosed()));
+    }
+    var run = new BatchRun(log.end());
+    log.transactions().abort(run, wallMs);
+    return log.append(run, 0);
+  }
+}

@@ -1,9 +1,0 @@
-/**
- * The rules of mirrors, which copy topics from another cluster with the same offsets.
- *
- * <p>{@link io.dure.mirror.PartitionCopy} decides which of the source's batches a leader appends.
- */
-@NullMarked
-package io.dure.mirror;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package io.dure.mirror.source;
+
+import io.dure.base.Endpoint;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** A source that is queried through a link. Confined to the home event loop. */
+final class LinkedSource implements Source {
+  private final SourceRequests requests;
+  private final Optional<String> clusterId;
+  private final SourceBrokers brokers;
+  private final SourceCoordinators coordinators;
+
+  LinkedSource(SourceRequests requests, SourceBrokers brokers, Optional<String> clusterId) {
+    this.requests = requests;
+    this.brokers = brokers;
+    this.clusterId = clusterId;
+    this.coordinators = new SourceCoordinators(brokers, requests.home());
+  }
+
+  @Override
+  public SourceLink link() {
+    return requests.link();
+  }
+
+  @Override
+  public void metadata(Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done) {
+    brokers
+        .sender(ApiKeys.METADATA)
+        .ask(
+            MetadataQuery.of(topics, clusterId),
+            result -> {
+              if (result instanceof SourceResult.Ok<SourceMetadata>(SourceMetadata metadata)) {
+                brokers.learn(metadata);
+              }
+              done.accept(result);
+            });
+  }
+
+  @Override
+  public void metadataFrom(
+      Endpoint broker, Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done) {
+    requests.ask(broker, MetadataQuery.of(topics, clusterId), done);
+  }
+
+  @Override
+  public void offsets(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Boundary boundary,
+      Consumer<Map<SourcePartition, SourceResult<Long>>> done) {
+    new OffsetsQuery(requests, metadata, boundary).run(partitions, done);
+  }
+
+  @Override
+  public void settings(
+      Collection<String> topics,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    new SettingsQuery()
+        .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), topics, done);
+  }
+
+  @Override
+  public void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done) {
+    new GroupsQuery().run(requests, metadata, done);
+  }
+
+  @Override
+  public void groupOffsets(
+      Collection<String> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    new GroupOffsetsQuery(requests, coordinators).run(groups, done);
+  }
+
+  @Override
+  public void acls(Consumer<SourceResult<Acls>> done) {
+    brokers.sender(ApiKeys.DESCRIBE_ACLS).ask(AclsQuery.all(), done);
+  }
+}

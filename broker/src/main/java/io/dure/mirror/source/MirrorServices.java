@@ -1,0 +1,25 @@
+package io.dure.mirror.source;
+
+import io.dure.base.Rng;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.partition.api.Partitions;
+
+/**
+ * The dependencies of the components of mirrors on one broker.
+ *
+ * @param home the event loop that owns the state of these components
+ */
+public record MirrorServices(
+    Cluster cluster,
+    Partitions partitions,
+    Sources sources,
+    BrokerSettings settings,
+    boolean hasAuthorizer,
+    MemoryAccounts memory,
+    MirrorTiming timing,
+    Rng rng,
+    Loop home) {}

@@ -1,0 +1,109 @@
+package io.dure.mirror.source;
+
+import io.dure.broker.request.CompletionCounter;
+import io.dure.mirror.link.SourceResult;
+import io.dure.runtime.loop.Loop;
+import io.dure.wire.WireError;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** One read of the settings of a source's topics. Confined to the home event loop. */
+final class SettingsQuery {
+  private static final int TOPICS_PER_REQUEST = 200;
+  private static final byte TOPIC_RESOURCE = 2;
+  private static final byte SET_ON_TOPIC = 1;
+  private static final int MAX_RESULT_BYTES = 64 << 20;
+  private static final int ENTRY_BYTES = 150;
+
+  private final Map<String, SourceResult<Map<String, Source.SettingValue>>> results =
+      new LinkedHashMap<>();
+
+  /** Most topics have the same settings, and share one map. */
+  private final Map<Map<String, Source.SettingValue>, Map<String, Source.SettingValue>> distinct =
+      new HashMap<>();
+
+  private long resultBytes;
+
+  void run(
+      SourceBrokers.Sender sender,
+      Loop home,
+      Collection<String> topics,
+      Consumer<Map<String, SourceResult<Map<String, Source.SettingValue>>>> done) {
+    topics.forEach(topic -> results.put(topic, SourceErrors.omitted()));
+    var parts = new CompletionCounter(() -> done.accept(results));
+    Batches.send(
+        results.keySet(),
+        TOPICS_PER_REQUEST,
+        (batch, sent) ->
+            sender.ask(query(batch), result -> sent.accept(result.map(it -> read(batch, it)))),
+        (topic, reason) -> results.put(topic, new SourceResult.Failed<>(reason)),
+        parts);
+    home.execute(parts::close);
+  }
+
+  private static SourceRequests.Query<DescribeConfigsResponseData> query(List<String> batch) {
+    var request = new DescribeConfigsRequestData();
+    for (String topic : batch) {
+      request
+          .resources()
+          .add(
+              new DescribeConfigsRequestData.DescribeConfigsResource()
+                  .setResourceType(TOPIC_RESOURCE)
+                  .setResourceName(topic)
+                  .setConfigurationKeys(null));
+    }
+    return new SourceRequests.Query<>(
+        ApiKeys.DESCRIBE_CONFIGS,
+        1,
+        4,
+        _ -> request,
+        it -> new SourceResult.Ok<>((DescribeConfigsResponseData) it.body()));
+  }
+
+  private int read(List<String> batch, DescribeConfigsResponseData response) {
+    var unanswered = new HashSet<>(batch);
+    for (var result : response.results()) {
+      if (result.resourceType() == TOPIC_RESOURCE && unanswered.remove(result.resourceName())) {
+        results.put(result.resourceName(), settings(result));
+      }
+    }
+    return batch.size();
+  }
+
+  private SourceResult<Map<String, Source.SettingValue>> settings(
+      DescribeConfigsResponseData.DescribeConfigsResult result) {
+    if (result.errorCode() != WireError.NONE.code()) {
+      return SourceErrors.failure(result.errorCode(), "DESCRIBE_CONFIGS on the topic");
+    }
+    var settings = new TreeMap<String, Source.SettingValue>();
+    long bytes = 0;
+    for (var setting : result.configs()) {
+      if (setting.value() != null) {
+        settings.put(
+            setting.name(),
+            new Source.SettingValue(setting.value(), setting.configSource() == SET_ON_TOPIC));
+        bytes += (long) ENTRY_BYTES + setting.name().length() + setting.value().length();
+      }
+    }
+    Map<String, Source.SettingValue> shared = distinct.get(settings);
+    if (shared == null) {
+      resultBytes += bytes;
+      if (resultBytes > MAX_RESULT_BYTES) {
+        return SourceErrors.tooMuch("topic settings");
+      }
+      shared = Collections.unmodifiableMap(settings);
+      distinct.put(shared, shared);
+    }
+    return new SourceResult.Ok<>(shared);
+  }
+}

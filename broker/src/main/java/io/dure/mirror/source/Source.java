@@ -1,0 +1,108 @@
+package io.dure.mirror.source;
+
+import io.dure.base.Endpoint;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
+import io.dure.rpc.MirrorRequest;
+import io.dure.security.Acl;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The queries to one source cluster. Confined to the broker's home event loop, on which each
+ * callback runs exactly once and never inline. A query is not retried, and never changes the
+ * source.
+ */
+public interface Source {
+  /** Returns the connections, for requests that have no query here. */
+  SourceLink link();
+
+  /**
+   * Reads the metadata from any broker that responds. Successive calls use different brokers, so a
+   * result may be older than the previous one.
+   *
+   * @param topics empty for all topics
+   */
+  void metadata(Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done);
+
+  /**
+   * Reads the metadata from the given broker.
+   *
+   * @param topics empty for all topics
+   */
+  void metadataFrom(
+      Endpoint broker, Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done);
+
+  /** Reads the metadata of the given topics from the given broker. */
+  default void metadataFrom(
+      Endpoint broker, Set<String> topics, Consumer<SourceResult<SourceMetadata>> done) {
+    metadataFrom(broker, Optional.of(topics), done);
+  }
+
+  /** The offsets that can be looked up. */
+  enum Boundary {
+    LOG_START,
+    HIGH_WATERMARK,
+    LAST_STABLE
+  }
+
+  /**
+   * Looks up offsets at the partitions' leaders, in the leader epochs of {@code metadata}. The
+   * result has an entry for each partition.
+   */
+  void offsets(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Boundary boundary,
+      Consumer<Map<SourcePartition, SourceResult<Long>>> done);
+
+  /**
+   * The effective value of a topic setting.
+   *
+   * @param overridden whether it is set on the topic itself
+   */
+  record SettingValue(String value, boolean overridden) {}
+
+  /** Reads the effective settings of topics. The result has an entry for each topic. */
+  void settings(
+      Collection<String> topics,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
+
+  /**
+   * A group of the source.
+   *
+   * @param type the group type in lower case, such as {@code classic} or {@code share}
+   * @param active whether it has members
+   */
+  record Group(String id, String type, boolean active) {}
+
+  /** Lists the groups of all brokers in {@code metadata}. Fails unless each broker responds. */
+  void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done);
+
+  /**
+   * The offsets of a group.
+   *
+   * @param pending the partitions for which an open transaction has offsets, and whose committed
+   *     offsets are therefore unknown
+   */
+  record GroupOffsets(
+      Map<SourcePartition, MirrorRequest.CopiedOffset> committed, Set<SourcePartition> pending) {}
+
+  /** Reads all offsets of groups. The result has an entry for each group, even an unknown one. */
+  void groupOffsets(
+      Collection<String> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done);
+
+  /**
+   * The ACLs of the source.
+   *
+   * @param enabled whether the source has an authorizer
+   * @param unsupported descriptions of the ACLs that this cluster cannot represent
+   */
+  record Acls(boolean enabled, List<Acl> acls, List<String> unsupported) {}
+
+  void acls(Consumer<SourceResult<Acls>> done);
+}

@@ -1,0 +1,33 @@
+package io.dure.mirror.source;
+
+import io.dure.base.Endpoint;
+import io.dure.base.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The brokers and topics of a source cluster, as known to one of its brokers.
+ *
+ * @param topics by name. Topics that do not exist or that the mirror may not describe are omitted
+ */
+public record SourceMetadata(
+    String clusterId, Map<Integer, Endpoint> brokers, Map<String, Topic> topics) {
+
+  /**
+   * A topic of the source.
+   *
+   * @param id {@link TopicId#ZERO} if the source has no topic IDs
+   * @param leaders by partition index; empty for a partition without a leader
+   */
+  public record Topic(String name, TopicId id, boolean internal, List<Optional<Leader>> leaders) {}
+
+  /** The leader of a partition. */
+  public record Leader(Endpoint endpoint, int epoch) {}
+
+  public Optional<Leader> leader(SourcePartition partition) {
+    return Optional.ofNullable(topics.get(partition.topic()))
+        .filter(topic -> partition.index() >= 0 && partition.index() < topic.leaders().size())
+        .flatMap(topic -> topic.leaders().get(partition.index()));
+  }
+}

@@ -1,8 +1,0 @@
-package io.dure.share;
-
-/** The records from {@code first} to {@code last}, both inclusive, that a member has acquired. */
-public record AcquiredRange(long first, long last, int deliveryCount) {
-  public int records() {
-    return (int) (last - first + 1);
-  }
-}

@@ -1,6 +1,0 @@
-package io.dure.share;
-
-import io.dure.wire.WireError;
-
-/** The reason why an operation on a share-partition failed, as reported to the client. */
-public record ShareError(WireError error, String message) {}

@@ -1,0 +1,146 @@
+package io.dure.share.api;
+
+import io.dure.base.PartitionId;
+import io.dure.base.PrintableText;
+import io.dure.broker.admin.QueueRequests;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.Access;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.RequestContext;
+import io.dure.metadata.ClusterImage;
+import io.dure.rpc.AdminRequest.DescribeQueue;
+import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Describes share groups and redrives their records, for the command line and the console. */
+public final class QueueAdminRequests implements QueueRequests {
+  /** Longer than the leader's own timeout, so that the client receives the leader's error. */
+  public static final long REDRIVE_TIMEOUT_MS = 12_000;
+
+  private static final int MAX_AUDITED_OFFSETS = 20;
+
+  private final Cluster cluster;
+  private final QueueReports reports;
+  private final AuditTrail audit;
+
+  public QueueAdminRequests(Cluster cluster, QueueReports reports, AuditTrail audit) {
+    this.cluster = cluster;
+    this.reports = reports;
+    this.audit = audit;
+  }
+
+  @Override
+  public void describe(
+      DescribeQueue request,
+      RequestContext context,
+      Consumer<QueueReport> done,
+      Consumer<Denial> rejected) {
+    Access access = context.access();
+    Predicate<String> visible =
+        topic -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    Denial.of(access, AclOperation.DESCRIBE, ResourceType.GROUP, request.groupId())
+        .ifPresentOrElse(
+            rejected,
+            () -> reports.build(request.groupId(), visible, context.loop(), done, rejected));
+  }
+
+  @Override
+  public void redrive(
+      RedriveRecords request,
+      RequestContext context,
+      String actor,
+      Consumer<RedriveRecords.Response> done,
+      Consumer<Denial> rejected) {
+    ClusterImage image = cluster.image();
+    Optional<Denial> denial =
+        Denial.of(context.access(), AclOperation.READ, ResourceType.GROUP, request.groupId())
+            .or(() ->
+                Denial.of(context.access(), AclOperation.READ, ResourceType.TOPIC, request.topic()))
+            .or(() -> QueueReports.disabled(image));
+    if (denial.isPresent()) {
+      rejected.accept(denial.get());
+      return;
+    }
+    String name = PrintableText.escape(request.topic()) + "-" + request.partition();
+    Optional<PartitionId> partition =
+        image
+            .topic(request.topic())
+            .filter(it -> request.partition() >= 0 && request.partition() < it.partitions().size())
+            .map(it -> new PartitionId(it.id(), request.partition()));
+    if (partition.isEmpty()) {
+      rejected.accept(
+          new Denial(
+              WireError.UNKNOWN_TOPIC_OR_PARTITION, "Partition " + name + " does not exist."));
+      return;
+    }
+    Optional<Leadership> leader = cluster.leaderForClients(partition.get());
+    if (leader.isEmpty()) {
+      rejected.accept(
+          new Denial(
+              WireError.LEADER_NOT_AVAILABLE,
+              "Partition " + name + " has no leader. Try again shortly."));
+      return;
+    }
+    cluster
+        .requests()
+        .request(
+            leader.get().leader(),
+            new Redrive(new ShareKey(request.groupId(), partition.get()), request.offsets()),
+            cluster.nowMs() + REDRIVE_TIMEOUT_MS,
+            context.loop(),
+            response ->
+                failure(response, name)
+                    .ifPresentOrElse(
+                        rejected,
+                        () -> {
+                          var result =
+                              new RedriveRecords.Response(response.orElseThrow().redriven());
+                          audit.writeThen(actor, change(request, name), () -> done.accept(result));
+                        }));
+  }
+
+  private static Optional<Denial> failure(Optional<Redrive.Response> response, String partition) {
+    if (response.isEmpty()) {
+      return Optional.of(
+          new Denial(
+              WireError.REQUEST_TIMED_OUT,
+              "The leader of "
+                  + partition
+                  + " did not respond. The records may have been redriven."));
+    }
+    WireError error = WireError.of(response.get().errorCode());
+    return error == WireError.NONE
+        ? Optional.empty()
+        : Optional.of(
+            new Denial(error, response.get().message().orElseGet(() -> error.describe(null))));
+  }
+
+  private static String change(RedriveRecords request, String partition) {
+    List<Long> offsets = request.offsets();
+    String listed =
+        offsets.stream()
+            .limit(MAX_AUDITED_OFFSETS)
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "));
+    int more = offsets.size() - MAX_AUDITED_OFFSETS;
+    return "redrove %s at %s %s%s for share group %s"
+        .formatted(
+            partition,
+            offsets.size() == 1 ? "offset" : "offsets",
+            listed,
+            more > 0 ? " and " + more + " more" : "",
+            request.groupId());
+  }
+}

@@ -1,0 +1,237 @@
+package io.dure.share.api;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.PrintableText;
+import io.dure.broker.coordinator.Coordinators;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.CompletionCounter;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.InternalTopics;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.DescribePartitions;
+import io.dure.rpc.ShareRequest.ListSummaries;
+import io.dure.rpc.ShareStatus;
+import io.dure.rpc.ShareSummary;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.share.core.ShareDefaults;
+import io.dure.share.host.DeadLetterResumer;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Builds the report on a share group from the summaries of its coordinator and the state of its
+ * partitions' leaders. Works on any broker. Stateless.
+ */
+public final class QueueReports {
+  /** The timeout for the coordinator, including retries, and then for each leader. */
+  private static final long TIMEOUT_MS = 2_000;
+
+  private static final long RETRY_MS = 100;
+
+  private final Cluster cluster;
+  private final ShareDefaults defaults;
+
+  public QueueReports(Cluster cluster, ShareDefaults defaults) {
+    this.cluster = cluster;
+    this.defaults = defaults;
+  }
+
+  /** Returns the error for a cluster whose feature level does not allow share groups. */
+  static Optional<Denial> disabled(ClusterImage image) {
+    return FeatureLevel.SHARE_GROUPS
+        .rejection(image)
+        .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text));
+  }
+
+  /**
+   * Reports on the group's partitions in the selected topics. Must be called on {@code loop}, which
+   * also runs exactly one of the callbacks.
+   */
+  public void build(
+      String groupId,
+      Predicate<String> topics,
+      Loop loop,
+      Consumer<QueueReport> done,
+      Consumer<Denial> failed) {
+    disabled(cluster.image())
+        .ifPresentOrElse(
+            failed, () -> new Build(groupId, topics, loop, done, failed).askCoordinator());
+  }
+
+  private final class Build {
+    private final String groupId;
+    private final Predicate<String> topics;
+    private final Loop loop;
+    private final Consumer<QueueReport> done;
+    private final Consumer<Denial> failed;
+    private final long coordinatorDeadlineMs = cluster.nowMs() + TIMEOUT_MS;
+    private final List<QueueReport.Partition> partitions = new ArrayList<>();
+
+    Build(
+        String groupId,
+        Predicate<String> topics,
+        Loop loop,
+        Consumer<QueueReport> done,
+        Consumer<Denial> failed) {
+      this.groupId = groupId;
+      this.topics = topics;
+      this.loop = loop;
+      this.done = done;
+      this.failed = failed;
+    }
+
+    void askCoordinator() {
+      Optional<PartitionId> shard =
+          Coordinators.partitionFor(cluster.image(), InternalTopics.OFFSETS, groupId);
+      if (shard.isEmpty() && cluster.isCurrent()) {
+        onError(WireError.GROUP_ID_NOT_FOUND);
+        return;
+      }
+      Optional<NodeId> coordinator = shard.flatMap(QueueReports.this::leader);
+      if (coordinator.isEmpty()) {
+        onError(WireError.COORDINATOR_NOT_AVAILABLE);
+        return;
+      }
+      cluster
+          .requests()
+          .request(
+              coordinator.get(),
+              new ListSummaries(groupId),
+              coordinatorDeadlineMs,
+              loop,
+              this::onSummaries);
+    }
+
+    private void onSummaries(Optional<ListSummaries.Response> response) {
+      WireError error =
+          response
+              .map(it -> WireError.of(it.errorCode()))
+              .orElse(WireError.COORDINATOR_NOT_AVAILABLE);
+      if (error == WireError.NONE) {
+        askLeaders(response.orElseThrow().partitions());
+      } else {
+        onError(error);
+      }
+    }
+
+    private void onError(WireError error) {
+      if (error == WireError.GROUP_ID_NOT_FOUND || error == WireError.INVALID_GROUP_ID) {
+        failed.accept(
+            new Denial(
+                WireError.GROUP_ID_NOT_FOUND,
+                "Share group %s does not exist.".formatted(PrintableText.escape(groupId))));
+      } else if (cluster.nowMs() + RETRY_MS < coordinatorDeadlineMs) {
+        loop.schedule(RETRY_MS, this::askCoordinator);
+      } else {
+        failed.accept(
+            new Denial(error, "The group's coordinator is not available. Try again shortly."));
+      }
+    }
+
+    private void askLeaders(Map<PartitionId, Optional<ShareSummary>> stored) {
+      ClusterImage image = cluster.image();
+      Map<NodeId, List<Stored>> byLeader = new TreeMap<>();
+      stored.forEach((id, summary) -> {
+        Optional<String> topic = image.topic(id.topic()).map(TopicImage::name).filter(topics);
+        if (topic.isPresent()) {
+          var partition = new Stored(id, topic.get(), leader(id), summary);
+          partition
+              .leader()
+              .ifPresentOrElse(
+                  leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition),
+                  () -> add(partition, Optional.empty()));
+        }
+      });
+      var pending = new CompletionCounter(this::finish);
+      byLeader.forEach((leader, led) -> {
+        pending.open();
+        cluster
+            .requests()
+            .request(
+                leader,
+                new DescribePartitions(groupId, led.stream().map(Stored::id).toList()),
+                cluster.nowMs() + TIMEOUT_MS,
+                loop,
+                response -> {
+                  led.forEach(
+                      each -> add(each, response.map(it -> it.partitions().get(each.id()))));
+                  pending.close();
+                });
+      });
+      pending.close();
+    }
+
+    private void add(Stored stored, Optional<DescribePartitions.Partition> live) {
+      Optional<ShareStatus> status =
+          live.flatMap(DescribePartitions.Partition::status)
+              .or(() ->
+                  stored
+                      .summary()
+                      .map(it ->
+                          live.map(log -> withoutDeleted(stored.id(), it, log.logStart()))
+                              .orElse(it))
+                      .map(it -> new ShareStatus(it, 0, List.of(), Optional.empty())));
+      partitions.add(
+          new QueueReport.Partition(
+              stored.topic(),
+              stored.id().index(),
+              stored.leader(),
+              live.map(DescribePartitions.Partition::logEnd),
+              status,
+              live.flatMap(DescribePartitions.Partition::status).isPresent()));
+    }
+
+    /** Accounts for the records that were deleted while the share-partition was not loaded. */
+    private ShareSummary withoutDeleted(PartitionId id, ShareSummary stored, long logStart) {
+      if (logStart <= stored.start()) {
+        return stored;
+      }
+      if (logStart < stored.end()) {
+        // Only the leader can determine which pending records are affected, for the next report.
+        DeadLetterResumer.resume(cluster, new ShareKey(groupId, id), loop);
+        return stored;
+      }
+      long deleted = stored.deleted() + stored.lag(logStart) - stored.archiving();
+      return new ShareSummary(
+          logStart,
+          logStart,
+          stored.archiving(),
+          0,
+          stored.archiving(),
+          Optional.empty(),
+          stored.failed(),
+          deleted);
+    }
+
+    private void finish() {
+      partitions.sort(
+          Comparator.comparing(QueueReport.Partition::topic)
+              .thenComparingInt(QueueReport.Partition::index));
+      Optional<String> deadLetterTopic =
+          defaults.forGroup(cluster.image(), groupId).deadLetterTopic();
+      done.accept(
+          new QueueReport(groupId, List.copyOf(partitions), deadLetterTopic, cluster.wallMs()));
+    }
+  }
+
+  /** A partition as its coordinator lists it. */
+  private record Stored(
+      PartitionId id, String topic, Optional<NodeId> leader, Optional<ShareSummary> summary) {}
+
+  private Optional<NodeId> leader(PartitionId partition) {
+    return cluster.leaderForClients(partition).map(Leadership::leader);
+  }
+}

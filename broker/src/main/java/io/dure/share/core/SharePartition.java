@@ -1,0 +1,276 @@
+package io.dure.share.core;
+
+import io.dure.base.Moment;
+import io.dure.rpc.SharePage;
+import io.dure.rpc.ShareStatus;
+import io.dure.rpc.ShareSummary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state machine of one partition for one share group. Its inputs are the scanned log ({@link
+ * #window}), the requests of members, and time. Confined to the partition's event loop.
+ *
+ * <p>Decisions take effect in memory at once. The host must store the {@linkplain #takeChanges
+ * changes} before it reveals a decision: before it confirms an acknowledgement, sends acquired
+ * records or writes a dead letter. If another owner has taken over, the host discards the instance.
+ */
+public final class SharePartition {
+  private final Window window;
+  private final PendingRecords records;
+  private final Locks locks;
+  private ShareSettings settings;
+  private long failed;
+
+  /**
+   * Restores stored state. All pages count as changed, so the first write replaces the remains of
+   * an interrupted write.
+   *
+   * @param pages in ascending order
+   * @param seed a random number
+   * @throws io.dure.codec.MalformedData if a page is invalid
+   */
+  public SharePartition(
+      ShareSettings settings, ShareSummary summary, List<SharePage> pages, long seed) {
+    this.settings = settings;
+    this.records = PageCodec.decode(summary, pages);
+    this.window = new Window(summary, records, seed);
+    this.locks = new Locks(records);
+    this.failed = summary.failed();
+  }
+
+  public Window window() {
+    return window;
+  }
+
+  public ShareSettings settings() {
+    return settings;
+  }
+
+  public void configure(ShareSettings changed) {
+    if (changed.keyOrder() != settings.keyOrder()
+        || changed.readCommitted() != settings.readCommitted()) {
+      window.restartScan();
+    }
+    settings = changed;
+  }
+
+  /** Ends the locks that have expired, and makes the records available that are due. */
+  public void onTime(Moment now) {
+    window.setTime(now.wallMs());
+    locks.expired(now.nowMs()).forEach(record -> failWithDelay(record, now));
+  }
+
+  // ---- acquisition
+
+  /** Returns whether a fetch would acquire a record. */
+  public boolean canDeliver() {
+    return records.counts.available > 0 && freeLocks() > 0;
+  }
+
+  public boolean hasLocks() {
+    return records.counts.acquired > 0;
+  }
+
+  private int freeLocks() {
+    return settings.maxLocks() - records.counts.acquired;
+  }
+
+  /**
+   * Returns whether a fetch of {@code maxRecords} would benefit from scanning more of the log. With
+   * key order, further records are mostly blocked, so the scan goes beyond the lock limit only if
+   * no record is available.
+   */
+  public boolean needsRecords(int maxRecords) {
+    StateCounts counts = records.counts;
+    return settings.keyOrder()
+        ? freeLocks() > 0 && (counts.available == 0 || counts.pending < settings.maxLocks())
+        : counts.available < Math.min(maxRecords, freeLocks());
+  }
+
+  /**
+   * Starts an acquisition. With key order a member gets at most its share of the keys, because the
+   * others could not receive any record of the keys that it holds.
+   *
+   * @param isExact whether {@code maxRecords} applies within a batch
+   * @param members the number of members that fetch from the partition
+   */
+  public Selection select(int maxRecords, boolean isExact, int rangeRecords, int members) {
+    int limit = Math.min(maxRecords, freeLocks());
+    if (settings.keyOrder()) {
+      int keys = records.counts.available + records.counts.acquired;
+      limit = Math.min(limit, Math.ceilDiv(keys, members));
+    }
+    boolean completesBatch = !isExact && !settings.keyOrder();
+    return new Selection(window, settings.deliveryLimit(), limit, completesBatch, rangeRecords);
+  }
+
+  /** Locks the records of a selection that is not empty. */
+  public Lock acquire(String memberId, Selection selection, Moment now) {
+    selection.records.forEach(record -> record.setLastDeliverySize(selection.records.size()));
+    return locks.lock(memberId, selection.records, now.nowMs() + settings.lockMs());
+  }
+
+  /** Unlocks records that were never sent, without counting a delivery. */
+  public void abandon(Lock lock) {
+    for (PendingRecord record : locks.recordsOf(lock)) {
+      locks.unlock(record);
+      window.requeue(record);
+    }
+  }
+
+  // ---- acknowledgement
+
+  /** Applies all acknowledgements, or none if it returns an error. */
+  public Optional<ShareError> acknowledge(String memberId, List<Acknowledgement> all, Moment now) {
+    Optional<ShareError> rejection = AcknowledgementRules.rejection(window, memberId, all);
+    if (rejection.isPresent()) {
+      return rejection;
+    }
+    List<PendingRecord> renewed = new ArrayList<>();
+    for (Acknowledgement each : all) {
+      records.forEach(
+          each.first(),
+          each.last() + 1,
+          record -> {
+            switch (each.typeOf(record.offset())) {
+              case ACCEPT -> {
+                locks.unlock(record);
+                window.complete(record);
+              }
+              case GAP -> {
+                locks.unlock(record);
+                window.completeAsDeleted(record);
+              }
+              case RELEASE -> failWithDelay(record, now);
+              case REJECT -> {
+                if (countFailure(record)) {
+                  archive(record, RecordState.REJECTED);
+                }
+              }
+              case RENEW -> renewed.add(record);
+            }
+          });
+    }
+    if (!renewed.isEmpty()) {
+      locks.lock(memberId, renewed, now.nowMs() + settings.lockMs());
+    }
+    return Optional.empty();
+  }
+
+  /** Makes the records of a member that has gone available without a delay. */
+  public void release(String memberId) {
+    locks.heldBy(memberId).forEach(record -> fail(record, 0));
+  }
+
+  private void failWithDelay(PendingRecord record, Moment now) {
+    long delayMs = Math.min(settings.retryDelayMs(record.failures() + 1), Long.MAX_VALUE / 4);
+    fail(record, delayMs == 0 ? 0 : now.wallMs() + delayMs);
+  }
+
+  private void fail(PendingRecord record, long dueMs) {
+    if (!countFailure(record)) {
+      return;
+    }
+    if (record.failures() >= settings.deliveryLimit()) {
+      archive(record, RecordState.EXHAUSTED);
+    } else {
+      record.setDueMs(dueMs);
+      window.requeue(record);
+    }
+  }
+
+  /** Ends a delivery. Returns false for a transaction marker, which is complete in any case. */
+  private boolean countFailure(PendingRecord record) {
+    locks.unlock(record);
+    if (record.is(PendingRecord.Flag.MARKER)) {
+      window.complete(record);
+      return false;
+    }
+    record.setFailures(record.failures() + 1);
+    return true;
+  }
+
+  // ---- dead letters
+
+  private void archive(PendingRecord record, RecordState reason) {
+    failed++;
+    if (settings.deadLetterTopic().isPresent()) {
+      record.setState(reason);
+    } else {
+      window.complete(record);
+    }
+  }
+
+  public boolean hasDeadLetters() {
+    return records.counts.archiving > 0;
+  }
+
+  /** Returns the first dead letters that are not committed yet. */
+  public List<DeadLetter> deadLetters(int max) {
+    List<DeadLetter> letters = new ArrayList<>();
+    PendingRecord next = records.nextArchiving(0);
+    while (next != null && letters.size() < max) {
+      letters.add(
+          new DeadLetter(next.offset(), next.failures(), next.state() == RecordState.REJECTED));
+      next = records.nextArchiving(next.offset() + 1);
+    }
+    return letters;
+  }
+
+  /** Archives records whose dead letters are committed, or are no longer wanted. */
+  public void archive(List<DeadLetter> letters) {
+    letters.forEach(letter -> window.complete(records.get(letter.offset())));
+  }
+
+  /** Makes completed offsets pending again, and returns how many were not pending before. */
+  public int redrive(List<Long> offsets) {
+    int reopened = 0;
+    for (long offset : offsets) {
+      reopened += window.reopen(offset) ? 1 : 0;
+    }
+    if (reopened > 0) {
+      window.restartScan();
+    }
+    return reopened;
+  }
+
+  // ---- state
+
+  /** Returns whether a page has changed since the last call of {@link #takeChanges}. */
+  public boolean hasChanges() {
+    return records.isDirty();
+  }
+
+  /** Returns the changed pages, which must be stored in this order, before the summary. */
+  public List<SharePage> takeChanges() {
+    return records.takeChanges();
+  }
+
+  public ShareSummary summary() {
+    StateCounts counts = records.counts;
+    return new ShareSummary(
+        window.start(),
+        window.end(),
+        counts.pending,
+        counts.delayed,
+        counts.archiving,
+        counts.delayed > 0 ? Optional.of(records.nextDueMs()) : Optional.empty(),
+        failed,
+        window.deleted());
+  }
+
+  public ShareStatus status(Moment now, Optional<String> problem) {
+    return new ShareStatus(summary(), records.counts.blocked, locks.holders(now.nowMs()), problem);
+  }
+
+  public int pendingRecords() {
+    return records.counts.pending;
+  }
+
+  /** Returns the estimated heap size. */
+  public long sizeBytes() {
+    return window.sizeBytes();
+  }
+}

@@ -1,0 +1,197 @@
+package io.dure.share.host;
+
+import io.dure.base.DiskException;
+import io.dure.base.PartitionId;
+import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.topic.CreateTopicsApi;
+import io.dure.config.TopicKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ShareTopics;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.share.core.DeadLetter;
+import io.dure.share.core.SharePartition;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the dead letters of a share-partition, one batch at a time. A record's failure is
+ * committed first, then its dead letter, and only then is the record archived. Failures are retried
+ * without a limit, so a dead letter may be written twice but is never lost. Confined to the
+ * partition's event loop.
+ */
+final class DeadLetterWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+  static final int APPEND_TIMEOUT_MS = 5_000;
+
+  private static final int MAX_LETTERS = 1_000;
+  private static final int MAX_BACKOFF_MS = 1_000;
+
+  /** A failure is reported once it has lasted this long, which an election does not. */
+  private static final int REPORT_AFTER_MS = 2_000;
+
+  private record Failure(long sinceMs, long retryMs) {}
+
+  private final ShareServices services;
+  private final ShareKey key;
+  private final SharePartition core;
+  private final StateWriter writer;
+  private final Runnable onArchived;
+  private Optional<Failure> failure = Optional.empty();
+  private Optional<String> problem = Optional.empty();
+  private boolean isWriting;
+
+  DeadLetterWriter(
+      ShareServices services,
+      ShareKey key,
+      SharePartition core,
+      StateWriter writer,
+      Runnable onArchived) {
+    this.services = services;
+    this.key = key;
+    this.core = core;
+    this.writer = writer;
+    this.onArchived = onArchived;
+  }
+
+  /** Returns why dead letters cannot be written. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  /** Starts writing the next batch, unless one is in flight or a retry is not due yet. */
+  void writeNext() {
+    if (isWriting
+        || !core.hasDeadLetters()
+        || failure.filter(it -> services.clock().nowMs() < it.retryMs()).isPresent()) {
+      return;
+    }
+    isWriting = true;
+    List<DeadLetter> letters = core.deadLetters(MAX_LETTERS);
+    writer.confirm(result -> {
+      if (result != StateWriter.Result.COMMITTED) {
+        isWriting = false;
+      } else if (core.settings().deadLetterTopic().isPresent()) {
+        write(letters, core.settings().deadLetterTopic().get());
+      } else {
+        archive(letters);
+      }
+    });
+  }
+
+  private void write(List<DeadLetter> letters, String name) {
+    ClusterImage image = services.cluster().image();
+    Optional<TopicImage> target = image.topic(name).filter(it -> !it.partitions().isEmpty());
+    if (target.isEmpty() && services.defaults().createsDeadLetterTopic(image, name)) {
+      create(name);
+      return;
+    }
+    Optional<String> unusable = services.defaults().deadLetterProblem(image, name);
+    Optional<TopicImage> source = image.topic(key.partition().topic());
+    Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
+    if (unusable.isPresent() || target.isEmpty() || source.isEmpty() || log.isEmpty()) {
+      fail(unusable.orElse("A partition is not available."));
+      return;
+    }
+    int maxBytes = services.settingsOf(image, target.get()).get(TopicKeys.MAX_MESSAGE_BYTES);
+    var batch =
+        new DeadLetterBatch(key, source.get().name(), letters, maxBytes, services.now().wallMs());
+    ByteBuffer bytes;
+    try {
+      bytes =
+          core.settings().copiesRecord() ? batch.withRecords(log.get()) : batch.withoutRecords();
+    } catch (DiskException e) {
+      fail("The records cannot be read: " + e.getMessage());
+      return;
+    }
+    append(target.get(), bytes, batch.letters());
+  }
+
+  private void append(TopicImage topic, ByteBuffer batch, List<DeadLetter> letters) {
+    var partition =
+        new PartitionId(topic.id(), key.partition().index() % topic.partitions().size());
+    String name = topic.name() + "-" + partition.index();
+    Optional<Leadership> leader = services.cluster().leaderForClients(partition);
+    if (leader.isEmpty()) {
+      fail("Partition " + name + " has no leader.");
+      return;
+    }
+    services
+        .cluster()
+        .requests()
+        .request(
+            leader.get().leader(),
+            new ShareRequest.AppendDeadLetters(partition, batch),
+            services.clock().nowMs() + APPEND_TIMEOUT_MS + ShareServices.REQUEST_TIMEOUT_MS,
+            services.loop(),
+            (Optional<PeerRequest.Outcome> outcome) -> {
+              if (outcome.isPresent() && outcome.get().errorCode() == WireError.NONE.code()) {
+                archive(letters);
+              } else {
+                String reason = outcome.flatMap(it -> it.message()).orElse("no response");
+                fail("The append to " + name + " failed: " + reason + ".");
+              }
+            });
+  }
+
+  private void create(String name) {
+    var topic =
+        new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
+    ShareTopics.DEAD_LETTER_SETTINGS.forEach((setting, value) ->
+        topic.configs().add(new CreatableTopicConfig().setName(setting).setValue(value)));
+    var request = new CreateTopicsRequestData().setTimeoutMs(APPEND_TIMEOUT_MS);
+    request.topics().add(topic);
+    new ControllerForwarder(services.cluster())
+        .forward(
+            new CreateTopicsApi(services.rng()),
+            request,
+            ApiKeys.CREATE_TOPICS.latestVersion(),
+            "",
+            services.loop(),
+            response -> {
+              var result = response.topics().iterator().next();
+              if (result.errorCode() == WireError.NONE.code()) {
+                isWriting = false;
+              } else {
+                fail("Topic " + name + " cannot be created: " + result.errorMessage());
+              }
+            });
+  }
+
+  private void archive(List<DeadLetter> letters) {
+    isWriting = false;
+    failure = Optional.empty();
+    problem = Optional.empty();
+    core.archive(letters);
+    writer.write();
+    onArchived.run();
+  }
+
+  private void fail(String reason) {
+    isWriting = false;
+    long nowMs = services.clock().nowMs();
+    long sinceMs = failure.map(Failure::sinceMs).orElse(nowMs);
+    long backoffMs = Math.clamp(nowMs - sinceMs, ShareServices.RETRY_MS, MAX_BACKOFF_MS);
+    failure = Optional.of(new Failure(sinceMs, nowMs + backoffMs));
+    if (nowMs - sinceMs >= REPORT_AFTER_MS) {
+      String text = "Dead letters cannot be written, and their records remain pending. " + reason;
+      if (problem.isEmpty()) {
+        LOG.warn("{}: {}", services.nameOf(key), text);
+      }
+      problem = Optional.of(text);
+    }
+  }
+}

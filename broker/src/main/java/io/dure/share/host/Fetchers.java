@@ -1,0 +1,67 @@
+package io.dure.share.host;
+
+import io.dure.runtime.loop.Loop;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The members that fetch from a share-partition, and their waiting fetches. Their number is limited
+ * by that of share sessions. Confined to the partition's event loop.
+ */
+final class Fetchers {
+  /** The time after its last fetch at which a member without a waiting fetch is forgotten. */
+  private static final int IDLE_MS = 60_000;
+
+  /**
+   * @param minLogEnd the high watermark from which another attempt may succeed
+   */
+  private record Waiter(Loop caller, Runnable onAvailable, long minLogEnd) {}
+
+  private final Map<String, Long> lastFetchMs = new HashMap<>();
+  private final Map<String, Waiter> waiters = new LinkedHashMap<>();
+
+  /** Records a fetch, and returns whether it is the member's first. */
+  boolean onFetch(String memberId, long nowMs) {
+    waiters.remove(memberId);
+    return lastFetchMs.put(memberId, nowMs) == null;
+  }
+
+  void await(Deliveries.Demand demand, Loop caller, long minLogEnd) {
+    waiters.put(demand.memberId(), new Waiter(caller, demand.onAvailable(), minLogEnd));
+  }
+
+  void remove(String memberId) {
+    lastFetchMs.remove(memberId);
+    waiters.remove(memberId);
+  }
+
+  void removeIdle(long nowMs) {
+    lastFetchMs.values().removeIf(lastMs -> nowMs - lastMs > IDLE_MS);
+    waiters.keySet().retainAll(lastFetchMs.keySet());
+  }
+
+  int count() {
+    return lastFetchMs.size();
+  }
+
+  boolean hasWaiters() {
+    return !waiters.isEmpty();
+  }
+
+  /** Wakes the fetches that may succeed with this high watermark, the longest waiting first. */
+  void wake(long logEnd) {
+    var each = waiters.values().iterator();
+    while (each.hasNext()) {
+      Waiter waiter = each.next();
+      if (waiter.minLogEnd() <= logEnd) {
+        each.remove();
+        waiter.caller().execute(waiter.onAvailable());
+      }
+    }
+  }
+
+  void wakeAll() {
+    wake(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,239 @@
+package io.dure.share.host;
+
+import io.dure.base.DiskException;
+import io.dure.base.Identity;
+import io.dure.base.Moment;
+import io.dure.log.segment.LogSlice;
+import io.dure.metadata.ClusterImage;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.rpc.ShareStatus;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.share.core.Acknowledgement;
+import io.dure.share.core.DeliveryTime;
+import io.dure.share.core.Lock;
+import io.dure.share.core.Selection;
+import io.dure.share.core.ShareError;
+import io.dure.share.core.SharePartition;
+import io.dure.share.host.Deliveries.Acquisition;
+import io.dure.share.host.Deliveries.Demand;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A share-partition that this leader owns. It passes requests to the core, and reveals the results
+ * once they are committed. Confined to the partition's event loop.
+ */
+final class LoadedPartition {
+  static final ShareError NOT_OWNER =
+      new ShareError(
+          WireError.NOT_LEADER_OR_FOLLOWER,
+          "The leader of the partition has changed, or the group's offsets have been reset.");
+
+  static final ShareError TIMED_OUT =
+      new ShareError(WireError.REQUEST_TIMED_OUT, "Timed out waiting for the group's coordinator.");
+
+  private final ShareServices services;
+  private final ShareKey key;
+  private final SharePartition core;
+  private final Fetchers fetchers;
+  private final StateWriter writer;
+  private final WindowFeed feed;
+  private final DeadLetterWriter deadLetters;
+  private ClusterImage configuredFrom = ClusterImage.EMPTY;
+  private boolean isClosed;
+
+  LoadedPartition(
+      ShareServices services,
+      ShareKey key,
+      SharePartition core,
+      long owner,
+      Fetchers fetchers,
+      Runnable onFenced) {
+    this.services = services;
+    this.key = key;
+    this.core = core;
+    this.fetchers = fetchers;
+    this.writer = new StateWriter(services, key, owner, core, onFenced);
+    this.feed = new WindowFeed(services, key, core, writer, this::proceed);
+    this.deadLetters = new DeadLetterWriter(services, key, core, writer, this::proceed);
+    writer.write();
+  }
+
+  /** Updates the core's settings, time and log start offset. Returns the log if it is readable. */
+  private Optional<LeaderLog> refresh(Moment now) {
+    ClusterImage image = services.cluster().image();
+    if (!Identity.same(image, configuredFrom)) {
+      configuredFrom = image;
+      core.configure(services.defaults().forGroup(image, key.groupId()));
+      image
+          .topic(key.partition().topic())
+          .ifPresent(
+              it -> feed.setReadsTimes(DeliveryTime.isEnabled(services.settingsOf(image, it))));
+    }
+    core.onTime(now);
+    Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
+    log.ifPresent(it -> core.window().onLogStart(it.startOffset()));
+    return log;
+  }
+
+  /** Does the work that a change has made possible: scanning, waking fetches, dead letters. */
+  private void proceed() {
+    if (isClosed) {
+      return;
+    }
+    Optional<LeaderLog> log = refresh(services.now());
+    if (log.isEmpty()) {
+      return;
+    }
+    deadLetters.writeNext();
+    if (fetchers.hasWaiters() || core.window().isRescanning()) {
+      try {
+        feed.scan(log.get(), 1);
+      } catch (DiskException e) {
+        fetchers.wakeAll(); // their next attempt returns the error
+        return;
+      }
+      if (core.canDeliver()) {
+        fetchers.wake(log.get().highWatermark());
+      }
+      if (core.window().isRescanning() || (fetchers.hasWaiters() && feed.needsScan(1))) {
+        feed.awaitRecords();
+      }
+    }
+  }
+
+  Acquisition acquire(Demand demand, Loop caller) {
+    Moment now = services.now();
+    Optional<LeaderLog> log = refresh(now);
+    long minLogEnd = 0;
+    if (log.isPresent()) {
+      try {
+        feed.scan(log.get(), demand.maxRecords());
+        Selection selection =
+            core.select(
+                demand.maxRecords(), demand.isExact(), demand.rangeRecords(), fetchers.count());
+        if (core.canDeliver()
+            && demand.minBytes() > 1
+            && !SelectedBatches.hasBytes(selection, log.get(), demand.minBytes())) {
+          minLogEnd = log.get().highWatermark() + 1;
+        } else {
+          List<LogSlice> batches = SelectedBatches.fill(selection, log.get(), demand.maxBytes());
+          if (!batches.isEmpty()) {
+            Lock lock = core.acquire(demand.memberId(), selection, now);
+            return new Acquisition.Records(batches, selection.ranges(), grant(lock));
+          }
+        }
+      } catch (DiskException e) {
+        return new Acquisition.Failed(
+            new ShareError(WireError.KAFKA_STORAGE_ERROR, "The partition's log cannot be read."));
+      }
+    }
+    fetchers.await(demand, caller, minLogEnd);
+    if (log.isPresent() && feed.needsScan(1)) {
+      feed.awaitRecords();
+    }
+    return new Acquisition.None();
+  }
+
+  private PendingGrant grant(Lock lock) {
+    var grant =
+        new PendingGrant(
+            services.loop(),
+            lock,
+            () -> {
+              core.abandon(lock);
+              proceed();
+            });
+    writer.confirm(grant::onWritten);
+    return grant;
+  }
+
+  void acknowledge(
+      String memberId,
+      List<Acknowledgement> acknowledgements,
+      Consumer<Optional<ShareError>> done) {
+    Moment now = services.now();
+    refresh(now);
+    Optional<ShareError> rejection = core.acknowledge(memberId, acknowledgements, now);
+    if (rejection.isPresent()) {
+      done.accept(rejection);
+    } else {
+      writer.confirm(result -> done.accept(errorOf(result)));
+      proceed();
+    }
+  }
+
+  private static Optional<ShareError> errorOf(StateWriter.Result result) {
+    return switch (result) {
+      case COMMITTED -> Optional.empty();
+      case TIMED_OUT -> Optional.of(TIMED_OUT);
+      case FENCED -> Optional.of(NOT_OWNER);
+    };
+  }
+
+  void release(String memberId) {
+    core.release(memberId);
+    proceed();
+  }
+
+  void redrive(List<Long> offsets, Consumer<Redrive.Response> done) {
+    Optional<ShareError> rejection =
+        refresh(services.now()).map(log -> outOfRange(offsets, log)).orElse(Optional.of(NOT_OWNER));
+    if (rejection.isPresent()) {
+      done.accept(rejected(rejection.get()));
+      return;
+    }
+    int redriven = core.redrive(offsets);
+    var response = new Redrive.Response(WireError.NONE.code(), Optional.empty(), redriven);
+    writer.confirm(
+        result -> done.accept(errorOf(result).map(LoadedPartition::rejected).orElse(response)));
+    proceed();
+  }
+
+  private static Optional<ShareError> outOfRange(List<Long> offsets, LeaderLog log) {
+    return offsets.stream()
+        .filter(offset -> offset < log.startOffset() || offset >= log.highWatermark())
+        .findFirst()
+        .map(offset ->
+            new ShareError(
+                WireError.OFFSET_OUT_OF_RANGE,
+                "Offset %d is not in the partition, which starts at offset %d and ends before %d."
+                    .formatted(offset, log.startOffset(), log.highWatermark())));
+  }
+
+  static Redrive.Response rejected(ShareError error) {
+    return new Redrive.Response(error.error().code(), Optional.of(error.message()), 0);
+  }
+
+  /** Checks whether an operator has reset or deleted the state, and then runs {@code done}. */
+  void verify(Consumer<Boolean> done) {
+    writer.verify(done);
+  }
+
+  ShareStatus status() {
+    Moment now = services.now();
+    Optional<LeaderLog> log = refresh(now);
+    return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)));
+  }
+
+  void onTick(long nowMs) {
+    proceed();
+    services.partitions().leaderLog(key.partition()).ifPresent(log -> feed.onTick(log, nowMs));
+    writer.onTick(nowMs);
+  }
+
+  /** Returns whether the share-partition can be unloaded without losing or delaying anything. */
+  boolean isAtRest() {
+    return !core.hasDeadLetters() && !core.hasLocks() && writer.isStored();
+  }
+
+  void close() {
+    isClosed = true;
+    writer.close();
+    feed.close();
+  }
+}

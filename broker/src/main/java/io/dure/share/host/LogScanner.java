@@ -1,0 +1,119 @@
+package io.dure.share.host;
+
+import io.dure.log.format.LogRecord;
+import io.dure.log.format.RecordWalk;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.share.core.DeliveryTime;
+import io.dure.share.core.SharePartition;
+import io.dure.share.core.Window;
+import io.dure.share.host.BatchIterator.Batch;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One step of the scan that tells a share-partition which offsets hold records. A batch is decoded
+ * only for its keys, for its delivery times, or if compaction has removed some of its records.
+ */
+final class LogScanner implements RecordWalk.Reader {
+  /** A step ends at the next batch boundary after this many records, to yield the event loop. */
+  private static final int STEP_RECORDS = 4_096;
+
+  private static final int STEP_BYTES = 2 << 20;
+
+  /** A step ends within a batch after this many records, since a header can claim any number. */
+  private static final int MAX_RECORDS = 32_768;
+
+  private final Window window;
+  private final Isolation isolation;
+  private final boolean readsKeys;
+  private final boolean readsTimes;
+  private int records;
+  private long decodedBytes;
+
+  LogScanner(SharePartition core, boolean readsTimes) {
+    this.window = core.window();
+    this.isolation = isolationOf(core);
+    this.readsKeys = core.settings().keyOrder();
+    this.readsTimes = readsTimes;
+  }
+
+  static Isolation isolationOf(SharePartition core) {
+    return core.settings().readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+  }
+
+  /** Scans batches while {@code isNeeded}, up to the limits of a step or the end of the log. */
+  void run(LeaderLog log, BooleanSupplier isNeeded) {
+    var batches = new BatchIterator(log, isolation);
+    while (records < STEP_RECORDS && decodedBytes < STEP_BYTES && isNeeded.getAsBoolean()) {
+      long from = window.scanOffset();
+      Optional<Batch> batch =
+          from < log.visibleEnd(isolation) ? batches.seek(from) : Optional.empty();
+      if (batch.isEmpty()) {
+        return;
+      }
+      scan(batch.get(), from);
+    }
+  }
+
+  private void scan(Batch batch, long from) {
+    long first = batch.slice().from();
+    long end = batch.slice().end();
+    records++;
+    window.onNoRecords(first, true);
+    if (batch.isAborted() || batch.records() == 0) {
+      window.onNoRecords(end, !batch.isAborted());
+      return;
+    }
+    if (batch.isMarker()) {
+      window.onMarker(first);
+    } else if (readsKeys || readsTimes || batch.records() != end - first) {
+      decodedBytes += batch.slice().sizeBytes();
+      RecordWalk.walkBounded(batch.read(), from, this);
+    } else {
+      addAll(first, end);
+    }
+    if (records < MAX_RECORDS) {
+      window.onNoRecords(end, true);
+    }
+  }
+
+  @Override
+  public boolean record(LogRecord record) {
+    decodedBytes += record.contentBytes();
+    if (record.offset() >= window.scanOffset()) {
+      records++;
+      window.onRecord(
+          record.offset(),
+          readsKeys ? record.key() : Optional.empty(),
+          readsTimes ? deliveryTimeMs(record) : 0);
+    }
+    return records < MAX_RECORDS;
+  }
+
+  /** Records that the broker cannot decode are delivered without a key and without a delay. */
+  @Override
+  public boolean unreadable(long from, long to) {
+    decodedBytes += STEP_BYTES; // the attempt may have been expensive
+    addAll(from, to);
+    return false;
+  }
+
+  private void addAll(long from, long to) {
+    long offset = Math.max(from, window.scanOffset());
+    while (offset < to && records < MAX_RECORDS) {
+      window.onRecord(offset, Optional.empty(), 0);
+      records++;
+      offset = window.scanOffset();
+    }
+  }
+
+  private static long deliveryTimeMs(LogRecord record) {
+    for (LogRecord.Header header : record.headers().reversed()) {
+      if (header.key().equals(DeliveryTime.HEADER)) {
+        return header.value().map(value -> DeliveryTime.parse(value).orElse(0)).orElse(0L);
+      }
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,183 @@
+package io.dure.share.host;
+
+import io.dure.rpc.ShareKey;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.share.core.ShareError;
+import io.dure.share.core.SharePartition;
+import io.dure.share.host.Deliveries.Acquisition;
+import io.dure.share.host.Deliveries.Demand;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The life cycle of a share-partition on the leader of its partition. It is loaded while it is in
+ * use. Confined to the partition's event loop.
+ *
+ * <pre>
+ *   Unloaded ── used ─▶ Loading ─▶ Loaded ── fenced ─▶ Unloaded
+ *      ▲──── failed ──────┘
+ *   any ── idle, or another leader ─▶ Closed
+ * </pre>
+ */
+final class SharePartitionHost implements StateLoader.Listener {
+  /** The time after its last use at which a share-partition is unloaded. */
+  private static final int IDLE_MS = 30_000;
+
+  /** The time for which clients receive the error of a failed load before it is repeated. */
+  private static final int ERROR_MS = 200;
+
+  private static final int LOAD_TIMEOUT_MS = 8_000;
+
+  private sealed interface State {
+    /**
+     * @param error why the last load failed, if that is not temporary
+     */
+    record Unloaded(long retryMs, Optional<ShareError> error) implements State {}
+
+    record Loading() implements State {}
+
+    record Loaded(LoadedPartition partition) implements State {}
+
+    record Closed() implements State {}
+  }
+
+  private record Task(long deadlineMs, Consumer<LoadedPartition> run, Consumer<ShareError> fail) {}
+
+  private static final State UNLOADED = new State.Unloaded(Long.MIN_VALUE, Optional.empty());
+
+  private final ShareServices services;
+  private final ShareKey key;
+  private final Fetchers fetchers = new Fetchers();
+
+  /** The requests of other nodes that wait for the load, each within its limit of requests. */
+  private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+
+  private State state = UNLOADED;
+  private long lastUseMs;
+
+  SharePartitionHost(ShareServices services, ShareKey key) {
+    this.services = services;
+    this.key = key;
+  }
+
+  Optional<LoadedPartition> loaded() {
+    return state instanceof State.Loaded(LoadedPartition partition)
+        ? Optional.of(partition)
+        : Optional.empty();
+  }
+
+  Acquisition acquire(Demand demand, Loop caller) {
+    boolean isNew = fetchers.onFetch(demand.memberId(), services.clock().nowMs());
+    use();
+    if (state instanceof State.Loaded(LoadedPartition partition)) {
+      if (isNew) {
+        // Offsets can be reset only while the group is empty, so that may just have happened.
+        partition.verify(_ -> {});
+      }
+      return partition.acquire(demand, caller);
+    }
+    if (state instanceof State.Unloaded unloaded && unloaded.error().isPresent()) {
+      return new Acquisition.Failed(unloaded.error().get());
+    }
+    fetchers.await(demand, caller, 0);
+    return new Acquisition.None();
+  }
+
+  void release(String memberId) {
+    fetchers.remove(memberId);
+    loaded().ifPresent(partition -> partition.release(memberId));
+  }
+
+  /** Loads the share-partition if necessary. Exactly one of the callbacks runs. */
+  void whenLoaded(Consumer<LoadedPartition> run, Consumer<ShareError> fail) {
+    use();
+    loaded()
+        .ifPresentOrElse(run, () -> tasks.add(new Task(lastUseMs + LOAD_TIMEOUT_MS, run, fail)));
+  }
+
+  private void use() {
+    lastUseMs = services.clock().nowMs();
+    loadIfDue();
+  }
+
+  private void loadIfDue() {
+    if (state instanceof State.Unloaded unloaded
+        && services.clock().nowMs() >= unloaded.retryMs()) {
+      Optional<Leadership> leader = services.cluster().leaderForClients(key.partition());
+      if (leader.isPresent() && services.partitions().leaderLog(key.partition()).isPresent()) {
+        state = new State.Loading();
+        new StateLoader(services, key, this).start(leader.get().epoch());
+      }
+    }
+  }
+
+  @Override
+  public void onLoaded(SharePartition core, long owner) {
+    if (state instanceof State.Loading) {
+      var partition =
+          new LoadedPartition(services, key, core, owner, fetchers, () -> unload(UNLOADED));
+      state = new State.Loaded(partition);
+      while (!tasks.isEmpty()) {
+        tasks.removeFirst().run().accept(partition);
+      }
+      fetchers.wakeAll();
+    }
+  }
+
+  @Override
+  public void onLoadFailed(Optional<ShareError> error) {
+    if (state instanceof State.Loading) {
+      long delayMs = error.isPresent() ? ERROR_MS : ShareServices.RETRY_MS;
+      state = new State.Unloaded(services.clock().nowMs() + delayMs, error);
+      if (error.isPresent()) {
+        failTasks(Long.MAX_VALUE, error.get());
+        fetchers.wakeAll();
+      }
+    }
+  }
+
+  private void failTasks(long nowMs, ShareError error) {
+    while (!tasks.isEmpty() && tasks.getFirst().deadlineMs() <= nowMs) {
+      tasks.removeFirst().fail().accept(error);
+    }
+  }
+
+  private void unload(State next) {
+    Optional<LoadedPartition> partition = loaded();
+    state = next;
+    partition.ifPresent(LoadedPartition::close);
+    fetchers.wakeAll();
+  }
+
+  /** Returns false if the host has closed. */
+  boolean onTick(long nowMs) {
+    fetchers.removeIdle(nowMs);
+    failTasks(nowMs, LoadedPartition.TIMED_OUT);
+    boolean isIdle =
+        fetchers.count() == 0
+            && nowMs - lastUseMs > IDLE_MS
+            && loaded().map(LoadedPartition::isAtRest).orElse(true);
+    if (isIdle || hasMoved()) {
+      unload(new State.Closed());
+      failTasks(Long.MAX_VALUE, LoadedPartition.NOT_OWNER);
+      return false;
+    }
+    if (fetchers.hasWaiters() || !tasks.isEmpty()) {
+      loadIfDue();
+    }
+    loaded().ifPresent(partition -> partition.onTick(nowMs));
+    return true;
+  }
+
+  /** Locks are kept during an election, in case this node wins it. */
+  private boolean hasMoved() {
+    return services.cluster().image().partition(key.partition()).isEmpty()
+        || services
+            .cluster()
+            .leaderForClients(key.partition())
+            .filter(it -> !it.leader().equals(services.cluster().self()))
+            .isPresent();
+  }
+}

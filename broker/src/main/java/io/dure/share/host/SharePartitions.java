@@ -1,0 +1,188 @@
+package io.dure.share.host;
+
+import io.dure.base.Clock;
+import io.dure.base.MemoryShare;
+import io.dure.base.PartitionId;
+import io.dure.base.Rng;
+import io.dure.broker.coordinator.CoordinatorHost;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.rpc.PeerRequest.Outcome;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.AppendDeadLetters;
+import io.dure.rpc.ShareRequest.DescribePartitions;
+import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.rpc.ShareRequest.Resume;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.loop.ShareReporter;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.share.core.Acknowledgement;
+import io.dure.share.core.ShareDefaults;
+import io.dure.share.core.ShareError;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The share-partitions of this node. Routes each call to the event loop that owns the partition.
+ * Thread-safe.
+ */
+public final class SharePartitions implements Deliveries {
+  private static final ShareError NO_LOCKS =
+      new ShareError(
+          WireError.INVALID_RECORD_STATE,
+          "The records are not acquired by this member. The partition's leader may have changed.");
+
+  private static final Outcome DONE = new Outcome(WireError.NONE.code(), Optional.empty());
+
+  private final Cluster cluster;
+  private final Partitions partitions;
+  private final Function<Loop, LoopSharePartitions> factory;
+  private final Map<Loop, LoopSharePartitions> byLoop = new ConcurrentHashMap<>();
+
+  public SharePartitions(
+      Cluster cluster,
+      Partitions partitions,
+      ShareDefaults defaults,
+      BrokerSettings settings,
+      MemoryAccounts memory,
+      Clock clock,
+      Rng rng) {
+    this.cluster = cluster;
+    this.partitions = partitions;
+    var share = new ShareReporter(memory, MemoryShare.QUEUES, clock, "Increase the heap size.");
+    this.factory =
+        loop ->
+            new LoopSharePartitions(
+                new ShareServices(
+                    cluster, partitions, defaults, settings, share, clock, rng, loop));
+  }
+
+  private void post(PartitionId partition, Consumer<LoopSharePartitions> task) {
+    Loop loop = partitions.loopOf(partition);
+    loop.execute(() -> task.accept(byLoop.computeIfAbsent(loop, factory)));
+  }
+
+  @Override
+  public void acknowledge(
+      ShareKey key,
+      String memberId,
+      List<Acknowledgement> acknowledgements,
+      Loop caller,
+      Consumer<Optional<ShareError>> done) {
+    Consumer<Optional<ShareError>> reply = error -> caller.execute(() -> done.accept(error));
+    post(
+        key.partition(),
+        all -> {
+          Optional<ShareError> rejection = all.rejection(key.partition());
+          Optional<LoadedPartition> loaded = all.find(key).flatMap(SharePartitionHost::loaded);
+          if (rejection.isEmpty() && loaded.isPresent()) {
+            loaded.get().acknowledge(memberId, acknowledgements, reply);
+          } else {
+            reply.accept(Optional.of(rejection.orElse(NO_LOCKS)));
+          }
+        });
+  }
+
+  @Override
+  public void acquire(ShareKey key, Demand demand, Loop caller, Consumer<Acquisition> done) {
+    post(
+        key.partition(),
+        all -> {
+          Acquisition result =
+              all.rejection(key.partition())
+                  .<Acquisition>map(Acquisition.Failed::new)
+                  .orElseGet(() -> all.getOrCreate(key).acquire(demand, caller));
+          caller.execute(() -> done.accept(result));
+        });
+  }
+
+  @Override
+  public void release(ShareKey key, String memberId) {
+    post(key.partition(), all -> all.find(key).ifPresent(host -> host.release(memberId)));
+  }
+
+  /** Registers the handlers for the requests that other nodes send to a partition's leader. */
+  public void registerWith(RequestHandlers handlers) {
+    handlers.register(
+        DescribePartitions.class,
+        (request, respond) -> describe(request, it -> respond.accept(Optional.of(it))));
+    handlers.register(
+        Resume.class,
+        (request, respond) ->
+            whenLoaded(
+                request.key(),
+                _ -> respond.accept(Optional.of(DONE)),
+                error -> respond.accept(failure(error.error(), error.message()))));
+    handlers.register(
+        Redrive.class,
+        (request, respond) ->
+            whenLoaded(
+                request.key(),
+                loaded -> loaded.redrive(request.offsets(), it -> respond.accept(Optional.of(it))),
+                error -> respond.accept(Optional.of(LoadedPartition.rejected(error)))));
+    handlers.register(AppendDeadLetters.class, this::append);
+  }
+
+  private void whenLoaded(ShareKey key, Consumer<LoadedPartition> run, Consumer<ShareError> fail) {
+    post(
+        key.partition(),
+        all ->
+            all.rejection(key.partition())
+                .ifPresentOrElse(fail, () -> all.getOrCreate(key).whenLoaded(run, fail)));
+  }
+
+  private void describe(DescribePartitions request, Consumer<DescribePartitions.Response> done) {
+    Map<PartitionId, DescribePartitions.Partition> found = new LinkedHashMap<>();
+    if (request.partitions().isEmpty()) {
+      done.accept(new DescribePartitions.Response(found));
+      return;
+    }
+    // The results are collected on the loop of the first partition.
+    Loop collector = partitions.loopOf(request.partitions().getFirst());
+    Set<PartitionId> missing = new HashSet<>(request.partitions());
+    for (PartitionId partition : request.partitions()) {
+      Consumer<Optional<DescribePartitions.Partition>> collect =
+          result ->
+              collector.execute(() -> {
+                if (missing.remove(partition)) {
+                  result.ifPresent(it -> found.put(partition, it));
+                  if (missing.isEmpty()) {
+                    done.accept(new DescribePartitions.Response(found));
+                  }
+                }
+              });
+      post(partition, all -> all.describe(new ShareKey(request.groupId(), partition), collect));
+    }
+  }
+
+  private void append(AppendDeadLetters request, Consumer<Optional<Outcome>> respond) {
+    partitions.append(
+        request.partition(),
+        ByteBuffer.wrap(CoordinatorHost.bytes(request.batch())),
+        -1,
+        cluster.nowMs() + DeadLetterWriter.APPEND_TIMEOUT_MS,
+        Runnable::run,
+        outcome ->
+            respond.accept(
+                switch (outcome) {
+                  case AppendOutcome.Committed _ -> Optional.of(DONE);
+                  case AppendOutcome.Rejected it -> failure(it.error(), it.reason());
+                }));
+  }
+
+  private static Optional<Outcome> failure(WireError error, String message) {
+    return Optional.of(new Outcome(error.code(), Optional.of(message)));
+  }
+}

@@ -1,0 +1,172 @@
+package io.dure.share.host;
+
+import io.dure.codec.MalformedData;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.SharePage;
+import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareSummary;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.share.core.ShareError;
+import io.dure.share.core.SharePartition;
+import io.dure.share.core.ShareSettings;
+import io.dure.share.core.ShareSettings.OffsetReset;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt to take over a share-partition from its coordinator and to load its state. Confined
+ * to the partition's event loop.
+ */
+final class StateLoader {
+  private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
+
+  /** Receives the result. Exactly one method is called, once. */
+  interface Listener {
+    void onLoaded(SharePartition core, long owner);
+
+    /**
+     * @param error empty if the failure is temporary
+     */
+    void onLoadFailed(Optional<ShareError> error);
+  }
+
+  private final ShareServices services;
+  private final ShareKey key;
+  private final Listener listener;
+  private final long owner;
+  private final List<SharePage> pages = new ArrayList<>();
+
+  StateLoader(ShareServices services, ShareKey key, Listener listener) {
+    this.services = services;
+    this.key = key;
+    this.listener = listener;
+    this.owner = services.rng().nextLong();
+  }
+
+  void start(int leaderEpoch) {
+    request(new ShareRequest.Open(key, leaderEpoch, owner));
+  }
+
+  private void request(ShareRequest<ShareRequest.Stored> request) {
+    services.requestCoordinator(
+        key.groupId(),
+        request,
+        response ->
+            response.ifPresentOrElse(
+                this::onStored, () -> listener.onLoadFailed(Optional.empty())));
+  }
+
+  private void onStored(ShareRequest.Stored stored) {
+    if (stored.errorCode() != WireError.NONE.code()) {
+      listener.onLoadFailed(permanentError(stored.errorCode()));
+      return;
+    }
+    pages.addAll(stored.pages());
+    if (stored.hasMore()) {
+      request(new ShareRequest.ReadPages(key, owner, pages.getLast().from()));
+    } else if (stored.summary().isPresent()) {
+      restore(stored.summary().get());
+    } else {
+      reset();
+    }
+  }
+
+  private static Optional<ShareError> permanentError(short code) {
+    if (code == WireError.GROUP_ID_NOT_FOUND.code()) {
+      return unknown("The share group does not exist. Join it before fetching.");
+    }
+    return code == WireError.POLICY_VIOLATION.code()
+        ? unknown(
+            "The group's coordinator has no memory for another partition. Delete unused groups, or"
+                + " increase the heap size of all brokers.")
+        : Optional.empty();
+  }
+
+  /** Returns an error after which a client retries, as for an uninitialized partition in Kafka. */
+  private static Optional<ShareError> unknown(String message) {
+    return Optional.of(new ShareError(WireError.UNKNOWN_TOPIC_OR_PARTITION, message));
+  }
+
+  private ShareSettings settings() {
+    return services.defaults().forGroup(services.cluster().image(), key.groupId());
+  }
+
+  /** Chooses the start offset of a partition that the group has not consumed before. */
+  private void reset() {
+    ShareSettings settings = settings();
+    Isolation isolation =
+        settings.readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+    LongConsumer start = offset -> finish(ShareSummary.at(offset));
+    switch (settings.offsetReset()) {
+      case OffsetReset.Earliest _ -> locate(new Locate.Earliest(), start);
+      case OffsetReset.Latest _ -> locate(new Locate.Latest(isolation), start);
+      case OffsetReset.ByDuration(long ms) ->
+          // The end is looked up first, so that a record that arrives in between is not skipped.
+          locate(
+              new Locate.Latest(isolation),
+              end ->
+                  locate(
+                      new Locate.AtTime(Math.max(0, services.now().wallMs() - ms), isolation),
+                      offset -> start.accept(offset < 0 ? end : offset)));
+    }
+  }
+
+  /**
+   * Restores a summary, which is beyond the log end if an operator has reset the offset to there or
+   * has recovered the partition without its last records. Those offsets will be used by new
+   * records, so they must be scanned again.
+   */
+  private void restore(ShareSummary stored) {
+    locate(
+        new Locate.Latest(Isolation.READ_UNCOMMITTED),
+        logEnd -> {
+          if (logEnd < stored.end()) {
+            LOG.warn(
+                "{} continues at the log end offset {} instead of offset {}",
+                services.nameOf(key),
+                logEnd,
+                stored.end());
+          }
+          finish(stored.truncatedTo(logEnd));
+        });
+  }
+
+  private void locate(Locate what, LongConsumer then) {
+    services
+        .partitions()
+        .locate(
+            key.partition(),
+            what,
+            -1,
+            services.loop(),
+            outcome -> {
+              switch (outcome) {
+                case LocateOutcome.Found found -> then.accept(found.offset());
+                case LocateOutcome.Rejected _ -> listener.onLoadFailed(Optional.empty());
+              }
+            });
+  }
+
+  private void finish(ShareSummary summary) {
+    SharePartition core;
+    try {
+      core = new SharePartition(settings(), summary, pages, services.rng().nextLong());
+    } catch (MalformedData e) {
+      listener.onLoadFailed(
+          Optional.of(
+              new ShareError(
+                  WireError.UNKNOWN_SERVER_ERROR,
+                  "The stored state of the share group is invalid (%s). Reset the group's offsets."
+                      .formatted(e.getMessage()))));
+      return;
+    }
+    listener.onLoaded(core, owner);
+  }
+}

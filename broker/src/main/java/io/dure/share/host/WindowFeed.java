@@ -1,0 +1,169 @@
+package io.dure.share.host;
+
+import io.dure.rpc.ShareKey;
+import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.share.core.SharePartition;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the log is scanned for a share-partition: as far as its fetches need and its memory
+ * allows. Confined to the partition's event loop.
+ */
+final class WindowFeed {
+  private static final Logger LOG = LoggerFactory.getLogger(WindowFeed.class);
+
+  static final int MAX_PENDING_RECORDS = 2_000_000;
+
+  /** A share-partition can always have this many pending records, so that it makes progress. */
+  private static final int MIN_PENDING_RECORDS = 256;
+
+  /** The size of a share-partition without its records. */
+  private static final int FIXED_BYTES = 2_000;
+
+  private static final int WARNING_INTERVAL_MS = 60_000;
+
+  private record Position(long offset, Partitions.Isolation isolation) {}
+
+  private final ShareServices services;
+  private final ShareKey key;
+  private final SharePartition core;
+  private final StateWriter writer;
+  private final Runnable onRecords;
+  private Optional<Position> watched = Optional.empty();
+  private Partitions.Watch watch = () -> {};
+  private boolean readsTimes;
+  private long reportedBytes;
+  private long reportedDeleted;
+  private long nextWarningMs = Long.MIN_VALUE;
+
+  /**
+   * @param onRecords runs when there is more to scan after {@link #awaitRecords}
+   */
+  WindowFeed(
+      ShareServices services,
+      ShareKey key,
+      SharePartition core,
+      StateWriter writer,
+      Runnable onRecords) {
+    this.services = services;
+    this.key = key;
+    this.core = core;
+    this.writer = writer;
+    this.onRecords = onRecords;
+    this.reportedDeleted = core.window().deleted();
+  }
+
+  void setReadsTimes(boolean value) {
+    if (value != readsTimes) {
+      readsTimes = value;
+      core.window().restartScan();
+    }
+  }
+
+  /** Returns whether a fetch of {@code maxRecords}, or else a rescan, needs a scan step. */
+  boolean needsScan(int maxRecords) {
+    return core.window().isRescanning() || (core.needsRecords(maxRecords) && hasRoom());
+  }
+
+  /** Runs one scan step if it is needed. */
+  void scan(LeaderLog log, int maxRecords) {
+    if (needsScan(maxRecords) && hasUnscannedRecords(log)) {
+      new LogScanner(core, readsTimes).run(log, () -> needsScan(maxRecords));
+      reportMemory();
+    }
+  }
+
+  private boolean hasUnscannedRecords(LeaderLog log) {
+    return core.window().scanOffset() < log.visibleEnd(LogScanner.isolationOf(core));
+  }
+
+  /** Requests a callback for when the log extends beyond the scan offset, which may be now. */
+  void awaitRecords() {
+    var wanted = new Position(core.window().scanOffset(), LogScanner.isolationOf(core));
+    if (watched.equals(Optional.of(wanted))) {
+      return;
+    }
+    watch.close();
+    watched = Optional.of(wanted);
+    watch =
+        services
+            .partitions()
+            .watch(
+                key.partition(),
+                wanted.offset(),
+                wanted.isolation(),
+                // A timer lets other connections be served between the steps of a long scan.
+                task -> services.loop().schedule(0, task),
+                () -> {
+                  watched = watched.filter(it -> !it.equals(wanted));
+                  onRecords.run();
+                });
+  }
+
+  /** The last eighth of the memory share is reserved for share-partitions with few records. */
+  private boolean hasRoom() {
+    int pending = core.pendingRecords();
+    long free = services.memory().limitBytes() - services.memory().usedBytes();
+    if (pending < core.settings().maxLocks()) {
+      return pending < MIN_PENDING_RECORDS || free > 0;
+    }
+    return pending < MAX_PENDING_RECORDS
+        && free > services.memory().limitBytes() / 8
+        && !writer.isCoordinatorFull();
+  }
+
+  /** Returns why later records are not delivered although no record is available. */
+  Optional<String> problem(LeaderLog log) {
+    if (core.canDeliver() || !core.needsRecords(1) || hasRoom() || !hasUnscannedRecords(log)) {
+      return Optional.empty();
+    }
+    String remedy =
+        core.pendingRecords() >= MAX_PENDING_RECORDS
+            ? "That is the limit for one partition. Use more partitions."
+            : "The brokers have no memory for more. Increase their heap size.";
+    return Optional.of(
+        "Records from offset %d on are not delivered while %d earlier records are pending. %s"
+            .formatted(core.window().end(), core.pendingRecords(), remedy));
+  }
+
+  /** Reports memory, and logs deleted records and a full window at most once a minute. */
+  void onTick(LeaderLog log, long nowMs) {
+    reportMemory();
+    if (nowMs >= nextWarningMs) {
+      Optional<String> problem = problem(log);
+      problem.ifPresent(text -> LOG.warn("{}: {}", services.nameOf(key), text));
+      if (logDeletions() || problem.isPresent()) {
+        nextWarningMs = nowMs + WARNING_INTERVAL_MS;
+      }
+    }
+  }
+
+  private boolean logDeletions() {
+    long deleted = core.window().deleted() - reportedDeleted;
+    if (deleted > 0) {
+      reportedDeleted += deleted;
+      LOG.warn(
+          "{}: {} offsets were deleted by retention, compaction or DeleteRecords before the group"
+              + " completed them",
+          services.nameOf(key),
+          deleted);
+    }
+    return deleted > 0;
+  }
+
+  private void reportMemory() {
+    long bytes = FIXED_BYTES + core.sizeBytes();
+    services.memory().add(bytes - reportedBytes);
+    reportedBytes = bytes;
+  }
+
+  void close() {
+    watch.close();
+    logDeletions();
+    services.memory().add(-reportedBytes);
+    reportedBytes = 0;
+  }
+}

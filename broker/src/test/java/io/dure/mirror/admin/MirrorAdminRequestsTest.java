@@ -1,0 +1,358 @@
+package io.dure.mirror.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.CopyStop;
+import io.dure.base.MemoryBudget;
+import io.dure.base.MirrorOptions;
+import io.dure.base.MirrorPhase;
+import io.dure.base.MirrorRecovery;
+import io.dure.base.MirrorSource;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.ControllerRequestHandler;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.FakePartitions;
+import io.dure.broker.FakeRng;
+import io.dure.broker.RealController;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.RequestContext;
+import io.dure.controller.api.CommandResult;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredPartition;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.Sources;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorAdminRequest.AlterMirror;
+import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
+import io.dure.rpc.MirrorAdminRequest.Changed;
+import io.dure.rpc.MirrorAdminRequest.CheckSource;
+import io.dure.rpc.MirrorAdminRequest.CreateMirror;
+import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
+import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
+import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
+import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.SampleMirrors;
+import io.dure.rpc.SourceReport;
+import io.dure.rpc.Verification;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the admin requests for the mirror {@code old} against the real controller. */
+class MirrorAdminRequestsTest {
+  private static final MirrorSource SOURCE =
+      new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "hunter2"));
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final List<String> audited = new ArrayList<>();
+  private final List<Consumer<SourceResult<SourceReport>>> runningChecks = new ArrayList<>();
+  private SourceResult<String> identity = new SourceResult.Ok<>("source-id");
+  private MirrorAdminRequests requests = requests(BrokerSettings.DEFAULT);
+
+  private interface Call<R> {
+    void send(RequestContext context, Consumer<R> done, Consumer<Denial> rejected);
+  }
+
+  private MirrorAdminRequests requests(BrokerSettings settings) {
+    SourceLink.Factory links =
+        (_, _) -> {
+          throw new AssertionError("unexpected connection to a source");
+        };
+    return new MirrorAdminRequests(
+        new MirrorServices(
+            cluster,
+            new FakePartitions(),
+            new Sources(links, cluster.loop, MirrorTiming.DEFAULTS),
+            settings,
+            false,
+            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+            MirrorTiming.DEFAULTS,
+            new FakeRng(),
+            cluster.loop),
+        new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs),
+        new SourceChecks(
+            (_, _, done) -> runningChecks.add(done), (_, done) -> done.accept(identity)));
+  }
+
+  @BeforeEach
+  void createMirror() {
+    RealController.attach(cluster);
+    assertThat(change(new CreateMirror("old", SOURCE, MirrorOptions.DEFAULTS))).isEqualTo("[]");
+    for (String name : List.of("a.b", "a-b", "orders")) {
+      var topic =
+          new MirroredTopic(
+              cluster.topic(name, 3), name, mirror().id(), TopicId.ZERO, MirrorPhase.FOLLOWING);
+      cluster.write(new MetadataRecord.MirroredTopicChanged(topic));
+    }
+    cluster.topic("local", 1);
+    RealController.attach(cluster);
+  }
+
+  private MirrorImage mirror() {
+    return cluster.image().mirrors().mirror("old").orElseThrow();
+  }
+
+  private PartitionId partition(String topic, int index) {
+    return new PartitionId(cluster.image().topic(topic).orElseThrow().id(), index);
+  }
+
+  private void stop(String topic, CopyStop.Cause cause) {
+    cluster.write(
+        new MetadataRecord.MirroredPartitionChanged(
+            partition(topic, 1),
+            MirroredPartition.INITIAL.with(new CopyStop(cause, 4, "Stopped."))));
+    RealController.attach(cluster);
+  }
+
+  /** Returns the response, or the error and its message as text. */
+  private <R> Object call(Call<R> call) {
+    List<Object> outcomes = new ArrayList<>();
+    call.send(
+        cluster.request(0),
+        outcomes::add,
+        denial -> outcomes.add(denial.error() + " " + denial.text()));
+    cluster.loop.advance(500);
+    assertThat(outcomes).hasSize(1);
+    return outcomes.getFirst();
+  }
+
+  private String change(MirrorAdminRequest<Changed> request) {
+    Object outcome =
+        this.<Changed>call(
+            (context, done, rejected) -> requests.change(request, context, done, rejected));
+    return String.valueOf(outcome instanceof Changed(List<String> topics) ? topics : outcome);
+  }
+
+  private String promote(String... topics) {
+    return change(new SwitchMirror("old", List.of(topics), false, false));
+  }
+
+  private String recover(MirrorRecovery recovery, String... topics) {
+    return change(new RecoverMirror("old", List.of(topics), recovery));
+  }
+
+  private Object verify(String topic, int partition) {
+    var request = new VerifyMirror("old", topic, partition, new UUID(1, 2), 3);
+    return this.<Verification>call(
+        (context, done, rejected) -> requests.verify(request, context, done, rejected));
+  }
+
+  @Test
+  void changesAreAuditedWithoutSecrets() {
+    change(new AlterMirror("old", Optional.of(SOURCE), Optional.of(1_000_000L), Optional.of(true)));
+    promote("orders");
+    change(new CancelPromotion("old"));
+    change(new DeleteMirror("old", false));
+    change(new DeleteMirror("old", true));
+
+    assertThat(audited)
+        .containsExactly(
+            "created mirror old of 127.0.0.1:1 for all topics",
+            "altered mirror old: set the source to 127.0.0.1:1 and replaced its settings, set the rate limit to 1000000 bytes/s, paused",
+            "started the promotion of topics orders of mirror old",
+            "canceled the promotion of mirror old",
+            "deleted mirror old and erased topics a-b, a.b, orders");
+    assertThat(cluster.image().mirrors().all()).isEmpty();
+  }
+
+  @Test
+  void sourceMustBeIdentified() {
+    identity = new SourceResult.Failed<>("Connection refused.");
+    assertThat(change(new CreateMirror("second", SOURCE, MirrorOptions.DEFAULTS)))
+        .isEqualTo("INVALID_REQUEST Connection refused.");
+
+    identity = new SourceResult.Ok<>("other-id");
+    var moved = new MirrorSource("127.0.0.1:2", Map.of());
+    assertThat(
+            change(new AlterMirror("old", Optional.of(moved), Optional.empty(), Optional.empty())))
+        .contains("belongs to cluster other-id");
+    assertThat(cluster.image().mirrors().all()).map(MirrorImage::source).containsExactly(SOURCE);
+  }
+
+  @Test
+  void invalidPatternIsRejectedBeforeTheSourceIsRead() {
+    var options = new MirrorOptions(List.of("("), List.of(), List.of(), true, 1);
+
+    assertThat(
+            this.<SourceReport>call((context, done, rejected) ->
+                requests.check(new CheckSource(SOURCE, options), context, done, rejected)))
+        .asString()
+        .contains("not a valid regular expression");
+    assertThat(runningChecks).isEmpty();
+  }
+
+  @Test
+  void concurrentChecksAreLimited() {
+    for (int i = 0; i < SourceChecks.MAX_RUNNING; i++) {
+      requests.check(
+          new CheckSource(SOURCE, MirrorOptions.DEFAULTS), cluster.request(0), _ -> {}, _ -> {});
+    }
+    var alter = new AlterMirror("old", Optional.of(SOURCE), Optional.empty(), Optional.empty());
+    assertThat(change(alter)).contains("already checking 4 sources");
+
+    runningChecks.getFirst().accept(new SourceResult.Failed<>("Timed out."));
+
+    assertThat(change(alter)).isEqualTo("[]");
+  }
+
+  @Test
+  void unknownNamesComeWithSuggestions() {
+    assertThat(change(new CancelPromotion("odl")))
+        .isEqualTo("RESOURCE_NOT_FOUND Mirror 'odl' does not exist. Did you mean old?");
+    assertThat(promote("ordres")).endsWith("matches 'ordres'. Did you mean orders?");
+    assertThat(promote("ord*")).endsWith("use .* for any characters.");
+    assertThat(promote("orders", "local")).endsWith("No topic of mirror 'old' matches 'local'.");
+    assertThat(mirror().activeSwitch()).isEmpty();
+  }
+
+  @Test
+  void nameOfTopicIsNotTreatedAsPattern() {
+    assertThat(promote("a.*")).isEqualTo("[a-b, a.b]");
+    change(new CancelPromotion("old"));
+
+    assertThat(recover(MirrorRecovery.RECOPY, "a.b")).isEqualTo("[a.b]");
+    assertThat(cluster.image().topic("a.b")).isEmpty();
+    assertThat(cluster.image().topic("a-b")).isPresent();
+  }
+
+  @Test
+  void recopyOfAllTopicsErasesOnlyStoppedOnes() {
+    assertThat(recover(MirrorRecovery.RECOPY)).contains("nothing to resume");
+    stop("orders", CopyStop.Cause.TOPIC_RECREATED);
+
+    assertThat(recover(MirrorRecovery.RECOPY)).isEqualTo("[orders]");
+    assertThat(cluster.image().topics())
+        .map(TopicImage::name)
+        .containsExactlyInAnyOrder("a.b", "a-b", "local");
+  }
+
+  @Test
+  void stopThatSkippingCannotCureIsAnError() {
+    stop("a.b", CopyStop.Cause.RECORDS_DELETED);
+    stop("orders", CopyStop.Cause.SOURCE_TRUNCATED);
+
+    assertThat(recover(MirrorRecovery.SKIP_DELETED)).contains("except for orders", "--recopy");
+    assertThat(recover(MirrorRecovery.RETRY)).isEqualTo("[orders]");
+  }
+
+  @Test
+  void topicsAreNotErasedIfDeletionIsDisabled() {
+    requests = requests(new BrokerSettings(true, false, Map.of(), 55 << 20, false, 1_000, 16, 16));
+
+    assertThat(recover(MirrorRecovery.RECOPY, "orders")).startsWith("TOPIC_DELETION_DISABLED");
+    assertThat(change(new DeleteMirror("old", true))).startsWith("TOPIC_DELETION_DISABLED");
+  }
+
+  @Test
+  void changeWithStaleStepIsPlannedAgain() {
+    // A promotion reaches the controller just before the first attempt.
+    ControllerRequestHandler controller = cluster.controllerRequests;
+    var handlers = new RequestHandlers();
+    controller.registerWith(handlers);
+    var overtaking =
+        new MirrorChange.BeginSwitch(
+            mirror().id(), mirror().step(), false, Optional.empty(), false);
+    cluster.controllerRequests =
+        new ControllerRequestHandler(
+            (_, respond) -> {
+              cluster.controllerRequests = controller;
+              handlers.handle(new MirrorRequest.Change(overtaking), _ -> {});
+              respond.accept(
+                  Optional.of(
+                      new CommandResult.Rejected(
+                          CommandResult.Result.rejected(
+                              WireError.INVALID_UPDATE_VERSION, "Stale."))));
+            },
+            new FakeRng());
+
+    assertThat(change(new SwitchMirror("old", List.of(), true, false)))
+        .isEqualTo("[a-b, a.b, orders]");
+    assertThat(mirror().activeSwitch().map(MirrorImage.Switch::phase))
+        .contains(MirrorPhase.FAILING_OVER);
+  }
+
+  @Test
+  void timeoutIsAuditedAsUnknownOutcome() {
+    cluster.controllerRequests =
+        new ControllerRequestHandler(
+            (_, respond) -> respond.accept(Optional.empty()), new FakeRng());
+
+    assertThat(promote()).startsWith("REQUEST_TIMED_OUT");
+    assertThat(audited)
+        .last()
+        .isEqualTo("started the promotion of mirror old (timed out; the outcome is unknown)");
+  }
+
+  @Test
+  void reportTakesProgressOnlyFromCurrentLeaders() {
+    CopyProgress progress = SampleMirrors.lagging(0, 5, 9).progress().orElseThrow();
+    var claimed =
+        new MirrorRequest.DescribeCopies.Response(
+            Map.of(partition("orders", 1), progress, partition("orders", 2), progress));
+    RequestHandlers controller = cluster.handlersOf(NodeId.of(2));
+    controller.register(
+        MirrorRequest.DescribeCopies.class, (_, respond) -> respond.accept(Optional.of(claimed)));
+    controller.register(
+        MirrorRequest.DescribeSync.class,
+        (_, respond) -> respond.accept(Optional.of(SampleMirrors.HEALTHY)));
+
+    var response =
+        (DescribeMirrors.Response)
+            this.<DescribeMirrors.Response>call((context, done, rejected) ->
+                requests.describe(
+                    new DescribeMirrors(Optional.of("old")), context, done, rejected));
+
+    MirrorReport report = response.mirrors().getFirst();
+    assertThat(report.toString()).doesNotContain("hunter2");
+    assertThat(report.sync()).contains(SampleMirrors.HEALTHY);
+    assertThat(report.topics())
+        .map(MirrorReport.Topic::name)
+        .containsExactly("a-b", "a.b", "orders");
+    assertThat(report.topics().getLast().partitions())
+        .map(it -> it.progress().isPresent())
+        .containsExactly(false, true, false);
+  }
+
+  @Test
+  void verificationIsForwardedToTheLeader() {
+    var equal = new Verification(Verification.State.EQUAL, 0, 9, 9, 9, 90, "");
+    cluster
+        .handlersOf(NodeId.of(2))
+        .register(
+            MirrorRequest.Verify.class,
+            (request, respond) -> {
+              assertThat(request)
+                  .isEqualTo(
+                      new MirrorRequest.Verify(partition("orders", 1), new UUID(1, 2), 3, false));
+              respond.accept(Optional.of(equal));
+            });
+
+    assertThat(verify("orders", 1)).isEqualTo(equal);
+    assertThat(verify("orders", 2)).isEqualTo(Verification.failed("Broker 3 did not respond."));
+    assertThat(List.of(verify("orders", -1), verify("orders", 3), verify("local", 0)))
+        .allSatisfy(it -> assertThat(it).asString().startsWith("UNKNOWN_TOPIC_OR_PARTITION"));
+  }
+}

@@ -1,0 +1,393 @@
+package io.dure.mirror.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.MemoryBudget;
+import io.dure.base.MirrorOptions;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.FakePartitions;
+import io.dure.broker.FakeRng;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Ids;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.ScriptedLink;
+import io.dure.mirror.source.Sources;
+import io.dure.rpc.SourceReport;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SourceCheckTest {
+  private static final long START = 100;
+  private static final long END = 1_000_000;
+  private static final short DENIED = WireError.TOPIC_AUTHORIZATION_FAILED.code();
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final ScriptedLink link = new ScriptedLink(cluster.loop);
+  private final MirrorServices services =
+      new MirrorServices(
+          cluster,
+          new FakePartitions(),
+          new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
+          BrokerSettings.DEFAULT,
+          false,
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          MirrorTiming.DEFAULTS,
+          new FakeRng(),
+          cluster.loop);
+  private final Map<String, String> overrides = new HashMap<>();
+  private final Set<String> denied = new HashSet<>();
+  private MirrorOptions options = MirrorOptions.DEFAULTS;
+  private long firstNewOffset = START;
+
+  @BeforeEach
+  void scriptHealthySource() {
+    link.topic("orders", 2);
+    link.topic("__consumer_offsets", 1).setIsInternal(true);
+    versions(11);
+    link.on(
+        ApiKeys.DESCRIBE_ACLS,
+        _ -> new DescribeAclsResponseData().setErrorCode(WireError.SECURITY_DISABLED.code()));
+    link.on(ApiKeys.LIST_OFFSETS, sent -> offsets((ListOffsetsRequestData) sent.body()));
+    link.on(ApiKeys.DESCRIBE_CONFIGS, sent -> settings((DescribeConfigsRequestData) sent.body()));
+    link.on(ApiKeys.DESCRIBE_LOG_DIRS, sent -> sizes((DescribeLogDirsRequestData) sent.body()));
+    link.on(ApiKeys.FETCH, sent -> fetch((FetchRequestData) sent.body()));
+  }
+
+  private void versions(int metadata) {
+    var response = new ApiVersionsResponseData();
+    Map.of(ApiKeys.METADATA, metadata, ApiKeys.FETCH, 12, ApiKeys.OFFSET_FETCH, 7)
+        .forEach((api, max) ->
+            response
+                .apiKeys()
+                .add(
+                    new ApiVersionsResponseData.ApiVersion()
+                        .setApiKey(api.id)
+                        .setMaxVersion(max.shortValue())));
+    link.on(ApiKeys.API_VERSIONS, _ -> response);
+  }
+
+  private static ApiMessage offsets(ListOffsetsRequestData request) {
+    var response = new ListOffsetsResponseData();
+    for (var topic : request.topics()) {
+      response
+          .topics()
+          .add(
+              new ListOffsetsResponseData.ListOffsetsTopicResponse()
+                  .setName(topic.name())
+                  .setPartitions(
+                      topic.partitions().stream()
+                          .map(it ->
+                              new ListOffsetsResponseData.ListOffsetsPartitionResponse()
+                                  .setPartitionIndex(it.partitionIndex())
+                                  .setOffset(it.timestamp() == -2 ? START : END))
+                          .toList()));
+    }
+    return response;
+  }
+
+  private ApiMessage settings(DescribeConfigsRequestData request) {
+    var values =
+        new TreeMap<>(Map.of("retention.ms", "-1", "cleanup.policy", "delete", "flush.ms", "5"));
+    values.putAll(overrides);
+    var response = new DescribeConfigsResponseData();
+    for (var resource : request.resources()) {
+      var result =
+          new DescribeConfigsResponseData.DescribeConfigsResult()
+              .setResourceType((byte) 2)
+              .setResourceName(resource.resourceName())
+              .setErrorCode(denied.contains(resource.resourceName()) ? DENIED : 0);
+      values.forEach((key, value) ->
+          result
+              .configs()
+              .add(
+                  new DescribeConfigsResponseData.DescribeConfigsResourceResult()
+                      .setName(key)
+                      .setValue(value)
+                      .setConfigSource((byte) (overrides.containsKey(key) ? 1 : 5))));
+      response.results().add(result);
+    }
+    return response;
+  }
+
+  private static ApiMessage sizes(DescribeLogDirsRequestData request) {
+    var directory = new DescribeLogDirsResponseData.DescribeLogDirsResult();
+    for (var topic : request.topics()) {
+      directory
+          .topics()
+          .add(
+              new DescribeLogDirsResponseData.DescribeLogDirsTopic()
+                  .setName(topic.topic())
+                  .setPartitions(
+                      topic.partitions().stream()
+                          .map(it ->
+                              new DescribeLogDirsResponseData.DescribeLogDirsPartition()
+                                  .setPartitionIndex(it)
+                                  .setPartitionSize(500))
+                          .toList()));
+    }
+    return new DescribeLogDirsResponseData().setResults(List.of(directory));
+  }
+
+  private ApiMessage fetch(FetchRequestData request) {
+    var response = new FetchResponseData();
+    for (var topic : request.topics()) {
+      var asked = topic.partitions().getFirst();
+      ByteBuffer batch =
+          ByteBuffer.allocate(100)
+              .put(
+                  16,
+                  (byte) (asked.partition() == 1 && asked.fetchOffset() < firstNewOffset ? 1 : 2));
+      var data =
+          new FetchResponseData.PartitionData()
+              .setPartitionIndex(asked.partition())
+              .setErrorCode(denied.contains(topic.topic()) ? DENIED : 0)
+              .setRecords(MemoryRecords.readableRecords(batch));
+      response
+          .responses()
+          .add(
+              new FetchResponseData.FetchableTopicResponse()
+                  .setTopic(topic.topic())
+                  .setPartitions(List.of(data)));
+    }
+    return response;
+  }
+
+  /** Runs a check, which must complete once within its time limit and close its link. */
+  private <T> SourceResult<T> await(Consumer<Consumer<SourceResult<T>>> check) {
+    link.closed = false;
+    var results = new ArrayList<SourceResult<T>>();
+    check.accept(results::add);
+    cluster.loop.advance(50_000);
+    assertThat(results).hasSize(1);
+    assertThat(link.closed).isTrue();
+    cluster.loop.advance(100_000);
+    assertThat(results).hasSize(1);
+    return results.getFirst();
+  }
+
+  private String identify() {
+    return this.<String>await(done -> SourceCheck.identify(services, ScriptedLink.ADDRESS, done))
+        .toString();
+  }
+
+  private SourceReport report() {
+    SourceResult<SourceReport> result =
+        await(done -> SourceCheck.run(services, ScriptedLink.ADDRESS, options, done));
+    return ((SourceResult.Ok<SourceReport>) result).value();
+  }
+
+  /** Returns the findings, one per line, with an exclamation mark before the blocking ones. */
+  private String findings() {
+    return report().findings().stream()
+        .map(it -> (it.blocking() ? "!" : " ") + it.message())
+        .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void healthySourceHasNoFindings() {
+    assertThat(identify()).isEqualTo("Ok[value=source]");
+    var orders = new SourceReport.Topic("orders", 2, 2 * (END - START), Optional.of(1_000L), false);
+    assertThat(report())
+        .isEqualTo(
+            new SourceReport(
+                "source", "2.8", 2, List.of(orders), 0, Optional.of(0), List.of(), List.of()));
+  }
+
+  @Test
+  void unusableSourcesAreRejected() {
+    versions(9);
+    assertThat(identify()).contains("older than Kafka 2.8");
+    link.refusing.addAll(Set.of(1, 2));
+    assertThat(identify()).contains("advertised.listeners");
+    link.metadata.setClusterId(Ids.wire(cluster.image().clusterId().orElseThrow()).toString());
+    assertThat(identify()).contains("same cluster ID");
+    link.ignored = _ -> true;
+    assertThat(identify()).contains("Cannot read the source: 127.0.0.1:9: timed out.");
+  }
+
+  @Test
+  void conflictsAndMissingIdsAreReported() {
+    cluster.topic("orders", 1);
+    cluster.topic("a_b", 1);
+    link.topic("a.b", 1).setTopicId(Uuid.ZERO_UUID);
+    assertThat(findings())
+        .containsPattern("!Topics with the same names .* orders")
+        .containsPattern("!Topics collide .* a.b")
+        .containsPattern(" Topics have no ID .* a.b");
+  }
+
+  @Test
+  void problematicSettingsAreReported() {
+    overrides.putAll(
+        Map.of(
+            "cleanup.policy",
+            "compact",
+            "delete.retention.ms",
+            "1000",
+            "max.message.bytes",
+            "50000000",
+            "min.insync.replicas",
+            "2",
+            "compression.type",
+            "brotli"));
+    assertThat(findings())
+        .contains(
+            "!This cluster rejects a setting: Invalid value brotli",
+            " The setting min.insync.replicas is not copied",
+            " Compacted topics",
+            " The max.message.bytes")
+        .doesNotContain("flush.ms");
+    assertThat(report().topics().getFirst().compacted()).isTrue();
+  }
+
+  @Test
+  void missingPermissionsAreReported() {
+    denied.add("orders");
+    link.on(ApiKeys.DESCRIBE_LOG_DIRS, _ -> new DescribeLogDirsResponseData());
+    link.on(
+        ApiKeys.DESCRIBE_ACLS,
+        _ ->
+            new DescribeAclsResponseData()
+                .setErrorCode(WireError.CLUSTER_AUTHORIZATION_FAILED.code()));
+    assertThat(findings())
+        .contains(
+            "!The mirror's user is not allowed to read topics. Affected: orders.",
+            "DESCRIBE_CONFIGS on the topic",
+            "!The ACLs cannot be read",
+            " The sizes of topics cannot be read",
+            " The source hides");
+    assertThat(report().topics().getFirst().sizeBytes()).isEmpty();
+    options = new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20);
+    assertThat(findings()).doesNotContain("!");
+  }
+
+  @Test
+  void stateThatIsNotCopiedIsReported() {
+    var acl =
+        new DescribeAclsResponseData.AclDescription()
+            .setPrincipal("User:a")
+            .setHost("*")
+            .setOperation((byte) 3)
+            .setPermissionType((byte) 3);
+    link.on(
+        ApiKeys.DESCRIBE_ACLS,
+        _ ->
+            new DescribeAclsResponseData()
+                .setResources(
+                    List.of(
+                        new DescribeAclsResponseData.DescribeAclsResource()
+                            .setResourceType((byte) 2)
+                            .setResourceName("orders")
+                            .setAcls(List.of(acl)))));
+    link.on(
+        ApiKeys.LIST_GROUPS,
+        _ ->
+            new ListGroupsResponseData()
+                .setGroups(
+                    List.of(
+                        new ListGroupsResponseData.ListedGroup()
+                            .setGroupId("jobs\n")
+                            .setGroupType("Share"))));
+    link.on(
+        ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+        _ ->
+            new DescribeUserScramCredentialsResponseData()
+                .setResults(
+                    List.of(
+                        new DescribeUserScramCredentialsResponseData
+                                .DescribeUserScramCredentialsResult()
+                            .setUser("bob"))));
+    var entity =
+        new DescribeClientQuotasResponseData.EntityData().setEntityType("user").setEntityName(null);
+    link.on(
+        ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+        _ ->
+            new DescribeClientQuotasResponseData()
+                .setEntries(
+                    List.of(
+                        new DescribeClientQuotasResponseData.EntryData()
+                            .setEntity(List.of(entity)))));
+    assertThat(findings())
+        .contains(
+            "!The source has ACLs, but this cluster has no authorizer",
+            "share groups are not copied. Affected: jobs\\n.",
+            "Affected: bob.",
+            "Affected: user=<default>.");
+    assertThat(report().users()).containsExactly("bob");
+  }
+
+  @Test
+  void firstOffsetInCurrentFormatIsFoundByBisection() {
+    for (long offset : new long[] {START + 1, 123_456, END - 1}) {
+      firstNewOffset = offset;
+      link.sent.clear();
+      assertThat(findings())
+          .startsWith("!Partitions start with message format 0 or 1")
+          .endsWith("orders-1 (can be copied from offset %d).".formatted(offset));
+      assertThat(link.sent(ApiKeys.FETCH)).hasSizeLessThan(25);
+    }
+    firstNewOffset = END;
+    assertThat(findings()).contains("orders-1 (all records");
+  }
+
+  @Test
+  void largeSourceIsSampledWithinTheRateLimit() {
+    link.topic("large", 3_000);
+    assertThat(findings()).contains("checked for 2000 of 3002 partitions");
+    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 100);
+    assertThat(findings()).contains("checked for 40 of 3002 partitions");
+  }
+
+  @Test
+  void slowSourceYieldsPartialReportInTime() {
+    link.topic("large", 1);
+    var slow =
+        new MirrorServices(
+            cluster,
+            services.partitions(),
+            new Sources((_, _) -> link, cluster.loop, new MirrorTiming(1, 1, 1, 1, 60_000, 1)),
+            services.settings(),
+            false,
+            services.memory(),
+            services.timing(),
+            services.rng(),
+            cluster.loop);
+    link.ignored = it -> it.api() == ApiKeys.LIST_GROUPS;
+    SourceResult<SourceReport> result =
+        await(done -> SourceCheck.run(slow, ScriptedLink.ADDRESS, options, done));
+    assertThat(result.toString())
+        .contains("did not finish within its time limit. Affected: groups.", "name=orders");
+  }
+}

@@ -1,0 +1,171 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.base.Endpoint;
+import io.dure.base.TopicId;
+import io.dure.console.node.ClusterClient.Group;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.Source;
+import io.dure.mirror.source.SourceMetadata;
+import io.dure.mirror.source.SourcePartition;
+import io.dure.rpc.MirrorRequest;
+import io.dure.runtime.loop.Loop;
+import io.dure.security.Acl;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** A source with two brokers, whose state the test sets. */
+final class FakeSource implements Source {
+  static final Endpoint FIRST = new Endpoint("127.0.0.1", 1);
+  static final Endpoint SECOND = new Endpoint("127.0.0.1", 2);
+
+  final Map<String, SourceMetadata.Topic> topics = new TreeMap<>();
+  final Map<String, Map<String, SettingValue>> settings = new TreeMap<>();
+  final Map<SourcePartition, SourceRange> ranges = new HashMap<>();
+  final Map<String, Group> groups = new TreeMap<>();
+  final Map<String, GroupOffsets> groupOffsets = new TreeMap<>();
+  final List<Acl> acls = new ArrayList<>();
+
+  /** The topics that only the second broker knows. The first answers all other queries. */
+  final Set<String> unknownToFirst = new HashSet<>();
+
+  /** The names of the queries that fail. */
+  final Set<String> failing = new HashSet<>();
+
+  int queries;
+  private final Loop loop;
+  private int topicIds;
+
+  FakeSource(Loop loop) {
+    this.loop = loop;
+  }
+
+  /** Creates or replaces a topic, with partitions that end at the given offsets. */
+  void create(String name, long... ends) {
+    topics.put(
+        name,
+        new SourceMetadata.Topic(name, new TopicId(new UUID(9, ++topicIds)), false, List.of()));
+    settings.put(
+        name,
+        new HashMap<>(
+            Map.of(
+                "retention.ms", new SettingValue("-1", false),
+                "cleanup.policy", new SettingValue("delete", false))));
+    Arrays.stream(ends).forEach(end -> addPartition(name, end));
+  }
+
+  void addPartition(String name, long end) {
+    SourceMetadata.Topic topic = topics.get(name);
+    var leaders = new ArrayList<>(topic.leaders());
+    writeTo(name, leaders.size(), end);
+    leaders.add(Optional.of(new SourceMetadata.Leader(FIRST, 1)));
+    topics.put(name, new SourceMetadata.Topic(name, topic.id(), false, leaders));
+  }
+
+  void writeTo(String topic, int partition, long end) {
+    ranges.put(new SourcePartition(topic, partition), new SourceRange(0, end, end));
+  }
+
+  /** Sets the group's only offset, which is for the first partition of the topic. */
+  void commit(String group, String topic, long offset) {
+    groups.putIfAbsent(group, new Group(group, "classic", false));
+    groupOffsets.put(
+        group,
+        new GroupOffsets(
+            Map.of(new SourcePartition(topic, 0), new MirrorRequest.CopiedOffset(offset, "m")),
+            Set.of()));
+  }
+
+  void setActive(String group, boolean active) {
+    groups.put(group, new Group(group, "classic", active));
+  }
+
+  private <T> SourceResult<T> result(String query, T value) {
+    return failing.contains(query)
+        ? new SourceResult.Failed<>("no " + query)
+        : new SourceResult.Ok<>(value);
+  }
+
+  private <T> void reply(Consumer<T> done, T value) {
+    queries++;
+    loop.schedule(1, () -> done.accept(value));
+  }
+
+  @Override
+  public SourceLink link() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void metadata(Optional<Set<String>> names, Consumer<SourceResult<SourceMetadata>> done) {
+    metadataFrom(FIRST, names, done);
+  }
+
+  @Override
+  public void metadataFrom(
+      Endpoint broker, Optional<Set<String>> names, Consumer<SourceResult<SourceMetadata>> done) {
+    var known = new TreeMap<>(topics);
+    if (broker.equals(FIRST)) {
+      known.keySet().removeAll(unknownToFirst);
+    }
+    reply(
+        done, result("metadata", new SourceMetadata("source", Map.of(1, FIRST, 2, SECOND), known)));
+  }
+
+  @Override
+  public void offsets(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Boundary boundary,
+      Consumer<Map<SourcePartition, SourceResult<Long>>> done) {
+    Map<SourcePartition, SourceResult<Long>> offsets = new HashMap<>();
+    for (SourcePartition partition : partitions) {
+      SourceRange range = ranges.get(partition);
+      long offset =
+          switch (boundary) {
+            case LOG_START -> range.start();
+            case HIGH_WATERMARK -> range.highWatermark();
+            case LAST_STABLE -> range.lastStable();
+          };
+      offsets.put(partition, result("offsets", offset));
+    }
+    reply(done, offsets);
+  }
+
+  @Override
+  public void settings(
+      Collection<String> names,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
+    names.forEach(name -> results.put(name, result("settings", Map.copyOf(settings.get(name)))));
+    reply(done, results);
+  }
+
+  @Override
+  public void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done) {
+    reply(done, result("groups", List.copyOf(groups.values())));
+  }
+
+  @Override
+  public void groupOffsets(
+      Collection<String> ids, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
+    ids.forEach(id -> results.put(id, result("groupOffsets", groupOffsets.get(id))));
+    reply(done, results);
+  }
+
+  @Override
+  public void acls(Consumer<SourceResult<Acls>> done) {
+    reply(done, result("acls", new Acls(true, List.copyOf(acls), List.of())));
+  }
+}

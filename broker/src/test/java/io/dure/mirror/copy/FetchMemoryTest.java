@@ -1,0 +1,43 @@
+package io.dure.mirror.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.MemoryBudget;
+import io.dure.base.MemoryShare;
+import io.dure.runtime.loop.MemoryAccounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FetchMemoryTest {
+  private final MemoryAccounts accounts = new MemoryAccounts(MemoryBudget.ofHeap(100L << 20));
+  private final FetchMemory memory = new FetchMemory(accounts);
+
+  @Test
+  void fetchesOfManyLanesStayWithinTheShare() {
+    memory.addLanes(10_000);
+    long granted =
+        IntStream.range(0, 10_000)
+            .filter(_ -> memory.reserve(memory.fetchBytes(), () -> {}).isPresent())
+            .count();
+
+    assertThat(granted).isPositive();
+    assertThat(accounts.used(MemoryShare.MIRRORS))
+        .isLessThanOrEqualTo(accounts.limit(MemoryShare.MIRRORS));
+  }
+
+  @Test
+  void waitingLaneIsWokenWhenTheLastHolderReleases() {
+    List<String> woken = new ArrayList<>();
+    FetchMemory.Reservation first = memory.reserve(50 << 20, () -> {}).orElseThrow();
+    FetchMemory.Reservation append = first.hold();
+    assertThat(memory.reserve(1, () -> woken.add("second"))).isEmpty();
+
+    first.release();
+    assertThat(woken).isEmpty();
+    append.release();
+    assertThat(woken).containsExactly("second");
+    assertThat(accounts.used(MemoryShare.MIRRORS)).isZero();
+  }
+}

@@ -1,0 +1,202 @@
+package io.dure.share.api;
+
+import static io.dure.share.api.QueueFixture.onGroup;
+import static io.dure.share.api.QueueFixture.onTopic;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.QueueProblem;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.admin.QueueRequests;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.FakeAccess;
+import io.dure.metadata.MetadataRecord.FeatureLevelSet;
+import io.dure.rpc.AdminRequest.DescribeQueue;
+import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.rpc.ShareStatus;
+import io.dure.rpc.ShareSummary;
+import io.dure.security.AclOperation;
+import io.dure.share.host.LocalSummaries;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests the reports on a share group, its problems, and the redrive of its records. */
+class QueueRequestsTest {
+  private final QueueFixture fixture = new QueueFixture();
+  private final FakeCluster cluster = fixture.cluster;
+  private final List<String> audited = new ArrayList<>();
+  private final QueueRequests requests =
+      new QueueAdminRequests(
+          cluster,
+          fixture.reports,
+          new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs));
+  private final List<QueueReport> reports = new ArrayList<>();
+  private final List<WireError> errors = new ArrayList<>();
+  private final List<Redrive> forwarded = new ArrayList<>();
+  private final List<Integer> redriven = new ArrayList<>();
+
+  private void describe(String group) {
+    requests.describe(
+        new DescribeQueue(group), cluster.request(0), reports::add, it -> errors.add(it.error()));
+    cluster.loop.turn();
+  }
+
+  private List<QueueReport.Partition> partitions() {
+    describe("workers");
+    return reports.getLast().partitions();
+  }
+
+  private void redrive(int partition) {
+    requests.redrive(
+        new RedriveRecords("workers", "jobs", partition, List.of(4L, 7L)),
+        cluster.request(0),
+        "ann",
+        it -> redriven.add(it.redriven()),
+        it -> errors.add(it.error()));
+    cluster.loop.turn();
+  }
+
+  private void leaderResponds(WireError error) {
+    cluster
+        .handlersOf(NodeId.of(2))
+        .register(
+            Redrive.class,
+            (request, respond) -> {
+              forwarded.add(request);
+              respond.accept(Optional.of(new Redrive.Response(error.code(), Optional.empty(), 2)));
+            });
+  }
+
+  @Test
+  void reportPrefersTheLeadersStatusToTheStoredSummary() {
+    var live = new ShareStatus(ShareSummary.at(90), 1, List.of(), Optional.empty());
+    fixture.loaded.put(fixture.partition(0), live);
+    fixture.silent.add(3);
+
+    List<QueueReport.Partition> partitions = partitions();
+
+    assertThat(partitions)
+        .map(QueueReport.Partition::lag)
+        .containsExactly(Optional.of(10L), Optional.of(55L), Optional.empty());
+    assertThat(partitions.getFirst().status()).contains(live);
+    assertThat(partitions.getLast().status().map(ShareStatus::summary))
+        .contains(QueueFixture.STORED);
+  }
+
+  @Test
+  void recordsDeletedWhileNotLoadedCountAsDeletedAndNotAsLag() {
+    fixture.logStart = 60;
+
+    QueueReport.Partition partition = partitions().getFirst();
+
+    assertThat(partition.lag()).contains(40L);
+    assertThat(partition.status().orElseThrow().summary().deleted()).isEqualTo(15);
+    assertThat(fixture.resumed).isEmpty();
+  }
+
+  @Test
+  void leaderIsAskedToLoadIfOnlySomePendingRecordsWereDeleted() {
+    fixture.logStart = 20;
+
+    describe("workers");
+
+    assertThat(fixture.resumed)
+        .containsExactlyInAnyOrder(fixture.key(0), fixture.key(1), fixture.key(2));
+  }
+
+  @Test
+  void loadingCoordinatorIsRetriedForALimitedTime() {
+    fixture.coordinatorError = WireError.COORDINATOR_LOAD_IN_PROGRESS;
+    describe("workers");
+    cluster.loop.advance(2_000);
+    assertThat(errors).containsExactly(WireError.COORDINATOR_LOAD_IN_PROGRESS);
+
+    describe("workers");
+    fixture.coordinatorError = WireError.NONE;
+    cluster.loop.advance(100);
+    assertThat(reports).hasSize(1);
+  }
+
+  @Test
+  void unknownGroupAndDisabledFeatureAreErrors() {
+    describe("other");
+    cluster.write(new FeatureLevelSet("share.version", 0));
+    describe("workers");
+    redrive(1);
+
+    assertThat(errors)
+        .containsExactly(
+            WireError.GROUP_ID_NOT_FOUND,
+            WireError.UNSUPPORTED_VERSION,
+            WireError.UNSUPPORTED_VERSION);
+  }
+
+  @Test
+  void reportRequiresDescribeOnTheGroupAndOmitsOtherTopics() {
+    cluster.access = FakeAccess.of(onTopic(AclOperation.DESCRIBE));
+    describe("workers");
+    assertThat(errors).containsExactly(WireError.GROUP_AUTHORIZATION_FAILED);
+
+    cluster.access = FakeAccess.of(onGroup(AclOperation.DESCRIBE));
+    assertThat(partitions()).isEmpty();
+
+    cluster.access = FakeAccess.of(onGroup(AclOperation.DESCRIBE), onTopic(AclOperation.DESCRIBE));
+    assertThat(partitions()).hasSize(3);
+  }
+
+  @Test
+  void redriveRequiresReadOnGroupAndTopicAndIsAudited() {
+    leaderResponds(WireError.NONE);
+    cluster.access = FakeAccess.of(onTopic(AclOperation.READ));
+    redrive(1);
+    cluster.access = FakeAccess.of(onGroup(AclOperation.READ));
+    redrive(1);
+    assertThat(errors)
+        .containsExactly(
+            WireError.GROUP_AUTHORIZATION_FAILED, WireError.TOPIC_AUTHORIZATION_FAILED);
+
+    cluster.access = FakeAccess.of(onGroup(AclOperation.READ), onTopic(AclOperation.READ));
+    redrive(1);
+
+    assertThat(forwarded).containsExactly(new Redrive(fixture.key(1), List.of(4L, 7L)));
+    assertThat(redriven).containsExactly(2);
+    assertThat(audited).containsExactly("redrove jobs-1 at offsets 4, 7 for share group workers");
+  }
+
+  @Test
+  void failedRedriveIsNotAudited() {
+    leaderResponds(WireError.OFFSET_OUT_OF_RANGE);
+
+    List.of(-1, 3, 1, 2).forEach(this::redrive);
+
+    assertThat(errors)
+        .containsExactly(
+            WireError.UNKNOWN_TOPIC_OR_PARTITION,
+            WireError.UNKNOWN_TOPIC_OR_PARTITION,
+            WireError.OFFSET_OUT_OF_RANGE,
+            WireError.REQUEST_TIMED_OUT);
+    assertThat(audited).isEmpty();
+  }
+
+  @Test
+  void onlyPartitionsWithProblemsAreReportedToTheDoctor() {
+    Optional<String> problem = Optional.of("Create the topic.");
+    fixture.loaded.put(
+        fixture.partition(1), new ShareStatus(QueueFixture.STORED, 0, List.of(), problem));
+    LocalSummaries summaries =
+        (_, done) -> done.accept(Map.of(fixture.key(0), QueueFixture.STORED));
+    List<Object> events = new ArrayList<>();
+
+    new QueueProblems(summaries, fixture.reports, cluster.loop)
+        .find(events::add, () -> events.add("done"));
+    cluster.loop.turn();
+
+    assertThat(events).containsExactly(new QueueProblem("workers", "jobs-1", problem, 0), "done");
+  }
+}
