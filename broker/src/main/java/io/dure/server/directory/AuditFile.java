@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +24,12 @@ public final class AuditFile implements Audit {
   private static final long MAX_FILE_BYTES = 16 << 20;
   private static final int ROTATED_FILES = 4;
 
-  /** Limit how much of the log a single request can displace. */
-  private static final int MAX_LINES_PER_WRITE = 1_000;
-
   private static final int MAX_CLIENT_LENGTH = 300;
-  private static final int MAX_MESSAGE_LENGTH = 4_000;
+
+  /** The part of a change that fits on one line. The rest continues on further lines. */
+  private static final Pattern LINE = Pattern.compile(".{1,4000}", Pattern.DOTALL);
+
+  private static final int WRITE_CHARS = 1 << 20;
 
   private final Disk disk;
   private final Clock clock;
@@ -47,35 +50,37 @@ public final class AuditFile implements Audit {
     if (messages.isEmpty()) {
       return;
     }
+    String author = shorten(client, MAX_CLIENT_LENGTH);
     // One line per request, so that a bulk change does not flood the broker's log.
     log.info(
-        "audit: {}{}",
-        entry(client, messages.getFirst()),
+        "audit: {}: {}{}",
+        author,
+        shorten(messages.getFirst(), 4_000),
         messages.size() == 1 ? "" : " (and %d more)".formatted(messages.size() - 1));
+    String prefix = "%s %s: ".formatted(Instant.ofEpochMilli(clock.wallMs()), author);
     var lines = new StringBuilder();
-    messages.stream().limit(MAX_LINES_PER_WRITE).forEach(it -> lines.append(line(client, it)));
-    if (messages.size() > MAX_LINES_PER_WRITE) {
-      lines.append(
-          line(client, "made %d more changes".formatted(messages.size() - MAX_LINES_PER_WRITE)));
+    for (String message : messages) {
+      for (Matcher part = LINE.matcher(message); part.find(); ) {
+        if (lines.length() >= WRITE_CHARS) {
+          append(lines.toString());
+          lines.setLength(0);
+        }
+        lines.append(prefix).append(part.start() == 0 ? "" : "... ");
+        lines.append(PrintableText.escape(part.group())).append('\n');
+      }
     }
     append(lines.toString());
   }
 
-  private String line(String client, String message) {
-    return "%s %s\n".formatted(Instant.ofEpochMilli(clock.wallMs()), entry(client, message));
-  }
-
-  private static String entry(String client, String message) {
-    // Client IDs are arbitrary text, so their control characters must not start a new line.
-    return PrintableText.escape(
-        shorten(client, MAX_CLIENT_LENGTH) + ": " + shorten(message, MAX_MESSAGE_LENGTH));
-  }
-
-  /** Removes the middle of a long text, so that a client's address remains. */
+  /**
+   * Removes the middle of a long text, so that a client's address remains. Client IDs are arbitrary
+   * text, so their control characters must not start a new line.
+   */
   private static String shorten(String text, int length) {
-    return text.length() <= length
-        ? text
-        : text.substring(0, length / 2) + "..." + text.substring(text.length() - length / 2);
+    return PrintableText.escape(
+        text.length() <= length
+            ? text
+            : text.substring(0, length / 2) + "..." + text.substring(text.length() - length / 2));
   }
 
   private synchronized void append(String lines) {

@@ -8,7 +8,8 @@ import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AuditFileTest {
@@ -44,9 +45,22 @@ class AuditFileTest {
   }
 
   @Test
-  void linesOfOneRequestAreLimited() {
-    new AuditFile(disk, new SystemClock()).writeAll("ann", Collections.nCopies(1_500, "did"));
+  void everyChangeOfLargeRequestIsRecorded() {
+    List<String> changes = IntStream.range(0, 50_000).mapToObj(i -> "deleted topic " + i).toList();
 
-    assertThat(read("audit.log")).hasLineCount(1_001).endsWith("ann: made 500 more changes\n");
+    new AuditFile(disk, new SystemClock()).writeAll("ann", changes);
+
+    assertThat(read("audit.log").lines().map(it -> it.split(": ", 2)[1])).isEqualTo(changes);
+  }
+
+  @Test
+  void longEntryContinuesOnFurtherLines() {
+    String change = "erased topics " + IntStream.range(0, 2_000).mapToObj(i -> "t😀" + i).toList();
+
+    new AuditFile(disk, new SystemClock()).write("ann", change);
+
+    assertThat(read("audit.log").lines()).allMatch(it -> it.codePoints().count() < 4_100);
+    assertThat(read("audit.log").replaceAll("\n\\S+ ann: \\.\\.\\. ", ""))
+        .endsWith("ann: " + change + "\n");
   }
 }
