@@ -117,9 +117,9 @@ async function filters({page, broker, api, rows, lists, sees, check, capture}) {
   await page.getByLabel('Until').fill('2200-01-01T00:00');
   await lists('a time range includes its records', '0:0', '1:0', '1:1', '1:2');
 
-  await page.route('**/api/records?*', async (route) => route.fulfill({json: {...await (await route.fetch()).json(), unsupported: [1]}}), {times: 1});
+  await page.route('**/api/records?*', async (route) => route.fulfill({json: {...await (await route.fetch()).json(), silent: [1]}}), {times: 1});
   await page.goto(list + '?key=absent');
-  await sees('a leader of an earlier release is reported', 'Partition 1 was not searched');
+  await sees('a leader that does not respond is reported', 'The leader of partition 1 did not respond');
   check('an incomplete search does not claim that nothing matches', !await page.getByText('No matching records.').isVisible());
 }
 

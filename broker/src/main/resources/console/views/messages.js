@@ -18,7 +18,7 @@ const MISSING_EVERY_MS = 2000;
 const LIVE_ROWS = 500;
 const LIVE_AT_ONCE = 100;
 /** The reasons for which the records of a partition are missing from a response. */
-const GAPS = ['leaderless', 'silent', 'unsupported', 'unreadable'];
+const GAPS = ['leaderless', 'silent', 'unreadable'];
 
 export function messages(topic, values) {
   let wanted = queryOf(values);
@@ -320,7 +320,7 @@ export function messages(topic, values) {
 }
 
 function isUnavailable(answer) {
-  return answer.leaderless.length + answer.silent.length + answer.unsupported.length > 0;
+  return answer.leaderless.length + answer.silent.length > 0;
 }
 
 function listed(partitions) {

@@ -179,7 +179,7 @@ class ArchitectureTest {
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
-    allowedDependencies.put("broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime")));
+    allowedDependencies.put("broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime", "doctor")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime")));
     BiConsumer<String, String> feature =
         (name, uses) ->
@@ -219,8 +219,6 @@ class ArchitectureTest {
             SHELL,
             FEATURES,
             Set.of("config", "console", "doctor", "pki", "schema")));
-    // No package may depend on compat, so that it can be deleted.
-    allowedDependencies.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",

@@ -8,8 +8,6 @@ import java.util.Collection;
  * may be a snapshot of the running broker, or its last writes may be damaged.
  */
 public enum Assurance {
-  /** The broker runs an earlier release. An election with such a response does not wait. */
-  UNREPORTED,
   /** The replica is known to have lost data, or its disk has failed. */
   INCOMPLETE,
   /** The process started after an unclean shutdown, and no leader has matched the replica since. */
@@ -35,7 +33,6 @@ public enum Assurance {
     return responses.size() == needed
         && needed < voters
         && responses.contains(UNVERIFIED)
-        && !responses.contains(CURRENT)
-        && !responses.contains(UNREPORTED);
+        && !responses.contains(CURRENT);
   }
 }

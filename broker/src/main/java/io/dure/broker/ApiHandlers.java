@@ -4,9 +4,9 @@ import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
-import io.dure.broker.admin.EarlierAdminRequests;
 import io.dure.broker.admin.QueueRequests;
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
@@ -237,9 +237,7 @@ public record ApiHandlers(
             cluster, settings.staticDefaults(), broker.configs(), broker.loggers());
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
-        .on(
-            ApiKeys.DESCRIBE_CONFIGS,
-            EarlierAdminRequests.load().intercept(configs, admin, cluster))
+        .on(ApiKeys.DESCRIBE_CONFIGS, new AdminResourceHandler(configs, admin, cluster))
         .on(
             ApiKeys.ALTER_CONFIGS,
             reloads.replacing(ForwardingHandler.of(new AlterConfigsApi(), cluster)))

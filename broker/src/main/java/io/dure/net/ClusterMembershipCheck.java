@@ -15,6 +15,10 @@ final class ClusterMembershipCheck {
 
   /** Returns the reason they cannot, identifying both brokers, or empty if they can. */
   static Optional<String> rejection(PeerHello one, PeerHello other) {
+    Optional<String> mismatch = one.versions().mismatch(other.versions());
+    if (mismatch.isPresent()) {
+      return Optional.of("%s and %s have %s".formatted(name(one), name(other), mismatch.get()));
+    }
     if (one.node().equals(other.node())) {
       return Optional.of(
           ("broker ID %d is used by two brokers, at %s and %s; start one of them with a"

@@ -7,8 +7,6 @@ import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
-import io.dure.runtime.peer.PeerCodec;
-import io.dure.runtime.peer.PeerProtocol;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -54,9 +52,6 @@ final class PeerLink implements SocketLoop.Channel {
   interface Owner {
     PeerHello self();
 
-    /** Returns the protocol for a peer, or empty if there is no common version. */
-    Optional<PeerProtocol> negotiate(PeerHello peer);
-
     /**
      * Called when a peer has accepted the connection. Returns false if another link to it is open.
      */
@@ -94,7 +89,6 @@ final class PeerLink implements SocketLoop.Channel {
   private final Owner owner;
   private final PeerSendQueue unsent;
 
-  private volatile PeerProtocol protocol = PeerCodec.INSTANCE;
   private State state = State.WAITING;
   private Optional<TransportLayer> transport = Optional.empty();
   private Optional<SocketChannel> socket = Optional.empty();
@@ -417,17 +411,11 @@ final class PeerLink implements SocketLoop.Channel {
       onRejection(peer, rejection.get());
       return;
     }
-    Optional<PeerProtocol> negotiated = owner.negotiate(peer);
-    if (negotiated.isEmpty()) {
-      onRejection(peer, owner.self().versions().mismatch(peer.versions()));
-      return;
-    }
     boolean otherProcess = lastPeer.isPresent() && !lastPeer.get().process().equals(peer.process());
     if (otherProcess && exitUnreported) {
       owner.onPeerExited(lastPeer.get().node());
     }
     lastPeer = Optional.of(peer);
-    protocol = negotiated.get();
     state = State.STREAMING;
     if (!owner.welcomed(this, peer)) {
       exitUnreported = false;
@@ -455,25 +443,20 @@ final class PeerLink implements SocketLoop.Channel {
 
   // ---- streaming
 
-  /** Returns the protocol of the most recently connected process. May be called on any thread. */
-  PeerProtocol protocol() {
-    return protocol;
-  }
-
   /**
-   * Queues a frame. May be called on any thread. The frame is dropped if the queue is full, no
-   * connection is open, or the peer has been replaced by a process with a different protocol.
+   * Queues a frame. May be called on any thread. The frame is dropped if the queue is full or no
+   * connection is open.
    */
-  void offer(List<ByteBuffer> parts, long bytes, PeerProtocol encodedFor) {
+  void offer(List<ByteBuffer> parts, long bytes) {
     if (unsent.reserve(bytes)) {
-      sockets.loop().run(() -> enqueue(parts, bytes, encodedFor));
+      sockets.loop().run(() -> enqueue(parts, bytes));
     } else {
       sockets.loop().run(unsent::onDropped);
     }
   }
 
-  private void enqueue(List<ByteBuffer> parts, long bytes, PeerProtocol encodedFor) {
-    if (state == State.STREAMING && encodedFor.version() == protocol.version()) {
+  private void enqueue(List<ByteBuffer> parts, long bytes) {
+    if (state == State.STREAMING) {
       unsent.add(parts);
     } else {
       unsent.release(bytes);

@@ -6,9 +6,8 @@ import io.dure.base.NodeId;
 import io.dure.codec.MalformedData;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
+import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.peer.PeerProtocol;
-import io.dure.runtime.peer.PeerProtocols;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.nio.ByteBuffer;
@@ -44,7 +43,6 @@ public final class PeerLinks implements Outbox {
   private final Map<Endpoint, PeerLink> links = new HashMap<>();
   private boolean closed;
 
-  private final PeerProtocols protocols = new PeerProtocols();
   private final IncomingStreams incoming = new IncomingStreams();
 
   /**
@@ -73,7 +71,7 @@ public final class PeerLinks implements Outbox {
   }
 
   private PeerHello currentHello() {
-    return self.at(clock.wallMs()).withVersions(protocols.versions());
+    return self.at(clock.wallMs());
   }
 
   /** Sets the hello that this broker sends on subsequent connections. */
@@ -145,8 +143,7 @@ public final class PeerLinks implements Outbox {
 
   /** Sends the messages in one frame, or in several if it would be too large. */
   private static void sendFrames(PeerLink link, List<PeerMessage> messages) {
-    PeerProtocol protocol = link.protocol();
-    List<ByteBuffer> body = protocol.encode(messages);
+    List<ByteBuffer> body = PeerCodec.encode(messages);
     long bytes = 0;
     for (ByteBuffer part : body) {
       bytes += part.remaining();
@@ -158,7 +155,7 @@ public final class PeerLinks implements Outbox {
       var frame = new ArrayList<ByteBuffer>(body.size() + 1);
       frame.add(ByteBuffer.allocate(4).putInt(0, Math.toIntExact(bytes)));
       frame.addAll(body);
-      link.offer(frame, bytes + 4, protocol);
+      link.offer(frame, bytes + 4);
     }
   }
 
@@ -172,7 +169,6 @@ public final class PeerLinks implements Outbox {
       }
       Optional<String> rejection =
           ClusterMembershipCheck.rejection(self, hello)
-              .or(() -> findVersionMismatch(hello))
               .or(() -> findNodeIdConflict(hello))
               .or(() -> events.rejection(hello));
       if (rejection.isPresent()) {
@@ -205,12 +201,6 @@ public final class PeerLinks implements Outbox {
       events.join(token, host, done);
     }
 
-    private Optional<String> findVersionMismatch(PeerHello hello) {
-      return protocols.negotiate(hello.versions()).isPresent()
-          ? Optional.empty()
-          : Optional.of(protocols.versions().mismatch(hello.versions()));
-    }
-
     /**
      * Returns the reason a broker may not use its node ID, if another connected process at a
      * different address is using it. The same address indicates that the broker has restarted.
@@ -230,7 +220,7 @@ public final class PeerLinks implements Outbox {
       incoming.onMessage(from, connection);
       List<PeerMessage> messages;
       try {
-        messages = protocols.negotiate(peer.versions()).orElseThrow().decode(frame);
+        messages = PeerCodec.decode(frame);
       } catch (MalformedData e) {
         log.error("broker {} sent a malformed frame", from.value(), e);
         return false;
@@ -252,11 +242,6 @@ public final class PeerLinks implements Outbox {
     @Override
     public PeerHello self() {
       return currentHello();
-    }
-
-    @Override
-    public Optional<PeerProtocol> negotiate(PeerHello peer) {
-      return protocols.negotiate(peer.versions());
     }
 
     @Override

@@ -49,7 +49,7 @@ final class MissingVoterWait {
   }
 
   void onResponse(NodeId voter, boolean granted, Assurance assurance) {
-    if (granted || assurance == Assurance.INCOMPLETE || assurance == Assurance.UNREPORTED) {
+    if (granted || assurance == Assurance.INCOMPLETE) {
       responses.put(voter, assurance);
     }
   }

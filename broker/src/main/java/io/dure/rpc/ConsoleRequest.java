@@ -157,16 +157,8 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
         List<String> headers,
         List<String> fields,
         Optional<Long> untilMs) {
-      public static final Conditions NONE = ofWords(List.of());
-
-      private static Conditions ofWords(List<String> words) {
-        return new Conditions(words, Optional.empty(), List.of(), List.of(), Optional.empty());
-      }
-
-      /** Returns whether the only condition is a single word. */
-      public boolean isOneWord() {
-        return words.size() == 1 && equals(ofWords(words));
-      }
+      public static final Conditions NONE =
+          new Conditions(List.of(), Optional.empty(), List.of(), List.of(), Optional.empty());
     }
   }
 

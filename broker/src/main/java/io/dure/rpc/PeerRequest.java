@@ -32,10 +32,10 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
    * Requests about 1 MiB of committed batches, from {@code from} (inclusive) to {@code end}
    * (exclusive), to repair a damaged log.
    *
-   * @param compacted whether any compacted batches are accepted; only release e4e672d3 sets it
+   * @param unused always false; part of the released layout
    */
   @Id(3)
-  record Repair(PartitionId partition, long from, long end, boolean compacted)
+  record Repair(PartitionId partition, long from, long end, boolean unused)
       implements PeerRequest<Batches> {}
 
   /**

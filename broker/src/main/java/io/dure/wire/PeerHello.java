@@ -62,11 +62,19 @@ public record PeerHello(
      */
     public static final Versions CURRENT = new Versions(11, 11);
 
-    /** Returns the error message for a node that has no version in common with this one. */
-    public String mismatch(Versions other) {
-      return ("the brokers have no peer protocol version in common: one supports %s, the other %s;"
-              + " upgrade one release at a time, or restart all brokers with the same release")
-          .formatted(this, other);
+    /** Describes the conflict and its remedy if the ranges have no version in common. */
+    public Optional<String> mismatch(Versions other) {
+      if (min <= other.max && other.min <= max) {
+        return Optional.empty();
+      }
+      String remedy =
+          Math.min(max, other.max) == HANDSHAKE_VERSION
+              ? "upgrade all brokers to release e10bb8d3 first"
+              : "upgrade one release at a time";
+      return Optional.of(
+          ("no peer protocol version in common: the first supports %s, the second %s; %s,"
+                  + " or stop all brokers and restart them with the same release")
+              .formatted(this, other, remedy));
     }
 
     @Override

@@ -306,9 +306,34 @@ class PeerLinksTest {
           .isInstanceOfSatisfying(
               PeerHello.Response.Rejection.class,
               rejection ->
-                  assertThat(rejection.reason()).contains("versions 10 to 11", "40 to 41"));
+                  assertThat(rejection.reason())
+                      .contains("version 11", "40 to 41", "one release at a time"));
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
+  }
+
+  @Test
+  void brokerOfProtocol10IsToldToUpgradeOrRestart() throws Exception {
+    try (var one = new ToyServer(1, 0, 1, SETTINGS);
+        var two = new ToyServer(2, 0, 1, SETTINGS);
+        var socket = new java.net.Socket("localhost", one.port())) {
+      PeerHello earlier = two.hello.withVersions(new PeerHello.Versions(10, 10));
+      socket.getOutputStream().write(earlier.requestFrame().array());
+      var in = new java.io.DataInputStream(socket.getInputStream());
+
+      assertThat(PeerHello.readResponse(ByteBuffer.wrap(in.readNBytes(in.readInt()))))
+          .isInstanceOfSatisfying(
+              PeerHello.Response.Rejection.class,
+              rejection ->
+                  assertThat(rejection.reason())
+                      .contains("broker 2", "version 10", "e10bb8d3 first", "stop all brokers"));
+    }
+  }
+
+  @Test
+  void overlappingVersionRangesAreCompatible() {
+    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(10, 11))).isEmpty();
+    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(11, 12))).isEmpty();
   }
 
   private static byte[] welcome() {

@@ -2,9 +2,7 @@ package io.dure.sim;
 
 import io.dure.base.NodeId;
 import io.dure.runtime.Node;
-import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.peer.PeerProtocol;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * A cluster of complete nodes on one thread, with their disks and connections. A connection
@@ -34,7 +31,6 @@ public final class SimCluster {
   private final int loops;
   private final Map<NodeId, SimDisk> disks = new HashMap<>();
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
-  private Supplier<PeerProtocol> protocols = () -> PeerCodec.INSTANCE;
   private final Set<Link> blockedLinks = new HashSet<>();
   // Arrival time of the last frame on a connection; the next frame must not overtake it.
   private final Map<Link, Long> lastArrivalUs = new HashMap<>();
@@ -87,12 +83,6 @@ public final class SimCluster {
     return voters;
   }
 
-  /** Sets the peer protocol of the nodes that start from now on. */
-  public SimCluster withProtocol(Supplier<PeerProtocol> protocol) {
-    protocols = protocol;
-    return this;
-  }
-
   public SimCluster startAll() {
     voters.forEach(this::start);
     return this;
@@ -105,7 +95,6 @@ public final class SimCluster {
     SimNode node =
         new SimNode(
             id, founders, loops, scheduler, rng.split(), disk, this::send, placed, timeouts);
-    node.setProtocol(protocols.get());
     nodes.put(id, node);
     node.start();
     for (SimNode other : alive()) {

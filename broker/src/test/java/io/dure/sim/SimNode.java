@@ -22,7 +22,6 @@ import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.peer.PeerProtocol;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.stall.ThreadActivity;
@@ -98,7 +97,6 @@ public final class SimNode {
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
   private final Node node;
-  private PeerProtocol protocol = PeerCodec.INSTANCE;
   private boolean dead;
   private long clockSkewMs;
   private boolean frozen;
@@ -209,7 +207,7 @@ public final class SimNode {
   }
 
   private byte[] frame(List<PeerMessage> messages) {
-    List<ByteBuffer> parts = protocol.encode(messages);
+    List<ByteBuffer> parts = PeerCodec.encode(messages);
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
     parts.forEach(all::put);
     return all.array();
@@ -312,11 +310,6 @@ public final class SimNode {
     lost = which;
   }
 
-  /** Sets the protocol for all peers. Call before any message is sent. */
-  void setProtocol(PeerProtocol with) {
-    protocol = with;
-  }
-
   /** Sets the maximum duration of a flush. */
   public void maxFlushUs(long us) {
     maxFlushUs = us;
@@ -394,7 +387,7 @@ public final class SimNode {
     loop()
         .execute(() -> {
           try {
-            for (PeerMessage message : protocol.decode(ByteBuffer.wrap(frame))) {
+            for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {
               if (!lost.test(message)) {
                 node.onPeerMessage(from, message);
               }

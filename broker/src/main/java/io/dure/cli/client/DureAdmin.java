@@ -2,7 +2,6 @@ package io.dure.cli.client;
 
 import io.dure.codec.Schema;
 import io.dure.rpc.AdminRequest;
-import io.dure.rpc.EarlierAdminApi;
 import io.dure.rpc.RequestCodec;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.KafkaExchange;
@@ -13,7 +12,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -107,8 +105,10 @@ public final class DureAdmin {
               .toList();
       socket.setSoTimeout(Math.max(1, waitMs));
       if (withoutAdminApi.contains(address)) {
-        EarlierAdminApi.Translation<R> old = earlier(address).translate(request, clientId);
-        return old.response().apply(exchange.send(old.request()));
+        throw new UnsupportedVersionException(
+            ("The broker at %s does not support Dure's admin API: it runs Apache Kafka, or a release"
+                    + " of Dure before e10bb8d3.")
+                .formatted(address));
       }
       try {
         ByteBuffer frame =
@@ -125,14 +125,6 @@ public final class DureAdmin {
       withoutAdminApi.remove(address); // the connection was closed because the broker stopped
       throw e;
     }
-  }
-
-  private static EarlierAdminApi earlier(String address) {
-    return ServiceLoader.load(EarlierAdminApi.class, DureAdmin.class.getClassLoader())
-        .findFirst()
-        .orElseThrow(() ->
-            new UnsupportedVersionException(
-                "The broker at %s does not support Dure's admin API.".formatted(address)));
   }
 
   /**

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads, formats and configures the cluster's balancer. */
 public final class BalanceView {
@@ -37,8 +37,8 @@ public final class BalanceView {
       throws ExecutionException, InterruptedException {
     try {
       return admin.call(new AdminRequest.DescribeBalance());
-    } catch (InvalidRequestException e) {
-      throw new CommandException("this command requires Dure brokers: the cluster has no balancer");
+    } catch (UnsupportedVersionException e) {
+      throw new CommandException("this command requires Dure brokers. " + e.getMessage());
     }
   }
 

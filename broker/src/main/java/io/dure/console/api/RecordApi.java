@@ -117,7 +117,6 @@ final class RecordApi {
     Map<Boolean, List<Integer>> led =
         silent.stream()
             .map(Part::partition)
-            .filter(partition -> !pages.unsupported().contains(partition))
             .collect(
                 Collectors.partitioningBy(partition ->
                     PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
@@ -127,7 +126,7 @@ final class RecordApi {
         json,
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
-    write(json, "unsupported", pages.unsupported());
+    write(json, "unsupported", List.of()); // a published field
     return json.raw("records", RecordJson.array(page.records())).end().toString();
   }
 

@@ -4,7 +4,6 @@ import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
-import io.dure.wire.PeerHello;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,22 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current version of the peer protocol: each message consists of its size (int32) and its
- * {@link Schema} encoding. A message type that only a later release declares is skipped, as if the
- * message had been lost.
+ * The encoding of the peer protocol: each message consists of its size (int32) and its {@link
+ * Schema} encoding. A message type that only a later release declares is skipped, as if the message
+ * had been lost.
  */
-public enum PeerCodec implements PeerProtocol {
-  INSTANCE;
-
+public final class PeerCodec {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCodec.class);
 
-  @Override
-  public int version() {
-    return PeerHello.Versions.CURRENT.max();
-  }
+  private PeerCodec() {}
 
-  @Override
-  public List<ByteBuffer> encode(List<PeerMessage> messages) {
+  /** Encodes the content of one frame as buffers. Large record ranges are not copied. */
+  public static List<ByteBuffer> encode(List<PeerMessage> messages) {
     Schema<PeerMessage> schema = Schema.of(PeerMessage.class);
     var out = new FieldWriter();
     for (PeerMessage message : messages) {
@@ -36,8 +30,11 @@ public enum PeerCodec implements PeerProtocol {
     return out.toParts();
   }
 
-  @Override
-  public List<PeerMessage> decode(ByteBuffer frame) {
+  /**
+   * Decodes a frame, or throws {@link MalformedData}. Records are views of the frame, which must
+   * not be modified afterwards.
+   */
+  public static List<PeerMessage> decode(ByteBuffer frame) {
     Schema<PeerMessage> schema = Schema.of(PeerMessage.class);
     var in = new FieldReader(frame);
     var messages = new ArrayList<PeerMessage>(4);

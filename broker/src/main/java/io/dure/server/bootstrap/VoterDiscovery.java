@@ -156,15 +156,7 @@ final class VoterDiscovery {
   }
 
   private void locate(BrokerSecurity controllers, VoterLocator.Results results) {
-    var started =
-        new VoterLocator(
-            controllers,
-            listeners.brokers(),
-            identity.meta().voters().isEmpty()
-                ? voters.ofEarlierReleases(identity.address().port())
-                : List.of(),
-            () -> identity.hello().at(clock.wallMs()),
-            results);
+    var started = new VoterLocator(controllers, () -> identity.hello().at(clock.wallMs()), results);
     locator = Optional.of(started);
     Optional<Voter> own = voters.entryOf(identity.node());
     voters.voters().stream()

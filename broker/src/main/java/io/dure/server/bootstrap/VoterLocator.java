@@ -6,12 +6,7 @@ import io.dure.net.BrokerSecurity;
 import io.dure.server.config.VoterConfig.Voter;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,26 +39,15 @@ final class VoterLocator {
   }
 
   private final BrokerSecurity controllers;
-  private final BrokerSecurity brokers;
-  private final List<Voter> ofEarlierReleases;
   private final Supplier<PeerHello> hello;
   private final Results results;
   private volatile boolean stopped;
 
   /**
    * @param controllers the security settings for the voter addresses
-   * @param brokers the security settings of the inter-broker listener
-   * @param ofEarlierReleases see {@code VoterConfig#ofEarlierReleases}
    */
-  VoterLocator(
-      BrokerSecurity controllers,
-      BrokerSecurity brokers,
-      List<Voter> ofEarlierReleases,
-      Supplier<PeerHello> hello,
-      Results results) {
+  VoterLocator(BrokerSecurity controllers, Supplier<PeerHello> hello, Results results) {
     this.controllers = controllers;
-    this.brokers = brokers;
-    this.ofEarlierReleases = List.copyOf(ofEarlierReleases);
     this.hello = hello;
     this.results = results;
   }
@@ -89,48 +73,23 @@ final class VoterLocator {
   /** Tries to locate the voter, and returns the delay before the next attempt in milliseconds. */
   private long attempt(Voter voter) {
     try {
-      results.onLocated(voter, greet(voter.address(), controllers));
+      results.onLocated(voter, greet(voter.address()));
       return REPEAT_MS;
     } catch (PeerSocket.Rejected | PeerHello.VersionMismatchException e) {
       results.onRejected(voter, String.valueOf(e.getMessage()));
       return REPEAT_MS;
     } catch (IOException e) {
-      Optional<PeerHello> earlier =
-          e instanceof ConnectException ? findEarlierRelease(voter) : Optional.empty();
-      earlier.ifPresentOrElse(
-          peer -> results.onLocated(voter, peer),
-          () -> results.onUnreachable(voter, ErrorText.of(e)));
-      return earlier.isPresent() ? REPEAT_MS : RETRY_MS;
+      results.onUnreachable(voter, ErrorText.of(e));
+      return RETRY_MS;
     }
-  }
-
-  /**
-   * Finds a voter that runs an earlier release, during a rolling upgrade. It is accepted only if it
-   * has derived the same founders from its own voter list.
-   */
-  private Optional<PeerHello> findEarlierRelease(Voter voter) {
-    Set<String> founders =
-        ofEarlierReleases.stream().map(Voter::toString).collect(Collectors.toSet());
-    for (Voter earlier : ofEarlierReleases) {
-      if (earlier.address().host().equals(voter.address().host())) {
-        try {
-          return Optional.of(greet(earlier.address(), brokers))
-              .filter(peer -> Set.copyOf(peer.founders()).equals(founders));
-        } catch (IOException | PeerHello.VersionMismatchException e) {
-          log.debug(
-              "no broker of an earlier release at {}: {}", earlier.address(), ErrorText.of(e));
-        }
-      }
-    }
-    return Optional.empty();
   }
 
   /**
    * Returns the hello of the node at the address. A controller listener always rejects the
    * connection but includes its hello; an inter-broker listener may accept it.
    */
-  private PeerHello greet(Endpoint address, BrokerSecurity security) throws IOException {
-    try (PeerSocket socket = PeerSocket.connect(address, security)) {
+  private PeerHello greet(Endpoint address) throws IOException {
+    try (PeerSocket socket = PeerSocket.connect(address, controllers)) {
       return switch (socket.greet(hello.get())) {
         case PeerHello.Response.Welcome(PeerHello peer) -> peer;
         case PeerHello.Response.Rejection(String _, PeerHello peer) -> peer;

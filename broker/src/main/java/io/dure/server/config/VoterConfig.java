@@ -133,18 +133,4 @@ public record VoterConfig(
               .formatted(self.value(), key, voters));
     }
   }
-
-  /**
-   * Returns the addresses at which nodes of earlier releases expect each other: the host of each
-   * voter, with the port of this node's inter-broker listener. Such nodes do not listen on their
-   * voter address. The list is empty unless there are several voters, each on a different host.
-   */
-  public List<Voter> ofEarlierReleases(int interBrokerPort) {
-    long hosts = voters.stream().map(voter -> voter.address().host()).distinct().count();
-    return hosts < 2 || hosts < voters.size()
-        ? List.of()
-        : voters.stream()
-            .map(each -> new Voter(each.id(), new Endpoint(each.address().host(), interBrokerPort)))
-            .toList();
-  }
 }

@@ -7,13 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
-import io.dure.console.node.NodeView;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
-import io.dure.rpc.ConsoleRequest.Records;
-import io.dure.rpc.ConsoleRequest.Search;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -109,32 +105,5 @@ class RecordConditionsTest {
       assertThatThrownBy(() -> page(wrong), "%s", wrong)
           .isInstanceOf(Query.InvalidQueryException.class);
     }
-  }
-
-  @Test
-  void leaderOfEarlierReleaseIsReportedAndReturnsNoUnfilteredRecords() {
-    api = new RecordApi(withoutSearchOn(new NodeId(2)));
-    node.responsiveNodes = Set.of(new NodeId(2));
-
-    assertThat(page(Map.of("key", "cust-100"))).contains("\"unsupported\":[1]", "\"silent\":[2]");
-    assertThat(found(Map.of("key", "cust-100"))).containsExactly("0-0");
-    assertThat(page(Map.of("words", "usd"))).contains("\"unsupported\":[]");
-    assertThat(found(Map.of("words", "usd"))).containsExactly("0-1", "1-0");
-  }
-
-  private static boolean isUnanswered(Object request) {
-    return request instanceof Search || (request instanceof Records page && page.parts().isEmpty());
-  }
-
-  /** Returns the cluster with one broker that responds like release e4e672d3. */
-  private NodeView withoutSearchOn(NodeId old) {
-    return (NodeView)
-        Proxy.newProxyInstance(
-            NodeView.class.getClassLoader(),
-            new Class<?>[] {NodeView.class},
-            (_, method, args) ->
-                method.getName().equals("request") && old.equals(args[0]) && isUnanswered(args[1])
-                    ? Optional.empty()
-                    : method.invoke(node, args));
   }
 }

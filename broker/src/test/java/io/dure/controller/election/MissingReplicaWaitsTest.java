@@ -2,7 +2,6 @@ package io.dure.controller.election;
 
 import static io.dure.base.Assurance.CURRENT;
 import static io.dure.base.Assurance.INTACT;
-import static io.dure.base.Assurance.UNREPORTED;
 import static io.dure.base.Assurance.UNVERIFIED;
 import static io.dure.controller.TestCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,15 +48,6 @@ class MissingReplicaWaitsTest {
         .containsExactly(
             new ControllerEffect.WaitsForReplicas(List.of(node(3)), 2, 9_000),
             new ControllerEffect.WaitExpired(List.of(node(3)), 2));
-  }
-
-  @Test
-  void responseOfEarlierReleaseDoesNotWait() {
-    cluster.disconnect(3);
-    respond(1, 1, 10, UNVERIFIED);
-    respond(2, 1, 20, UNREPORTED);
-
-    assertThat(leader()).contains(node(2));
   }
 
   @Test

@@ -37,7 +37,7 @@ class PeerCodecTest {
     for (int round = 0; round < 500; round++) {
       for (int kind = 0; kind < KINDS; kind++) {
         PeerMessage message = message(kind);
-        assertThat(PeerCodec.INSTANCE.decode(bytes(List.of(message)))).containsExactly(message);
+        assertThat(PeerCodec.decode(bytes(List.of(message)))).containsExactly(message);
       }
     }
   }
@@ -47,7 +47,7 @@ class PeerCodecTest {
     List<PeerMessage> messages =
         IntStream.range(0, 200).mapToObj(_ -> message(random.nextInt(KINDS))).toList();
 
-    assertThat(PeerCodec.INSTANCE.decode(bytes(messages))).isEqualTo(messages);
+    assertThat(PeerCodec.decode(bytes(messages))).isEqualTo(messages);
   }
 
   @Test
@@ -56,7 +56,7 @@ class PeerCodecTest {
     var frame = new FieldWriter();
     frame.sized(() -> frame.varint(9_999).text("fields of a later release"));
     frame.raw(bytes(List.of(known)));
-    assertThat(PeerCodec.INSTANCE.decode(frame.toBuffer())).containsExactly(known);
+    assertThat(PeerCodec.decode(frame.toBuffer())).containsExactly(known);
   }
 
   @Test
@@ -89,7 +89,7 @@ class PeerCodecTest {
   }
 
   private static void assertThatMalformed(ByteBuffer frame) {
-    assertThatCode(() -> PeerCodec.INSTANCE.decode(frame)).isInstanceOf(MalformedData.class);
+    assertThatCode(() -> PeerCodec.decode(frame)).isInstanceOf(MalformedData.class);
   }
 
   @Test
@@ -102,7 +102,7 @@ class PeerCodecTest {
       assertThatCode(
               () -> {
                 try {
-                  PeerCodec.INSTANCE.decode(ByteBuffer.wrap(bytes));
+                  PeerCodec.decode(ByteBuffer.wrap(bytes));
                 } catch (MalformedData expected) {
                   assertThat(expected).message().isNotBlank();
                 }
@@ -112,7 +112,7 @@ class PeerCodecTest {
   }
 
   private static ByteBuffer bytes(List<PeerMessage> messages) {
-    List<ByteBuffer> parts = PeerCodec.INSTANCE.encode(messages);
+    List<ByteBuffer> parts = PeerCodec.encode(messages);
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
     parts.forEach(all::put);
     return all.flip();

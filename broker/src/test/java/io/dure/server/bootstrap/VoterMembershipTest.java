@@ -10,7 +10,6 @@ import io.dure.net.login.Mechanism;
 import io.dure.server.config.Config;
 import io.dure.server.config.ControllerListenerSettings;
 import io.dure.server.config.VoterConfig;
-import io.dure.server.config.VoterConfig.Voter;
 import io.dure.server.config.VoterSettings;
 import io.dure.server.directory.MetaProperties;
 import io.dure.wire.PeerHello;
@@ -121,14 +120,6 @@ class VoterMembershipTest {
         .hasMessageContaining("duplicate ID or address");
     assertThatThrownBy(() -> voters("h:9093", COMBINED)).hasMessageContaining("ID@HOST:PORT");
     assertThatThrownBy(() -> voters(THREE, "observer")).hasMessageContaining("process.roles");
-  }
-
-  @Test
-  void earlierReleasesAreExpectedAtThisNodesPortOnDistinctHosts() throws ConfigException {
-    assertThat(voters("1@a:9093,2@b:9093", COMBINED).ofEarlierReleases(19092))
-        .map(Voter::toString)
-        .containsExactly("1@a:19092", "2@b:19092");
-    assertThat(voters(THREE, COMBINED).ofEarlierReleases(19092)).isEmpty();
   }
 
   @Test

@@ -1,10 +1,8 @@
 package io.dure.runtime.partition.repair;
 
 import io.dure.base.DiskException;
-import io.dure.log.LogRepair;
 import io.dure.log.PartitionLog;
 import io.dure.log.PurgeGuard;
-import io.dure.log.format.BatchSpan;
 import io.dure.rpc.PeerRequest.Batches;
 import io.dure.rpc.PeerRequest.CompactedRepair;
 import io.dure.rpc.PeerRequest.Repair;
@@ -58,14 +56,11 @@ public final class RepairRequests {
         host,
         request.from(),
         request.end(),
-        () -> {
-          LogRepair log = host.log().repair();
-          Optional<BatchSpan> records =
-              request.compacted()
-                  ? log.readAsCompacted(request.from(), request.end())
-                  : log.readAsWritten(request.from(), request.end());
-          return records.map(span -> new Batches(span.bytes(), 0));
-        });
+        () ->
+            host.log()
+                .repair()
+                .readAsWritten(request.from(), request.end())
+                .map(span -> new Batches(span.bytes(), 0)));
   }
 
   public static Optional<Batches> respond(

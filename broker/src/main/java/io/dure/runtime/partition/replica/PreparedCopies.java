@@ -78,9 +78,7 @@ final class PreparedCopies {
             context.clock().nowMs() + TIMEOUT_MS,
             context.loop(),
             response -> {
-              // A node of release e4e672d3 sends an empty response. It cannot prepare, but must
-              // still catch up.
-              attempt.confirmed = response.map(PrepareCopy.Response::ready).orElse(true);
+              attempt.confirmed = response.map(PrepareCopy.Response::ready).orElse(false);
               if (!attempt.confirmed) {
                 attempts.remove(follower, attempt);
               }

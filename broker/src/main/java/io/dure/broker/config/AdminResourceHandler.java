@@ -1,11 +1,11 @@
-package io.dure.compat;
+package io.dure.broker.config;
 
 import io.dure.base.NodeId;
 import io.dure.broker.admin.AdminApi;
-import io.dure.broker.admin.EarlierAdminRequests;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
+import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
@@ -24,8 +24,16 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 
-/** Serves the {@link AdminResources} to clients and nodes by calling the admin API. */
-public final class AdminResourceHandler implements EarlierAdminRequests {
+/**
+ * Serves the {@link AdminResources} by calling the admin API, which authorizes and audits them.
+ *
+ * @param next the handler of all other DescribeConfigs requests
+ */
+public record AdminResourceHandler(
+    Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> next,
+    AdminApi admin,
+    Cluster cluster)
+    implements Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
   private static final Pattern NODE_RESOURCE =
       Pattern.compile("(links|waits|unflushed|open)\\.(\\d{1,9})");
   private static final Pattern REPLICA = Pattern.compile("copy\\.(\\d{1,9})\\.([^ ]+)-(\\d{1,9})");
@@ -34,22 +42,20 @@ public final class AdminResourceHandler implements EarlierAdminRequests {
       Pattern.compile("authorities(\\.add|\\.(use|drop)\\.[\\w.-]{1,1000})?");
 
   @Override
-  public Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> intercept(
-      Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> next,
-      AdminApi admin,
-      Cluster cluster) {
-    return (request, context, reply) -> {
-      List<String> names = AdminResources.names(request);
-      if (!isAdmin(names)) {
-        next.handle(request, context, reply);
-        return;
-      }
-      var response = new DescribeConfigsResponseData();
-      names.forEach(name -> response.results().add(AdminResources.result(name)));
-      var pending = new CompletionCounter(() -> reply.send(response));
-      new Call(admin, cluster, context, pending).describe(response.results());
-      pending.close();
-    };
+  public void handle(
+      DescribeConfigsRequestData request,
+      RequestContext context,
+      Reply<DescribeConfigsResponseData> reply) {
+    List<String> names = AdminResources.names(request);
+    if (!isAdmin(names)) {
+      next.handle(request, context, reply);
+      return;
+    }
+    var response = new DescribeConfigsResponseData();
+    names.forEach(name -> response.results().add(AdminResources.result(name)));
+    var pending = new CompletionCounter(() -> reply.send(response));
+    new Call(admin, cluster, context, pending).describe(response.results());
+    pending.close();
   }
 
   private static boolean isAdmin(List<String> names) {
@@ -125,7 +131,10 @@ public final class AdminResourceHandler implements EarlierAdminRequests {
     }
 
     private static DescribeReplicas.Partition partition(DescribeConfigsResult copy) {
-      return AdminResourceClient.partition(copy.resourceName().split("\\.", 3)[2]);
+      String name = copy.resourceName().split("\\.", 3)[2];
+      int dash = name.lastIndexOf('-');
+      return new DescribeReplicas.Partition(
+          name.substring(0, dash), Integer.parseInt(name.substring(dash + 1)));
     }
 
     private void write(DescribeConfigsResult result, DescribeReplicas.Response response) {

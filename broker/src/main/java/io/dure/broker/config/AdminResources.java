@@ -1,22 +1,26 @@
-package io.dure.compat;
+package io.dure.broker.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dure.base.QuotaWait;
 import io.dure.doctor.MoveTexts;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.ReplicaReport;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 
 /**
- * Writes admin responses as release e4e672d3 did: as read-only settings of DescribeConfigs
- * resources of type 0. {@link AdminResourceClient} reads them.
+ * Writes admin responses as read-only settings of DescribeConfigs resources of type 0, for programs
+ * that have only a Kafka client. The set of resources is closed: new requests use the admin API.
  *
  * <pre>
  *   balance.state, balance.plan, balance.moving
@@ -28,9 +32,10 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
  */
 final class AdminResources {
   /** Kafka's resource type UNKNOWN. */
-  static final byte TYPE = 0;
+  private static final byte TYPE = 0;
 
-  static final List<String> BALANCE = List.of("balance.state", "balance.plan", "balance.moving");
+  private static final List<String> BALANCE =
+      List.of("balance.state", "balance.plan", "balance.moving");
 
   private static final byte SOURCE_DEFAULT = 5;
   private static final byte TEXT = 2;
@@ -66,13 +71,6 @@ final class AdminResources {
                 .setConfigSource(SOURCE_DEFAULT)
                 .setConfigType(TEXT)
                 .setDocumentation(""));
-  }
-
-  static DescribeConfigsResponseData balance(List<String> names, BalanceReport report) {
-    var response = new DescribeConfigsResponseData();
-    names.forEach(name -> response.results().add(result(name)));
-    response.results().forEach(result -> write(result, report));
-    return response;
   }
 
   static void write(DescribeConfigsResult result, BalanceReport report) {
@@ -120,12 +118,21 @@ final class AdminResources {
     if (result.resourceName().startsWith("links.")) {
       status.unheard().forEach((node, silentMs) -> add(result, node.toString(), silentMs));
     } else if (result.resourceName().startsWith("waits.")) {
-      status
-          .waits()
-          .forEach(it -> add(result, "" + result.configs().size(), StatusText.writeWait(it)));
+      status.waits().forEach(it -> add(result, "" + result.configs().size(), text(it)));
     } else {
       status.openAddresses().forEach(address -> add(result, address, ""));
     }
+  }
+
+  /** Encodes a quota wait as a single line without spaces. Names are URL-encoded. */
+  private static String text(QuotaWait wait) {
+    String client = URLEncoder.encode(wait.client(), UTF_8);
+    return "client=%s&quota=%s&limit=%s&waitedMs=%d&overForMs=%d"
+            .formatted(client, wait.quota(), wait.limit(), wait.waitedMs(), wait.overForMs())
+        + Stream.of("user", "client-id", "ip")
+            .filter(wait.target()::containsKey)
+            .map(kind -> "&" + kind + "=" + URLEncoder.encode(wait.target().get(kind), UTF_8))
+            .collect(Collectors.joining());
   }
 
   static void write(DescribeConfigsResult result, ReplicaReport replica) {
