@@ -3,7 +3,7 @@ package io.dure.base;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** JSON output of commands, built from maps and lists. */
+/** JSON output of commands, built from records, maps and lists. */
 public final class Json {
   private Json() {}
 
@@ -16,8 +16,11 @@ public final class Json {
     return map;
   }
 
-  /** Returns the value as JSON that is safe for a terminal; see {@link JsonWriter#value}. */
+  /**
+   * Returns the value as JSON, with {@code null} for an unknown member; see {@link
+   * JsonWriter#value}.
+   */
   public static String write(Object value) {
-    return JsonWriter.forTerminal().value(value).toString();
+    return new JsonWriter(true).value(value).toString();
   }
 }

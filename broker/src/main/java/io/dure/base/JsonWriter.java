@@ -1,51 +1,119 @@
 package io.dure.base;
 
+import static java.lang.reflect.Modifier.isFinal;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Writes one JSON value incrementally. Not thread-safe. */
+/**
+ * Writes one JSON value, incrementally or from records. Characters that could control a terminal or
+ * end a script are escaped. Not thread-safe.
+ */
 public final class JsonWriter {
+  /** Marks a component, a record or a map, whose members are written in its place. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface Inline {}
+
+  private record Component(String name, Method accessor, boolean isInline) {}
+
+  /** The components of each record class; empty if the class declares {@code toString}. */
+  private static final ClassValue<Optional<List<Component>>> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected Optional<List<Component>> computeValue(Class<?> type) {
+          // The implicit method of a record is final.
+          return Stream.of(type.getDeclaredMethods())
+                  .anyMatch(it -> it.getName().equals("toString") && !isFinal(it.getModifiers()))
+              ? Optional.empty()
+              : Optional.of(
+                  Stream.of(type.getRecordComponents()).map(JsonWriter::component).toList());
+        }
+      };
+
   private final StringBuilder out = new StringBuilder(256);
-  private final boolean terminal;
+  private final boolean exact;
   private boolean first = true;
 
-  /** Creates a writer for a web page or a program. */
+  /** Creates a writer for display: it omits members without a value, and rounds doubles. */
   public JsonWriter() {
     this(false);
   }
 
-  private JsonWriter(boolean terminal) {
-    this.terminal = terminal;
-  }
-
-  /** Creates a writer that escapes all characters that could control a terminal. */
-  static JsonWriter forTerminal() {
-    return new JsonWriter(true);
+  /**
+   * @param exact whether to write every member, with {@code null} for no value, and every digit
+   */
+  JsonWriter(boolean exact) {
+    this.exact = exact;
   }
 
   /**
-   * Adds a map, an iterable, an optional ({@code null} if empty), a number or a boolean. Any other
-   * value is written as a string.
+   * Adds a record (an object with the names of its components), a map, an iterable, an optional, a
+   * number or a boolean. Any other value is written as a string. So is a record that declares
+   * {@code toString}, which may be an ID or hide a secret.
    */
-  JsonWriter value(Object value) {
+  public JsonWriter value(@Nullable Object value) {
     switch (value) {
-      case Map<?, ?> map -> {
-        begin();
-        map.forEach((name, member) -> name(String.valueOf(name)).value(member));
-        end();
-      }
+      case null -> literal("null");
+      case Optional<?> optional -> value(optional.orElse(null));
+      case OptionalLong number -> value(number.isPresent() ? number.getAsLong() : null);
+      case Map<?, ?> map -> begin().members(map).end();
+      case Record record when COMPONENTS.get(record.getClass()).isPresent() ->
+          begin().members(record).end();
+      case Path path -> item(path.toString());
       case Iterable<?> list -> {
         beginArray();
         list.forEach(this::value);
         endArray();
       }
-      case Optional<?> optional -> optional.ifPresentOrElse(this::value, () -> literal("null"));
+      case Double number when !exact -> item(number.doubleValue());
       case Number _, Boolean _ -> literal(value.toString());
       default -> item(value.toString());
     }
     return this;
+  }
+
+  /** Adds the components of a record, or the entries of a map, to the open object. */
+  public JsonWriter members(Object source) {
+    if (source instanceof Map<?, ?> map) {
+      map.forEach((name, member) -> put(String.valueOf(name), member));
+      return this;
+    }
+    for (Component each : COMPONENTS.get(source.getClass()).orElseThrow()) {
+      try {
+        Object member = each.accessor().invoke(source);
+        var _ = each.isInline() ? members(member) : put(each.name(), member);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("cannot read " + each.accessor(), e);
+      }
+    }
+    return this;
+  }
+
+  private static Component component(RecordComponent declared) {
+    Method accessor = declared.getAccessor();
+    accessor.setAccessible(true);
+    return new Component(declared.getName(), accessor, declared.isAnnotationPresent(Inline.class));
+  }
+
+  /** Adds a member with any {@link #value}. */
+  public JsonWriter put(String name, @Nullable Object value) {
+    boolean isAbsent =
+        value == null || value.equals(Optional.empty()) || value.equals(OptionalLong.empty());
+    return isAbsent && !exact ? this : name(name).value(value);
   }
 
   /** Begins an object, either as the whole value or in an array. */
@@ -73,22 +141,6 @@ public final class JsonWriter {
     out.append(']');
     first = false;
     return this;
-  }
-
-  public JsonWriter put(String name, String value) {
-    return name(name).item(value);
-  }
-
-  public JsonWriter put(String name, long value) {
-    return name(name).item(value);
-  }
-
-  public JsonWriter put(String name, double value) {
-    return name(name).item(value);
-  }
-
-  public JsonWriter put(String name, boolean value) {
-    return name(name).value(value);
   }
 
   /** Adds a value that is already JSON. */
@@ -167,7 +219,7 @@ public final class JsonWriter {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          if (terminal ? PrintableText.isControl(c) : breaksScript(text, i)) {
+          if (exact ? PrintableText.isControl(c) : breaksScript(text, i)) {
             out.append("\\u").append(HexFormat.of().toHexDigits(c));
           } else {
             out.append(c);
