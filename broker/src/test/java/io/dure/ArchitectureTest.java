@@ -206,11 +206,12 @@ class ArchitectureTest {
     // The console accesses its node through two interfaces that it declares and the server
     // implements.
     allowedDependencies.put("doctor", Set.of("base"));
+    allowedDependencies.put("admin", Set.of("base", "security", "rpc"));
     allowedDependencies.put("schema", Set.of("base"));
     allowedDependencies.put("pki", Set.of());
     allowedDependencies.put("config", Set.of("base"));
     allowedDependencies.put(
-        "console", Set.of("base", "security", "metadata", "rpc", "doctor", "schema"));
+        "console", Set.of("base", "admin", "security", "metadata", "rpc", "doctor", "schema"));
     allowedDependencies.put(
         "server",
         union(
@@ -222,7 +223,17 @@ class ArchitectureTest {
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",
-        Set.of("base", "codec", "wire", "rpc", "config", "security", "doctor", "pki", "schema"));
+        Set.of(
+            "base",
+            "admin",
+            "codec",
+            "wire",
+            "rpc",
+            "config",
+            "security",
+            "doctor",
+            "pki",
+            "schema"));
     return allowedDependencies;
   }
 

@@ -2,6 +2,7 @@ package io.dure.cli.client;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.SimilarName;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
@@ -151,7 +152,8 @@ public final class ShareGroups {
    *
    * @return false if nothing was changed because the group has active members
    */
-  public static boolean start(Admin admin, String group, List<Position.Resolved> starts)
+  public static boolean start(
+      Admin admin, String group, List<Position.Resolved<TopicPartition>> starts)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, Long> offsets =
         starts.stream()

@@ -2,8 +2,11 @@ package io.dure.cli.group;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.OffsetReset;
+import io.dure.admin.OffsetUndo;
+import io.dure.admin.Position;
 import io.dure.cli.client.FailureText;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.Topics;
 import io.dure.cli.group.ResetHistory.Change;
 import io.dure.cli.group.ResetHistory.Reset;
@@ -14,7 +17,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +40,7 @@ final class GroupOffsets {
   /**
    * @param changes what the history records, or restores in the case of an undo
    */
-  record Plan(List<OffsetReset> resets, List<Change> changes) {}
+  record Plan(List<OffsetReset<TopicPartition>> resets, List<Change> changes) {}
 
   private final Admin admin;
   private final String group;
@@ -76,9 +78,13 @@ final class GroupOffsets {
     var plan = new Plan(new ArrayList<>(), new ArrayList<>());
     for (String name : topics) {
       TopicDescription topic = Topics.describe(admin, name);
-      for (Position.Resolved to : position.resolve(admin, Topics.partitions(topic, indexes))) {
+      for (Position.Resolved<TopicPartition> to :
+          Positions.resolve(admin, position, Topics.partitions(topic, indexes))) {
         Optional<OffsetAndMetadata> previous = committed(to.partition());
-        plan.resets().add(OffsetReset.to(to, previous.map(OffsetAndMetadata::offset)));
+        plan.resets()
+            .add(
+                OffsetReset.to(
+                    Positions.requireInRange(to), previous.map(OffsetAndMetadata::offset)));
         plan.changes().add(new Change(to.partition(), id(topic), previous, to.offset()));
       }
     }
@@ -176,7 +182,8 @@ final class GroupOffsets {
       if (partitions.isEmpty()) {
         warnings.accept("topic " + name + " was deleted after the reset and is skipped");
       }
-      for (Position.Resolved now : new Position.Latest().resolve(admin, partitions)) {
+      for (Position.Resolved<TopicPartition> now :
+          Positions.resolve(admin, new Position.Latest(), partitions)) {
         Change change = Objects.requireNonNull(changes.get(now.partition()));
         Optional<Long> offset = change.previous().map(OffsetAndMetadata::offset);
         if (offset.filter(it -> it < now.start() || it > now.end()).isPresent()) {
@@ -186,7 +193,7 @@ final class GroupOffsets {
         }
         Optional<Long> current = committed(now.partition()).map(OffsetAndMetadata::offset);
         plan.resets()
-            .add(new OffsetReset(now.partition(), now.start(), now.end(), current, offset));
+            .add(new OffsetReset<>(now.partition(), now.start(), now.end(), current, offset));
         plan.changes().add(change);
       }
     }
@@ -203,21 +210,14 @@ final class GroupOffsets {
 
   /** Commits an undo. The history is kept until it is complete, so that it can be retried. */
   void undo(Plan plan) throws ExecutionException, InterruptedException, IOException {
-    Map<TopicPartition, OffsetAndMetadata> restored = new HashMap<>();
-    Set<TopicPartition> removed = new HashSet<>();
-    for (Change change : plan.changes()) {
-      if (change.previous().isPresent()) {
-        restored.put(change.partition(), change.previous().get());
-      } else if (committed.containsKey(change.partition())) {
-        removed.add(change.partition());
-      }
+    var previous =
+        plan.changes().stream().collect(Collectors.toMap(Change::partition, Change::previous));
+    var undo = OffsetUndo.of(previous, committed.keySet());
+    if (!undo.removed().isEmpty()) {
+      await(admin.deleteConsumerGroupOffsets(group, undo.removed()).all());
     }
-    // Deleting comes first because it requires an additional permission.
-    if (!removed.isEmpty()) {
-      await(admin.deleteConsumerGroupOffsets(group, removed).all());
-    }
-    if (!restored.isEmpty()) {
-      await(admin.alterConsumerGroupOffsets(group, restored).all());
+    if (!undo.restored().isEmpty()) {
+      await(admin.alterConsumerGroupOffsets(group, undo.restored()).all());
     }
     history.delete();
   }

@@ -3,9 +3,11 @@ package io.dure.cli.group;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.OffsetReset;
+import io.dure.admin.Position;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.UserFiles;
 import io.dure.cli.group.GroupOffsets.Plan;
@@ -15,16 +17,18 @@ import io.dure.cli.terminal.MissingName;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,7 +98,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Override
   public Integer call() throws Exception {
     checkOptions();
-    Optional<Position> position = to.map(Position::of);
+    Optional<Position> position = to.map(Positions::parse);
     try (Admin admin = cluster.majorityAdmin()) {
       Optional<ConsumerGroupDescription> existing = describe(admin);
       int members = existing.map(found -> found.members().size()).orElse(0);
@@ -220,14 +224,40 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
 
   private void show(Plan plan, int members, String heading) {
     TerminalOutput output = TerminalOutput.standard();
+    List<Row> rows = plan.resets().stream().map(Row::of).toList();
     if (cluster.json()) {
-      List<Map<String, Object>> maps = plan.resets().stream().map(OffsetReset::asMap).toList();
       output.line(
           Json.write(
-              object("group", group, "dryRun", dryRun, "partitions", maps, "members", members)));
+              object("group", group, "dryRun", dryRun, "partitions", rows, "members", members)));
       return;
     }
     output.line(dryRun ? heading + " (dry run)" : heading);
-    output.table(OffsetReset.COLUMNS, plan.resets().stream().map(OffsetReset::asRow).toList());
+    output.table(
+        List.of("PARTITION", "OFFSET", "PREVIOUS", "SKIPPED", "REPEATED"),
+        rows.stream().map(Row::cells).toList());
+  }
+
+  /** One partition in the table and in JSON. */
+  record Row(
+      String topic,
+      int partition,
+      Optional<Long> offset,
+      Optional<Long> previous,
+      Optional<Long> skipped,
+      Optional<Long> repeated) {
+    static Row of(OffsetReset<TopicPartition> it) {
+      TopicPartition at = it.partition();
+      return new Row(
+          at.topic(), at.partition(), it.offset(), it.previous(), it.skipped(), it.repeated());
+    }
+
+    List<Cell> cells() {
+      return List.of(
+          new Cell(topic + "-" + partition, Style.NAME),
+          Cell.of(offset),
+          Cell.of(previous),
+          new Cell(Cell.of(skipped).text(), skipped.orElse(0L) > 0 ? Style.WARN : Style.PLAIN),
+          Cell.of(repeated));
+    }
   }
 }

@@ -2,9 +2,10 @@ package io.dure.cli.queue;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.TimeExpression;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
@@ -34,7 +35,7 @@ final class DeadLetters implements AutoCloseable {
   private final String group;
   private final String topic;
   private final Consumer<byte[], byte[]> consumer;
-  private final List<Position.Resolved> ranges;
+  private final List<Position.Resolved<TopicPartition>> ranges;
 
   /** Selects the dead letters that were written at or after {@code sinceMs}. */
   DeadLetters(ClusterOptions cluster, Admin admin, String group, String topic, long sinceMs)
@@ -43,7 +44,7 @@ final class DeadLetters implements AutoCloseable {
     this.group = group;
     this.topic = topic;
     Position start = sinceMs > 0 ? new Position.Since(sinceMs) : new Position.Earliest();
-    ranges = start.resolve(admin, ShareGroups.partitions(admin, List.of(topic)));
+    ranges = Positions.resolve(admin, start, ShareGroups.partitions(admin, List.of(topic)));
     Map<String, Object> settings = cluster.client();
     settings.remove("group.id");
     settings.put("auto.offset.reset", "earliest");

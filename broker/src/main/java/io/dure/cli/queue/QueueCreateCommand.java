@@ -3,12 +3,13 @@ package io.dure.cli.queue;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.Json;
 import io.dure.base.ShellWord;
 import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.OptionalDetails;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
@@ -95,7 +96,7 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
                 settings.getOrDefault(ShareGroups.OFFSET_RESET, "earliest"),
                 System.currentTimeMillis());
         // If the group has members, the setting determines the start when they first fetch.
-        ShareGroups.start(admin, group, start.resolve(admin, fresh));
+        ShareGroups.start(admin, group, Positions.resolve(admin, start, fresh));
       }
       show(isNew, settings);
       return 0;

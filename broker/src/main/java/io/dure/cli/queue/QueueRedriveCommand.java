@@ -3,9 +3,10 @@ package io.dure.cli.queue;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
@@ -121,7 +122,8 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
       } else {
         select(admin, sinceMs).forEach((at, end) -> progress.put(at, new OffsetAndMetadata(end)));
       }
-      redrive.keepWithin(new Position.Earliest().resolve(admin, existingPartitions(admin)));
+      redrive.keepWithin(
+          Positions.resolve(admin, new Position.Earliest(), existingPartitions(admin)));
       try {
         if (runs) {
           redrive.run(this::send);
@@ -166,7 +168,8 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     List<TopicPartition> one =
         Topics.partitions(
             Topics.describe(admin, topic.orElseThrow()), List.of(partition.orElseThrow()));
-    Position.Resolved log = new Position.Latest().resolve(admin, one).getFirst();
+    Position.Resolved<TopicPartition> log =
+        Positions.resolve(admin, new Position.Latest(), one).getFirst();
     long wanted = offset.orElseThrow();
     if (wanted < 0 || wanted >= log.end()) {
       throw new CommandException(

@@ -3,9 +3,10 @@ package io.dure.cli.queue;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
@@ -81,11 +82,11 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
 
   @Override
   public Integer call() throws Exception {
-    Position position = Position.of(to);
+    Position position = Positions.parse(to);
     try (Admin admin = cluster.majorityAdmin()) {
       boolean isActive = !ShareGroups.describe(admin, group).members().isEmpty();
       Map<TopicPartition, SharePartitionOffsetInfo> previous = ShareGroups.offsets(admin, group);
-      List<Position.Resolved> plan = plan(admin, position, previous.keySet());
+      List<Position.Resolved<TopicPartition>> plan = plan(admin, position, previous.keySet());
       boolean resets = yes && !dryRun;
       if (resets ? !ShareGroups.start(admin, group, plan) : (isActive && !dryRun)) {
         throw new CommandException("the queue was not reset: " + activeMembers());
@@ -109,7 +110,8 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
         .formatted(group, DURE, CommandWords.last(group));
   }
 
-  private List<Position.Resolved> plan(Admin admin, Position position, Set<TopicPartition> started)
+  private List<Position.Resolved<TopicPartition>> plan(
+      Admin admin, Position position, Set<TopicPartition> started)
       throws ExecutionException, InterruptedException {
     topics =
         (topics.isEmpty() ? started.stream().map(TopicPartition::topic) : topics.stream())
@@ -127,26 +129,25 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
                   partitions.isEmpty() ? "an offset" : "--partition",
                   Plural.list("topic", topics)));
     }
-    var plan = new ArrayList<Position.Resolved>();
+    var plan = new ArrayList<Position.Resolved<TopicPartition>>();
     for (String topic : topics) {
       plan.addAll(
-          position.resolve(admin, Topics.partitions(Topics.describe(admin, topic), partitions)));
+          Positions.resolve(
+              admin, position, Topics.partitions(Topics.describe(admin, topic), partitions)));
     }
-    for (Position.Resolved each : plan) {
-      if (each.offset() < each.start() || each.offset() > each.end()) {
-        throw each.outOfRange();
-      }
+    for (Position.Resolved<TopicPartition> each : plan) {
+      Positions.requireInRange(each);
     }
     return plan;
   }
 
   private void show(
-      List<Position.Resolved> plan,
+      List<Position.Resolved<TopicPartition>> plan,
       Map<TopicPartition, SharePartitionOffsetInfo> previous,
       boolean isDone) {
     var maps = new ArrayList<Map<String, Object>>();
     var rows = new ArrayList<List<Cell>>();
-    for (Position.Resolved each : plan) {
+    for (Position.Resolved<TopicPartition> each : plan) {
       Optional<SharePartitionOffsetInfo> before =
           Optional.ofNullable(previous.get(each.partition()));
       Optional<Long> start = before.map(SharePartitionOffsetInfo::startOffset);

@@ -1,7 +1,8 @@
 package io.dure.cli.queue;
 
+import io.dure.admin.Position;
 import io.dure.base.Units;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.SettingText;
@@ -124,6 +125,6 @@ final class QueueSettingOptions {
       long ageMs = Duration.parse(offsetReset.substring(BY_DURATION.length())).toMillis();
       return new Position.Since(Math.max(0, nowMs - ageMs));
     }
-    return Position.of(offsetReset);
+    return Positions.parse(offsetReset);
   }
 }

@@ -2,7 +2,7 @@ package io.dure.cli.queue;
 
 import static io.dure.base.Json.object;
 
-import io.dure.cli.client.Position;
+import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -67,11 +67,11 @@ final class Redrive {
    *
    * @param logs the ranges of the partitions that still exist
    */
-  void keepWithin(List<Position.Resolved> logs) {
-    Map<TopicPartition, Position.Resolved> byPartition = new HashMap<>();
+  void keepWithin(List<Position.Resolved<TopicPartition>> logs) {
+    Map<TopicPartition, Position.Resolved<TopicPartition>> byPartition = new HashMap<>();
     logs.forEach(log -> byPartition.put(log.partition(), log));
     parts.forEach((partition, part) -> {
-      Position.Resolved log = byPartition.get(partition);
+      Position.Resolved<TopicPartition> log = byPartition.get(partition);
       int before = part.offsets.size();
       part.offsets.removeIf(it -> log == null || it < log.start() || it >= log.end());
       part.deleted += before - part.offsets.size();

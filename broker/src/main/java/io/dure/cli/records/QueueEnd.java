@@ -1,6 +1,7 @@
 package io.dure.cli.records;
 
-import io.dure.cli.client.Position;
+import io.dure.admin.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import java.time.Duration;
 import java.util.List;
@@ -21,14 +22,14 @@ final class QueueEnd implements QueueWorker.End {
 
   private final Admin admin;
   private final String group;
-  private final List<Position.Resolved> ends;
+  private final List<Position.Resolved<TopicPartition>> ends;
   private long checkedNs = System.nanoTime();
 
   QueueEnd(Admin admin, String group, List<TopicPartition> partitions)
       throws ExecutionException, InterruptedException {
     this.admin = admin;
     this.group = group;
-    ends = new Position.Latest().resolve(admin, partitions);
+    ends = Positions.resolve(admin, new Position.Latest(), partitions);
   }
 
   @Override

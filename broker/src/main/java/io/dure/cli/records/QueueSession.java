@@ -2,9 +2,10 @@ package io.dure.cli.records;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
 import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
@@ -124,7 +125,7 @@ record QueueSession(
     Position position = range.onlyNew ? new Position.Latest() : new Position.Earliest();
     List<TopicPartition> wanted =
         partitions.stream().filter(each -> fresh.contains(each.topic())).toList();
-    if (!ShareGroups.start(admin, group, position.resolve(admin, wanted))) {
+    if (!ShareGroups.start(admin, group, Positions.resolve(admin, position, wanted))) {
       // A worker that was started at the same time has usually set the offsets.
       List<String> remaining = ShareGroups.newTopics(admin, group, fresh);
       if (!remaining.isEmpty()) {

@@ -172,8 +172,11 @@ public final class TerminalOutput {
       text = PrintableText.escape(text);
     }
 
+    /** Returns a plain cell. An empty optional is shown as a dash. */
     public static Cell of(Object text) {
-      return new Cell(String.valueOf(text), Style.PLAIN);
+      return text instanceof Optional<?> optional
+          ? optional.map(Cell::of).orElseGet(() -> of("-"))
+          : new Cell(String.valueOf(text), Style.PLAIN);
     }
   }
 }

@@ -3,11 +3,12 @@ package io.dure.cli.topic;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Position;
+import io.dure.admin.Position.Resolved;
 import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
-import io.dure.cli.client.Position;
-import io.dure.cli.client.Position.Resolved;
+import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
@@ -82,13 +83,14 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
 
   @Override
   public Integer call() throws Exception {
-    Position position = Position.of(to);
+    Position position = Positions.parse(to);
     try (Admin admin = cluster.majorityAdmin()) {
-      List<Resolved> plan =
-          position.resolve(admin, Topics.partitions(Topics.describe(admin, name), partitions));
-      for (Resolved each : plan) {
+      List<Resolved<TopicPartition>> plan =
+          Positions.resolve(
+              admin, position, Topics.partitions(Topics.describe(admin, name), partitions));
+      for (Resolved<TopicPartition> each : plan) {
         if (each.offset() > each.end()) {
-          throw each.outOfRange();
+          Positions.requireInRange(each);
         }
       }
       if (yes && !dryRun) {
@@ -104,16 +106,17 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
     }
   }
 
-  private void delete(Admin admin, List<Resolved> plan) throws InterruptedException {
+  private void delete(Admin admin, List<Resolved<TopicPartition>> plan)
+      throws InterruptedException {
     Map<TopicPartition, RecordsToDelete> wanted = new HashMap<>();
     plan.stream()
-        .filter(each -> count(each) > 0)
+        .filter(each -> each.preceding() > 0)
         .forEach(each -> wanted.put(each.partition(), RecordsToDelete.beforeOffset(each.offset())));
     Map<TopicPartition, KafkaFuture<DeletedRecords>> results =
         admin.deleteRecords(wanted).lowWatermarks();
-    var done = new ArrayList<Resolved>();
+    var done = new ArrayList<Resolved<TopicPartition>>();
     Map<String, List<Integer>> failed = new LinkedHashMap<>();
-    for (Resolved each : plan) {
+    for (Resolved<TopicPartition> each : plan) {
       try {
         KafkaFuture<DeletedRecords> result = results.get(each.partition());
         if (result != null) {
@@ -126,7 +129,7 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
             .add(each.partition().partition());
       }
     }
-    if (failed.isEmpty() || done.stream().anyMatch(each -> count(each) > 0)) {
+    if (failed.isEmpty() || done.stream().anyMatch(each -> each.preceding() > 0)) {
       show(done, true);
     }
     if (!failed.isEmpty()) {
@@ -172,30 +175,27 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
     }
   }
 
-  /** Returns the number of offsets to delete. */
-  private static long count(Resolved to) {
-    return Math.max(0, to.offset() - to.start());
-  }
-
-  private void show(List<Resolved> plan, boolean isDone) {
-    long total = plan.stream().mapToLong(TruncateCommand::count).sum();
+  private void show(List<Resolved<TopicPartition>> plan, boolean isDone) {
+    long total = plan.stream().mapToLong(Resolved::preceding).sum();
     var maps = new ArrayList<Map<String, Object>>();
     var rows = new ArrayList<List<Cell>>();
-    for (Resolved each : plan) {
-      long start = each.start() + count(each);
+    for (Resolved<TopicPartition> each : plan) {
+      long start = each.start() + each.preceding();
       maps.add(
           object(
               "partition", each.partition().partition(),
               "previous", each.start(),
               "start", start,
               "end", each.end(),
-              "deleted", count(each)));
+              "deleted", each.preceding()));
       rows.add(
           List.of(
               new Cell(each.partition().toString(), Style.NAME),
               Cell.of(start),
               Cell.of(each.start()),
-              new Cell(String.valueOf(count(each)), count(each) > 0 ? Style.WARN : Style.PLAIN),
+              new Cell(
+                  String.valueOf(each.preceding()),
+                  each.preceding() > 0 ? Style.WARN : Style.PLAIN),
               Cell.of(each.end() - start)));
     }
     TerminalOutput output = TerminalOutput.standard();

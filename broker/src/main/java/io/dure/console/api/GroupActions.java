@@ -1,6 +1,9 @@
 package io.dure.console.api;
 
+import io.dure.admin.OffsetReset;
+import io.dure.admin.OffsetUndo;
 import io.dure.base.JsonWriter;
+import io.dure.base.JsonWriter.Inline;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -51,23 +54,11 @@ final class GroupActions {
     this.permissions = groups.permissions();
   }
 
-  private record Reset(OffsetChange change, Optional<Long> previous) {
-    /** Returns how far the group moves forward, excluding records that have been deleted. */
-    long distance() {
-      return previous
-          .map(from -> change.offset() - Math.clamp(from, change.start(), change.end()))
-          .orElse(0L);
-    }
-
-    void write(JsonWriter json) {
-      json.begin()
-          .put("topic", change.partition().topic())
-          .put("partition", change.partition().partition())
-          .put("offset", change.offset());
-      previous.ifPresent(offset -> json.put("previous", offset).put("distance", distance()));
-      json.end();
-    }
-  }
+  private record Row(
+      @Inline TopicPartition partition,
+      Optional<Long> offset,
+      Optional<Long> previous,
+      Optional<Long> distance) {}
 
   /** Returns the old and new offsets of a reset without committing them. */
   Response preview(Query query) {
@@ -79,24 +70,23 @@ final class GroupActions {
   /** Resets offsets. The response contains the parameters that revert the reset. */
   Response reset(Query query) {
     Group group = groups.consumerGroup(query, AclOperation.READ);
-    List<Reset> resets = plan(group, query);
+    List<OffsetReset<TopicPartition>> resets = plan(group, query);
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<String, StringJoiner> undo = new TreeMap<>();
-    for (Reset reset : resets) {
-      TopicPartition partition = reset.change().partition();
-      offsets.put(partition, reset.change().offset());
+    for (OffsetReset<TopicPartition> reset : resets) {
+      TopicPartition partition = reset.partition();
+      long offset = reset.offset().orElseThrow();
+      offsets.put(partition, offset);
       String previous = reset.previous().map(String::valueOf).orElse("");
       undo.computeIfAbsent(UNDO_PREFIX + partition.topic(), _ -> new StringJoiner(","))
-          .add(partition.partition() + ":" + previous + ":" + reset.change().offset());
+          .add(partition.partition() + ":" + previous + ":" + offset);
     }
     requireRead(offsets.keySet());
     change(group, () -> clusterClient.groupAdmin().commit(group, offsets));
-    JsonWriter json = summary(resets);
-    json.object("undo", into -> undo.forEach((name, value) -> into.put(name, value.toString())));
-    return Response.json(json.end().toString());
+    return Response.json(summary(resets).put("undo", undo).end().toString());
   }
 
-  private List<Reset> plan(Group group, Query query) {
+  private List<OffsetReset<TopicPartition>> plan(Group group, Query query) {
     Map<TopicPartition, Long> committed = committed(group);
     List<TopicPartition> partitions =
         query.value("topic").isPresent() || query.value("partition").isPresent()
@@ -112,33 +102,34 @@ final class GroupActions {
       throw new Query.InvalidQueryException(
           "group " + group.id() + " has no committed offsets; specify a topic");
     }
-    List<Reset> resets = new ArrayList<>();
-    for (OffsetChange each : OffsetChange.resolve(clusterClient.topicAdmin(), partitions, query)) {
-      if (each.offset() < each.start()) {
-        throw each.outOfRange();
-      }
-      resets.add(new Reset(each, Optional.ofNullable(committed.get(each.partition()))));
+    List<OffsetReset<TopicPartition>> resets = new ArrayList<>();
+    for (var to : OffsetChange.resolve(clusterClient.topicAdmin(), partitions, query)) {
+      OffsetChange.requireInRange(to);
+      resets.add(OffsetReset.to(to, Optional.ofNullable(committed.get(to.partition()))));
     }
     return resets;
   }
 
   /** Opens the JSON object of a reset. The caller must close it. */
-  private static JsonWriter summary(List<Reset> resets) {
+  private static JsonWriter summary(List<OffsetReset<TopicPartition>> resets) {
     return new JsonWriter()
         .begin()
         .put("total", resets.size())
-        .put("skipped", resets.stream().mapToLong(it -> Math.max(0, it.distance())).sum())
-        .put("repeated", resets.stream().mapToLong(it -> Math.max(0, -it.distance())).sum())
-        .array(
+        .put("skipped", resets.stream().mapToLong(it -> it.skipped().orElse(0L)).sum())
+        .put("repeated", resets.stream().mapToLong(it -> it.repeated().orElse(0L)).sum())
+        .put(
             "partitions",
-            into -> resets.stream().limit(MAX_PREVIEW_ROWS).forEach(reset -> reset.write(into)));
+            resets.stream()
+                .limit(MAX_PREVIEW_ROWS)
+                .map(it -> new Row(it.partition(), it.offset(), it.previous(), it.distance()))
+                .toList());
   }
 
   /** Reverts a reset, unless the group has committed other offsets since. */
   Response undo(Query query) {
     Group group = groups.consumerGroup(query, AclOperation.READ);
     Map<TopicPartition, Long> expected = new HashMap<>();
-    Map<TopicPartition, Long> restored = new HashMap<>();
+    Map<TopicPartition, Optional<Long>> previous = new HashMap<>();
     for (var parameter : query.values().entrySet()) {
       if (parameter.getKey().startsWith(UNDO_PREFIX)) {
         String topic = parameter.getKey().substring(UNDO_PREFIX.length());
@@ -149,9 +140,7 @@ final class GroupActions {
           }
           var partition = new TopicPartition(topic, Integer.parseInt(entry.group(1)));
           expected.put(partition, Long.parseLong(entry.group(3)));
-          if (entry.group(2) != null) {
-            restored.put(partition, Long.parseLong(entry.group(2)));
-          }
+          previous.put(partition, Optional.ofNullable(entry.group(2)).map(Long::valueOf));
         }
       }
     }
@@ -159,8 +148,8 @@ final class GroupActions {
       throw invalidUndo();
     }
     requireRead(expected.keySet());
-    var removed = expected.keySet().stream().filter(it -> !restored.containsKey(it)).toList();
-    if (!removed.isEmpty()) {
+    var undo = OffsetUndo.of(previous, expected.keySet());
+    if (!undo.removed().isEmpty()) {
       permissions.require(AclOperation.DELETE, ResourceType.GROUP, group.id());
     }
     if (!committed(group).entrySet().containsAll(expected.entrySet())) {
@@ -171,11 +160,11 @@ final class GroupActions {
     change(
         group,
         () -> {
-          if (!restored.isEmpty()) {
-            clusterClient.groupAdmin().commit(group, restored);
+          if (!undo.removed().isEmpty()) {
+            clusterClient.groupAdmin().deleteOffsets(group, List.copyOf(undo.removed()));
           }
-          if (!removed.isEmpty()) {
-            clusterClient.groupAdmin().deleteOffsets(group, removed);
+          if (!undo.restored().isEmpty()) {
+            clusterClient.groupAdmin().commit(group, undo.restored());
           }
         });
     return done(group);

@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.admin.Position.Resolved;
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.base.Units;
@@ -102,24 +103,24 @@ record TopicActions(
   Response truncate(Query query) {
     TopicImage topic = requested(query, AclOperation.DELETE);
     TopicApi.requireConfirmation(topic, query);
-    List<OffsetChange> changes = truncation(topic, query);
+    List<Resolved<TopicPartition>> changes = truncation(topic, query);
     Map<TopicPartition, Long> offsets =
         changes.stream()
-            .filter(each -> each.offset() > each.start())
-            .collect(Collectors.toMap(OffsetChange::partition, OffsetChange::offset));
+            .filter(each -> each.preceding() > 0)
+            .collect(Collectors.toMap(Resolved::partition, Resolved::offset));
     clusterClient.topicAdmin().deleteRecords(offsets);
     statistics.invalidate();
     return summary(changes);
   }
 
-  private List<OffsetChange> truncation(TopicImage topic, Query query) {
+  private List<Resolved<TopicPartition>> truncation(TopicImage topic, Query query) {
     return OffsetChange.resolve(
         clusterClient.topicAdmin(), OffsetChange.selected(topic, query), query);
   }
 
-  private static Response summary(List<OffsetChange> changes) {
+  private static Response summary(List<Resolved<TopicPartition>> changes) {
     long stored = changes.stream().mapToLong(each -> each.end() - each.start()).sum();
-    long deleted = changes.stream().mapToLong(it -> Math.max(0, it.offset() - it.start())).sum();
+    long deleted = changes.stream().mapToLong(Resolved::preceding).sum();
     return Response.json(
         new JsonWriter().begin().put("stored", stored).put("deleted", deleted).end().toString());
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.dure.cli.client.Position;
+import io.dure.admin.Position;
 import io.dure.it.ClusterFork;
 import java.nio.file.Files;
 import java.nio.file.Path;

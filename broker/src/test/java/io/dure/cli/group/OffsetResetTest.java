@@ -3,8 +3,10 @@ package io.dure.cli.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.admin.OffsetReset;
+import io.dure.admin.Position;
 import io.dure.base.Json;
-import io.dure.cli.client.Position;
+import io.dure.cli.client.Positions;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -12,8 +14,10 @@ import org.junit.jupiter.api.Test;
 class OffsetResetTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-  private static OffsetReset reset(long previous, long offset) {
-    return OffsetReset.to(new Position.Resolved(ORDERS, 10, 100, offset), Optional.of(previous));
+  private static OffsetReset<TopicPartition> reset(long previous, long offset) {
+    return OffsetReset.to(
+        Positions.requireInRange(new Position.Resolved<>(ORDERS, 10, 100, offset)),
+        Optional.of(previous));
   }
 
   @Test
@@ -46,7 +50,11 @@ class OffsetResetTest {
 
   @Test
   void countsAreUnknownWithoutAPreviousOffset() {
-    assertThat(Json.write(new OffsetReset(ORDERS, 0, 5, Optional.empty(), Optional.of(5L)).asMap()))
-        .endsWith("\"offset\":5,\"previous\":null,\"skipped\":null,\"repeated\":null}");
+    assertThat(
+            Json.write(
+                GroupResetCommand.Row.of(
+                    new OffsetReset<>(ORDERS, 0, 5, Optional.empty(), Optional.of(5L)))))
+        .isEqualTo(
+            "{\"topic\":\"orders\",\"partition\":0,\"offset\":5,\"previous\":null,\"skipped\":null,\"repeated\":null}");
   }
 }

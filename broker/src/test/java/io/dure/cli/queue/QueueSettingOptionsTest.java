@@ -3,7 +3,7 @@ package io.dure.cli.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.cli.client.Position;
+import io.dure.admin.Position;
 import io.dure.cli.client.ShareGroups;
 import io.dure.config.GroupKeys;
 import java.util.Map;

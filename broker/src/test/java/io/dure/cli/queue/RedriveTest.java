@@ -3,7 +3,7 @@ package io.dure.cli.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.cli.client.Position;
+import io.dure.admin.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ class RedriveTest {
       redrive.add(ORDERS, i);
     }
     redrive.add(new TopicPartition("deleted", 0), 0);
-    redrive.keepWithin(List.of(new Position.Resolved(ORDERS, 2, 9, 2)));
+    redrive.keepWithin(List.of(new Position.Resolved<>(ORDERS, 2, 9, 2)));
 
     redrive.run((_, offsets) -> {
       if (offsets.contains(5L)) {
