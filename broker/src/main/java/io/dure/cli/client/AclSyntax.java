@@ -1,5 +1,6 @@
 package io.dure.cli.client;
 
+import io.dure.admin.Grant;
 import io.dure.base.PrintableText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
@@ -29,11 +30,7 @@ public final class AclSyntax {
    * unchanged.
    */
   public static String principal(String user) {
-    return hasType(user) ? user : USER_TYPE + user;
-  }
-
-  public static boolean hasType(String user) {
-    return user.matches("[A-Z][A-Za-z]*:.+");
+    return Grant.isPrincipal(user) ? user : USER_TYPE + user;
   }
 
   public static String user(String principal) {
@@ -79,28 +76,19 @@ public final class AclSyntax {
     return word.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
-  /** Parses a resource name. A trailing {@code *} makes it a prefixed pattern. */
+  /** Parses and validates a resource name. A trailing {@code *} makes it a prefixed pattern. */
   public static ResourcePattern pattern(ResourceType type, String name) {
-    if (type == ResourceType.CLUSTER) {
-      return ResourcePattern.literal(type, ResourceType.CLUSTER_NAME);
-    }
-    if (name.equals(ALL)) {
-      return ResourcePattern.literal(type, ALL);
-    }
-    boolean isPrefix = name.endsWith(ALL);
-    String baseName = isPrefix ? name.substring(0, name.length() - ALL.length()) : name;
-    if (baseName.isEmpty()) {
+    ResourcePattern pattern = Grant.pattern(type, name);
+    if (pattern.name().isEmpty()) {
       throw new CommandException("a " + word(type) + " name is required; use '*' to match all");
     }
-    if (type == ResourceType.TOPIC && !baseName.matches("[a-zA-Z0-9._-]+")) {
+    if (Grant.isInvalidTopic(pattern)) {
       throw new CommandException(
           ("invalid topic name: %s%nSeparate multiple topics with spaces. A trailing * matches"
                   + " all topics with that prefix.")
               .formatted(name));
     }
-    return isPrefix
-        ? ResourcePattern.prefixed(type, baseName)
-        : ResourcePattern.literal(type, baseName);
+    return pattern;
   }
 
   /** Returns whether the pattern matches exactly one resource. */

@@ -2,6 +2,7 @@ package io.dure.cli.client;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Grant;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -84,7 +85,7 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
     }
     return cluster
         .loginName()
-        .map(name -> AclSyntax.hasType(name) ? AclSyntax.USER_TYPE + name : name)
+        .map(name -> Grant.isPrincipal(name) ? AclSyntax.USER_TYPE + name : name)
         .map(name -> CommandWords.inAcl(name, "USER"))
         .orElse("USER");
   }

@@ -72,7 +72,7 @@ public final class QueueCommand {
         output.line("no queues; create one with " + DURE + " queue create NAME --topic TOPIC");
       } else {
         output.table(
-            Stream.concat(Stream.of("QUEUE", "STATE", "MEMBERS"), QueueCounts.COLUMNS.stream())
+            Stream.concat(Stream.of("QUEUE", "STATE", "MEMBERS"), QueueView.COLUMNS.stream())
                 .toList(),
             queues.stream().map(ListAll::row).toList());
         for (QueueView queue : queues) {
@@ -89,7 +89,7 @@ public final class QueueCommand {
       row.add(new Cell(queue.id(), Style.NAME));
       row.add(Cell.of(queue.state()));
       row.add(Cell.of(queue.members().size()));
-      row.addAll(QueueCounts.cells(queue.total()));
+      row.addAll(QueueView.cells(queue.total()));
       return row;
     }
   }

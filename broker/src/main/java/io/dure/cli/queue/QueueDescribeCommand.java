@@ -2,6 +2,7 @@ package io.dure.cli.queue;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.QueueTotals;
 import io.dure.base.Json;
 import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -71,11 +71,11 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                 output.style(Style.BOLD, "queue " + queue.id()),
                 queue.state(),
                 Plural.count(queue.members().size(), "member"),
-                text(queue.total().map(QueueCounts::lag)),
+                Cell.of(queue.total().map(QueueTotals::lag)).text(),
                 queue.report().deadLetterTopic().orElse("-")));
     if (!queue.report().partitions().isEmpty()) {
       var columns = new ArrayList<>(List.of("PARTITION", "START", "END"));
-      columns.addAll(QueueCounts.COLUMNS);
+      columns.addAll(QueueView.COLUMNS);
       columns.add("NEXT DUE");
       output.table(
           columns, queue.report().partitions().stream().map(it -> row(queue, it)).toList());
@@ -88,16 +88,16 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               "MEMBER", "CLIENT ID", "HOST", "PARTITION", "IN FLIGHT", "FIRST OFFSET", "LOCK LEFT"),
           members);
     }
-    showNotes(queue, queue.total().orElse(QueueCounts.ZERO));
+    showNotes(queue, queue.total().orElse(QueueTotals.NONE));
     output.blank();
   }
 
   private static List<Cell> row(QueueView queue, QueueReport.Partition partition) {
     var row = new ArrayList<Cell>();
     row.add(new Cell(QueueView.name(partition), Style.NAME));
-    row.add(Cell.of(text(partition.status().map(status -> status.summary().start()))));
-    row.add(Cell.of(text(partition.logEnd())));
-    row.addAll(QueueCounts.cells(QueueCounts.of(partition)));
+    row.add(Cell.of(partition.status().map(status -> status.summary().start())));
+    row.add(Cell.of(partition.logEnd()));
+    row.addAll(QueueView.cells(QueueView.counts(List.of(partition))));
     row.add(
         Cell.of(queue.dueInMs(partition).map(ms -> "in " + Units.formatDuration(ms)).orElse("-")));
     return row;
@@ -136,7 +136,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
         .toList();
   }
 
-  private void showNotes(QueueView queue, QueueCounts total) {
+  private void showNotes(QueueView queue, QueueTotals total) {
     queue.problems().forEach(it -> output.line(output.style(Style.BAD, "problem: ") + it));
     if (total.archiving() > 0) {
       output.line(Plural.count(total.archiving(), "dead letter") + " not written yet");
@@ -147,7 +147,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               .formatted(
                   output.style(Style.WARN, "warning: "), Plural.count(total.deleted(), "record")));
     }
-    if (total.dead() > 0) {
+    if (total.failed() > 0) {
       String command =
           queue.report().deadLetterTopic().isPresent()
               ? "To list the dead letters: %s queue dead %s%s"
@@ -155,9 +155,5 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       output.line(
           command.formatted(DURE, cluster.selectionOptions(), CommandWords.last(queue.id())));
     }
-  }
-
-  private static String text(Optional<Long> number) {
-    return number.map(String::valueOf).orElse("-");
   }
 }

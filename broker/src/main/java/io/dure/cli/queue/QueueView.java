@@ -3,7 +3,10 @@ package io.dure.cli.queue;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.QueueTotals;
 import io.dure.cli.client.DureAdmin;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
@@ -18,6 +21,8 @@ import org.apache.kafka.clients.admin.ShareGroupDescription;
 
 /** A snapshot of a share group's members and partitions. */
 record QueueView(String state, List<Member> members, QueueReport report) {
+  static final List<String> COLUMNS = List.of("WAITING", "IN FLIGHT", "DELAYED", "BLOCKED", "DEAD");
+
   record Member(String id, String clientId, String host) {}
 
   static QueueView read(DureAdmin dure, ShareGroupDescription group)
@@ -40,12 +45,31 @@ record QueueView(String state, List<Member> members, QueueReport report) {
   }
 
   /** Returns the sum of the known counts, or empty if there are partitions but no counts. */
-  Optional<QueueCounts> total() {
+  Optional<QueueTotals> total() {
     return report.partitions().isEmpty()
-        ? Optional.of(QueueCounts.ZERO)
-        : report.partitions().stream()
-            .flatMap(partition -> QueueCounts.of(partition).stream())
-            .reduce(QueueCounts::plus);
+        ? Optional.of(QueueTotals.NONE)
+        : counts(report.partitions());
+  }
+
+  /**
+   * Returns the sum over the partitions that have a start offset and a responsive leader, if any.
+   */
+  static Optional<QueueTotals> counts(List<QueueReport.Partition> partitions) {
+    var known = partitions.stream().filter(it -> it.lag().isPresent()).toList();
+    return known.isEmpty() ? Optional.empty() : Optional.of(QueueTotals.of(known));
+  }
+
+  /** Returns the cells for {@link #COLUMNS}. */
+  static List<Cell> cells(Optional<QueueTotals> counts) {
+    return counts
+        .map(it ->
+            List.of(
+                Cell.of(it.waiting()),
+                Cell.of(it.inFlight()),
+                Cell.of(it.delayed()),
+                Cell.of(it.blocked()),
+                new Cell(String.valueOf(it.failed()), it.failed() > 0 ? Style.WARN : Style.PLAIN)))
+        .orElseGet(() -> COLUMNS.stream().map(_ -> new Cell("-", Style.DIM)).toList());
   }
 
   /** Returns the time until the next delayed record of the partition is due. */
@@ -82,7 +106,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
   /** Returns the JSON fields that {@code list} and {@code describe} have in common. */
   Map<String, Object> summary() {
     Map<String, Object> map = object("id", id(), "state", state, "members", members.size());
-    map.putAll(QueueCounts.asMap(total()));
+    map.putAll(countsMap(total()));
     map.putAll(object("deadLetterTopic", report.deadLetterTopic(), "problems", problems()));
     return map;
   }
@@ -98,6 +122,18 @@ record QueueView(String state, List<Member> members, QueueReport report) {
     return map;
   }
 
+  private static Map<String, Object> countsMap(Optional<QueueTotals> counts) {
+    return object(
+        "lag", counts.map(QueueTotals::lag),
+        "waiting", counts.map(QueueTotals::waiting),
+        "inFlight", counts.map(QueueTotals::inFlight),
+        "delayed", counts.map(QueueTotals::delayed),
+        "blocked", counts.map(QueueTotals::blocked),
+        "archiving", counts.map(QueueTotals::archiving),
+        "dead", counts.map(QueueTotals::failed),
+        "deleted", counts.map(QueueTotals::deleted));
+  }
+
   private Map<String, Object> partitionMap(QueueReport.Partition partition) {
     Map<String, Object> map =
         object(
@@ -105,7 +141,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
             "partition", partition.index(),
             "start", partition.status().map(status -> status.summary().start()),
             "end", partition.logEnd());
-    map.putAll(QueueCounts.asMap(QueueCounts.of(partition)));
+    map.putAll(countsMap(counts(List.of(partition))));
     map.put("nextDueInMs", dueInMs(partition));
     map.put(
         "holders",

@@ -1,13 +1,11 @@
 package io.dure.cli.security;
 
+import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
-import io.dure.cli.security.PermissionOptions.Permission;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
-import io.dure.security.IpNetwork;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,19 +48,16 @@ final class AclArguments {
   }
 
   List<Acl> rules() {
-    List<Permission> all = new ArrayList<>(permissions.permissions());
+    List<Grant> all = new ArrayList<>(permissions.permissions());
     if (!explicit.isEmpty()) {
       all.add(explicitPermission());
     }
     String host = from.map(AclArguments::address).orElse(Acl.ANY_HOST);
     PermissionType permission = deny ? PermissionType.DENY : PermissionType.ALLOW;
-    return all.stream()
-        .map(right -> new Acl(right.resource(), principal(), host, right.operation(), permission))
-        .distinct()
-        .toList();
+    return all.stream().map(it -> it.acl(principal(), host, permission)).distinct().toList();
   }
 
-  private Permission explicitPermission() {
+  private Grant explicitPermission() {
     boolean isCluster =
         explicit.size() == 2 && AclSyntax.type(explicit.get(1)) == ResourceType.CLUSTER;
     if (explicit.size() != 3 && !isCluster) {
@@ -71,26 +66,17 @@ final class AclArguments {
               .formatted(String.join(" ", explicit)));
     }
     ResourceType type = AclSyntax.type(explicit.get(1));
-    return new Permission(
+    return new Grant(
         AclSyntax.operation(explicit.getFirst(), type),
         AclSyntax.pattern(type, isCluster ? "" : explicit.get(2)));
   }
 
-  /**
-   * Returns a network unchanged, or an IP address in the brokers' canonical form, because brokers
-   * compare addresses as strings.
-   */
   static String address(String text) {
-    if (IpNetwork.isCidr(text) && IpNetwork.parse(text).isPresent()) {
-      return text;
-    }
-    try {
-      return InetAddress.ofLiteral(text).getHostAddress();
-    } catch (IllegalArgumentException e) {
-      throw new CommandException(
-          "--from expects an IP address or a network such as 10.0.0.0/8 or fd00::/8 (host"
-              + " names are not supported), but got "
-              + text);
-    }
+    return Grant.host(text)
+        .orElseThrow(() ->
+            new CommandException(
+                "--from expects an IP address or a network such as 10.0.0.0/8 or fd00::/8 (host"
+                    + " names are not supported), but got "
+                    + text));
   }
 }

@@ -3,13 +3,13 @@ package io.dure.cli.security;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.AclChange;
 import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
-import io.dure.security.Decision;
-import io.dure.security.PermissionType;
+import io.dure.security.Authorizer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +66,7 @@ final class AclChangeCommand {
         existing.forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
         lines.addAll(warnings(admin, before, added));
         cluster.print(
-            object("added", AclView.of(added).asMaps(), "existing", AclView.of(existing).asMaps()),
+            object("added", AclView.of(added).json(), "existing", AclView.of(existing).json()),
             String.join(System.lineSeparator(), lines));
         return 0;
       }
@@ -89,25 +89,27 @@ final class AclChangeCommand {
    */
   static List<String> warnings(Admin admin, List<Acl> before, List<Acl> added)
       throws ExecutionException, InterruptedException {
-    AuthorizerSettings settings = AuthorizerSettings.read(admin);
-    List<Acl> after = new ArrayList<>(before);
-    after.addAll(added);
-    List<String> lines = new ArrayList<>();
-    for (Acl rule : added) {
-      AclQuery request = AclQuery.of(rule);
-      if (rule.permission() == PermissionType.ALLOW
-          && request.decide(after, settings) instanceof Decision.ByAcl(Acl denial)
-          && denial.permission() == PermissionType.DENY) {
-        lines.add("Still denied by an ACL that takes precedence: " + AclSyntax.describe(denial));
-      }
-      if (request.decide(before, settings).equals(new Decision.ByDefault(true))) {
-        lines.add(
-            ("This is the first ACL for %s, which was previously open to all users. Access now"
-                    + " requires an ALLOW ACL.")
-                .formatted(AclSyntax.resource(rule.resource())));
-      }
-    }
-    return lines.stream().distinct().toList();
+    Authorizer rules = AuthorizerSettings.read(admin).authorizer();
+    return warnings(AclChange.adding(added, new AclView(before).asSet(), rules));
+  }
+
+  private static List<String> warnings(AclChange change) {
+    return change.warnings().stream().map(AclChangeCommand::text).distinct().toList();
+  }
+
+  private static String text(AclChange.Warning warning) {
+    String acl = AclSyntax.describe(warning.acl());
+    String resource = AclSyntax.resource(warning.acl().resource());
+    return switch (warning.kind()) {
+      case STILL_DENIED -> "Still denied by an ACL that takes precedence: " + acl;
+      case STILL_ALLOWED -> "Still allowed by another ACL: " + acl;
+      case CLOSES ->
+          ("This is the first ACL for %s, which was previously open to all users. Access now"
+                  + " requires an ALLOW ACL.")
+              .formatted(resource);
+      case OPENS ->
+          "This was the last ACL for %s, which is now open to all users.".formatted(resource);
+    };
   }
 
   @Command(
@@ -144,15 +146,15 @@ final class AclChangeCommand {
         List<Acl> requested =
             all ? before.forPrincipal(arguments.principal()).rules() : arguments.rules();
         List<Acl> removed = requested.stream().filter(before.rules()::contains).toList();
+        // Read first, because the removal may revoke the permission to read it.
+        var rules = new Authorizer(Set.of(), AuthorizerSettings.read(admin).isOpen().orElse(false));
         remove(admin, removed);
         if (!removed.isEmpty()) {
-          List<Acl> after = new ArrayList<>(before.rules());
-          after.removeAll(removed);
           List<String> lines = new ArrayList<>();
           removed.forEach(rule -> lines.add("removed: " + AclSyntax.describe(rule)));
-          lines.addAll(remainingAccess(removed, after));
+          lines.addAll(warnings(AclChange.removing(removed, before.asSet(), rules)));
           cluster.print(
-              object("removed", AclView.of(removed).asMaps()),
+              object("removed", AclView.of(removed).json()),
               String.join(System.lineSeparator(), lines));
         }
         List<Acl> unknown = requested.stream().filter(rule -> !removed.contains(rule)).toList();
@@ -165,20 +167,6 @@ final class AclChangeCommand {
         }
         return 0;
       }
-    }
-
-    /** Returns warnings about remaining ACLs that still allow the revoked operations. */
-    private static List<String> remainingAccess(List<Acl> removed, List<Acl> after) {
-      List<String> lines = new ArrayList<>();
-      for (Acl rule : removed) {
-        if (rule.permission() == PermissionType.ALLOW
-            && AclQuery.of(rule).decide(after, AuthorizerSettings.UNKNOWN)
-                instanceof Decision.ByAcl(Acl other)
-            && other.permission() == PermissionType.ALLOW) {
-          lines.add("Still allowed by another ACL: " + AclSyntax.describe(other));
-        }
-      }
-      return lines;
     }
   }
 

@@ -3,11 +3,14 @@ package io.dure.cli.security;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.AclFields;
+import io.dure.admin.AclQuery;
 import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
+import io.dure.security.AclSet;
 import io.dure.security.Decision;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
@@ -61,14 +64,15 @@ final class AclCheckCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     AclQuery query = query();
     try (Admin admin = cluster.admin()) {
-      List<Acl> rules = AclView.read(admin, AclCommand.filterFor(query.resource())).rules();
+      AclView rules = AclView.read(admin, AclCommand.filterFor(query.resource()));
+      AclSet acls = rules.asSet();
       AuthorizerSettings settings = AuthorizerSettings.read(admin);
-      Decision decision = query.decide(rules, settings);
+      Decision decision = query.decide(acls, settings.authorizer());
       List<String> lines = new ArrayList<>();
       lines.add(describe(decision));
       if (from.isEmpty()) {
-        for (String host : hosts(rules)) {
-          Decision there = query.from(host).decide(rules, settings);
+        for (String host : hosts(rules.rules())) {
+          Decision there = query.from(host).decide(acls, settings.authorizer());
           if (there.allowed() != decision.allowed()) {
             lines.add("from " + host + ": " + describe(there));
           }
@@ -133,21 +137,13 @@ final class AclCheckCommand implements Callable<Integer> {
 
   private static Object asMap(AclQuery query, Decision decision, AuthorizerSettings settings) {
     return object(
-        "principal",
-        query.principal(),
-        "operation",
-        query.operation(),
-        "type",
-        query.resource().type(),
-        "name",
-        query.resource().name(),
-        "allowed",
-        decision.allowed(),
+        "principal", query.principal(),
+        "operation", query.operation(),
+        "type", query.resource().type(),
+        "name", query.resource().name(),
+        "allowed", decision.allowed(),
         "rule",
-        decision instanceof Decision.ByAcl(Acl rule)
-            ? Optional.of(AclView.asMap(rule))
-            : Optional.empty(),
-        "superUser",
-        settings.superUsers().map(users -> users.contains(query.principal())));
+            decision instanceof Decision.ByAcl(Acl rule) ? AclFields.of(rule) : Optional.empty(),
+        "superUser", settings.superUsers().map(users -> users.contains(query.principal())));
   }
 }

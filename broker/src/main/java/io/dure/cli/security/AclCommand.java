@@ -67,7 +67,7 @@ public final class AclCommand {
         AclView shown = user.map(name -> all.applyingTo(AclSyntax.principal(name))).orElse(all);
         TerminalOutput output = TerminalOutput.standard();
         if (cluster.json()) {
-          output.line(Json.write(shown.asMaps()));
+          output.line(Json.write(shown.json()));
           return 0;
         }
         if (shown.rules().isEmpty()) {

@@ -1,13 +1,13 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-
+import io.dure.admin.AclFields;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
+import io.dure.security.AclSet;
 import io.dure.security.PermissionType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,26 +106,15 @@ record AclView(List<Acl> rules) {
         row.host().equals(Acl.ANY_HOST) ? new Cell("any", Style.DIM) : Cell.of(row.host()));
   }
 
-  /** Returns the ACLs for JSON output, using Kafka's names. */
-  List<Map<String, Object>> asMaps() {
-    return rules.stream().map(AclView::asMap).toList();
+  List<AclFields> json() {
+    return rules.stream().map(AclFields::of).toList();
   }
 
-  static Map<String, Object> asMap(Acl rule) {
-    return object(
-        "principal",
-        rule.principal(),
-        "permission",
-        rule.permission(),
-        "operation",
-        rule.operation(),
-        "type",
-        rule.resource().type(),
-        "pattern",
-        rule.resource().patternType(),
-        "name",
-        rule.resource().name(),
-        "host",
-        rule.host());
+  AclSet asSet() {
+    AclSet acls = AclSet.EMPTY;
+    for (Acl rule : rules) {
+      acls = acls.with(rule);
+    }
+    return acls;
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.cli.security;
 
+import io.dure.security.Authorizer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,13 @@ record AuthorizerSettings(Optional<Set<String>> superUsers, Optional<Boolean> is
 
   static final String SUPER_USERS = "super.users";
   static final String OPEN = "allow.everyone.if.no.acl.found";
+
+  /**
+   * Treats unknown settings as unset: there are no super users, and access is denied by default.
+   */
+  Authorizer authorizer() {
+    return new Authorizer(superUsers.orElse(Set.of()), isOpen.orElse(false));
+  }
 
   static AuthorizerSettings read(Admin admin) throws ExecutionException, InterruptedException {
     Optional<Node> any = admin.describeCluster().nodes().get().stream().findFirst();

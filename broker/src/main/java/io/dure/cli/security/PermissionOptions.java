@@ -1,11 +1,8 @@
 package io.dure.cli.security;
 
+import io.dure.admin.Grant;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.terminal.CommandException;
-import io.dure.security.AclOperation;
-import io.dure.security.ResourcePattern;
-import io.dure.security.ResourceType;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -44,33 +41,27 @@ public final class PermissionOptions {
       description = "All permissions on the cluster, including user management.")
   boolean admin;
 
-  /** An operation on a resource, without a principal. */
-  record Permission(AclOperation operation, ResourcePattern resource) {}
-
-  /** Returns the permissions in option order. READ and WRITE imply DESCRIBE. */
-  public List<Permission> permissions() {
-    List<Permission> permissions = new ArrayList<>();
-    add(permissions, AclOperation.READ, ResourceType.TOPIC, read);
-    add(permissions, AclOperation.WRITE, ResourceType.TOPIC, write);
-    add(permissions, AclOperation.READ, ResourceType.GROUP, groups);
-    add(permissions, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalIds);
-    if (admin) {
-      for (ResourceType type : ResourceType.values()) {
-        add(permissions, AclOperation.ALL, type, List.of(ResourcePattern.ANY_NAME));
-      }
-    }
-    return permissions;
+  /** Returns the permissions in option order. */
+  public List<Grant> permissions() {
+    return Grant.of(this::names, admin);
   }
 
-  private static void add(
-      List<Permission> permissions, AclOperation operation, ResourceType type, List<String> names) {
+  private List<String> names(Grant.Use use) {
+    List<String> names =
+        switch (use) {
+          case READ -> read;
+          case WRITE -> write;
+          case GROUP -> groups;
+          case TRANSACTIONAL_ID -> transactionalIds;
+        };
     for (String name : names) {
       if (name.startsWith("-")) {
         // The parser treats this as another name, but it may be a misspelled option that contains a
         // secret.
         throw new CommandException("unknown option " + name + "; see --help");
       }
-      permissions.add(new Permission(operation, AclSyntax.pattern(type, name)));
+      AclSyntax.pattern(use.type, name); // rejects an invalid name
     }
+    return names;
   }
 }

@@ -90,7 +90,7 @@ public final class UserCommand {
         "mechanisms",
         mechanisms,
         "rights",
-        rules.map(all -> all.forPrincipal(AclSyntax.USER_TYPE + name).asMaps()));
+        rules.map(all -> all.forPrincipal(AclSyntax.USER_TYPE + name).json()));
   }
 
   @Command(

@@ -3,6 +3,7 @@ package io.dure.cli.security;
 import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Grant;
 import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
@@ -51,13 +52,7 @@ final class UserCreateCommand implements Callable<Integer> {
     validateName(name);
     List<Acl> requested =
         permissions.permissions().stream()
-            .map(right ->
-                new Acl(
-                    right.resource(),
-                    AclSyntax.USER_TYPE + name,
-                    Acl.ANY_HOST,
-                    right.operation(),
-                    PermissionType.ALLOW))
+            .map(it -> it.acl(AclSyntax.USER_TYPE + name, Acl.ANY_HOST, PermissionType.ALLOW))
             .distinct()
             .toList();
     try (Admin admin = cluster.majorityAdmin()) {
@@ -109,7 +104,7 @@ final class UserCreateCommand implements Callable<Integer> {
               "created",
               name,
               "rights",
-              AclView.of(requested).asMaps(),
+              AclView.of(requested).json(),
               "client",
               ClientFileOptions.asMap(files, login, password.isGenerated())),
           String.join(System.lineSeparator(), lines));
@@ -129,7 +124,7 @@ final class UserCreateCommand implements Callable<Integer> {
           name
               + " is reserved: its permissions would apply to other users; choose a different name");
     }
-    if (AclSyntax.hasType(name)) {
+    if (Grant.isPrincipal(name)) {
       throw new CommandException(
           "specify the user name without a principal type: "
               + name.substring(name.indexOf(':') + 1));

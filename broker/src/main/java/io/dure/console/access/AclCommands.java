@@ -2,6 +2,8 @@ package io.dure.console.access;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.admin.Grant;
+import io.dure.admin.Grant.Use;
 import io.dure.console.login.ConsoleUser;
 import io.dure.rpc.Denial;
 import io.dure.security.Acl;
@@ -21,29 +23,6 @@ import java.util.stream.Stream;
 public final class AclCommands {
   /** Matches words that the shell and the CLI accept without quoting. */
   private static final String PLAIN = "\\w[\\w.,@%+=/-]*";
-
-  /** The CLI parses a word of this form as a principal, and any other word as a user name. */
-  private static final String PRINCIPAL = "[A-Z][A-Za-z]*:.+";
-
-  /** The options of {@code acl add} that grant the permissions needed by a producer or consumer. */
-  enum Grant {
-    READ(AclOperation.READ, ResourceType.TOPIC),
-    WRITE(AclOperation.WRITE, ResourceType.TOPIC),
-    GROUP(AclOperation.READ, ResourceType.GROUP),
-    TRANSACTIONAL_ID(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID);
-
-    private final AclOperation operation;
-    private final ResourceType type;
-
-    Grant(AclOperation operation, ResourceType type) {
-      this.operation = operation;
-      this.type = type;
-    }
-
-    Acl acl(String principal, String name) {
-      return allowingAcl(principal, operation, type, name);
-    }
-  }
 
   private AclCommands() {}
 
@@ -79,7 +58,7 @@ public final class AclCommands {
   static Optional<String> allowing(
       String principal, AclOperation operation, ResourceType type, String name) {
     if (isArgumentFile(name)) {
-      return Stream.of(Grant.values())
+      return Stream.of(Use.values())
           .filter(grant -> grant.operation == operation && grant.type == type)
           .findFirst()
           .flatMap(grant -> granting(principal, grant, name));
@@ -93,7 +72,7 @@ public final class AclCommands {
    * Returns the command that uses an option such as {@code --write}, or empty if the name cannot be
    * typed safely.
    */
-  static Optional<String> granting(String principal, Grant grant, String name) {
+  static Optional<String> granting(String principal, Use grant, String name) {
     String separator = isArgumentFile(name) ? "=" : " ";
     return isTypablePrincipal(principal) && isTypable(name)
         ? Optional.of(
@@ -111,7 +90,7 @@ public final class AclCommands {
   }
 
   private static boolean isTypablePrincipal(String principal) {
-    return isTypable(principal) && principal.matches(PRINCIPAL);
+    return isTypable(principal) && Grant.isPrincipal(principal);
   }
 
   /** Returns the command that removes a DENY rule. */

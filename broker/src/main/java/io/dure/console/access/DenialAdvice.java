@@ -1,6 +1,6 @@
 package io.dure.console.access;
 
-import io.dure.console.access.AclCommands.Grant;
+import io.dure.admin.Grant.Use;
 import io.dure.console.login.Permissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -112,14 +112,14 @@ public final class DenialAdvice {
       return exact.toList();
     }
     return switch (denial.type()) {
-      case GROUP -> Stream.concat(grant(denial, Grant.GROUP, denial.name()), exact).toList();
+      case GROUP -> Stream.concat(grant(denial, Use.GROUP, denial.name()), exact).toList();
       case TRANSACTIONAL_ID ->
-          Stream.concat(grant(denial, Grant.TRANSACTIONAL_ID, denial.name()), exact).toList();
+          Stream.concat(grant(denial, Use.TRANSACTIONAL_ID, denial.name()), exact).toList();
       case TOPIC -> {
         Purpose job = job(denial);
         yield Stream.of(
-                grant(denial, Grant.READ, denial.name()),
-                grant(denial, Grant.WRITE, denial.name()),
+                grant(denial, Use.READ, denial.name()),
+                grant(denial, Use.WRITE, denial.name()),
                 exact)
             .flatMap(each -> each)
             .sorted(Comparator.comparing(each -> each.purpose() != job))
@@ -145,11 +145,11 @@ public final class DenialAdvice {
     if (topics.size() <= MAX_TOPICS) {
       topics.stream()
           .filter(visitor::showsTopic)
-          .flatMap(topic -> grant(denial, Grant.WRITE, topic))
+          .flatMap(topic -> grant(denial, Use.WRITE, topic))
           .forEach(all::add);
     }
     if (denied.isEmpty() || all.isEmpty()) {
-      AclCommands.granting(denial.principal(), Grant.WRITE, "TOPIC")
+      AclCommands.granting(denial.principal(), Use.WRITE, "TOPIC")
           .map(command -> new Suggestion(Purpose.PRODUCE_TO_UNKNOWN, command, Optional.empty()))
           .ifPresent(all::add);
     }
@@ -217,7 +217,7 @@ public final class DenialAdvice {
         Math.abs(one.lastMs() - other.lastMs()), Math.abs(one.firstMs() - other.firstMs()));
   }
 
-  private static Stream<Suggestion> grant(Denial denial, Grant grant, String name) {
+  private static Stream<Suggestion> grant(Denial denial, Use grant, String name) {
     Purpose purpose =
         switch (grant) {
           case READ, GROUP -> Purpose.CONSUME;
@@ -226,7 +226,7 @@ public final class DenialAdvice {
     return suggest(
         purpose,
         AclCommands.granting(denial.principal(), grant, name),
-        grant.acl(denial.principal(), name));
+        AclCommands.allowingAcl(denial.principal(), grant.operation, grant.type, name));
   }
 
   private static Stream<Suggestion> suggest(Purpose purpose, Optional<String> command, Acl acl) {

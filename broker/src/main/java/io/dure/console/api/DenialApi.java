@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.admin.AclFields;
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.access.AclCommands;
@@ -11,7 +12,6 @@ import io.dure.console.http.Response;
 import io.dure.console.login.Permissions;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
-import io.dure.console.security.AclParameters;
 import io.dure.rpc.ConsoleRequest.Denials;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
@@ -70,8 +70,7 @@ public final class DenialApi {
         into -> {
           for (Suggestion each : suggestions) {
             into.begin().put("purpose", each.purpose().name()).put("command", each.command());
-            each.acl()
-                .ifPresent(acl -> into.object("acl", fields -> AclParameters.write(fields, acl)));
+            each.acl().ifPresent(acl -> into.put("acl", AclFields.of(acl)));
             into.put("applied", isApplied(each));
             into.end();
           }

@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.admin.QueueTotals;
 import io.dure.base.JsonWriter;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.LagDiagnosis.Kind;
@@ -8,7 +9,6 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterClient.Group;
 import io.dure.console.node.LagHistory.Point;
-import io.dure.console.node.QueueTotals;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueueReport.Partition;
@@ -90,8 +90,8 @@ final class QueueApi {
         .put("state", group.state())
         .put("coordinator", group.coordinator().value())
         .put("topics", topics.size())
-        .put("seconds", -1);
-    write(json, totals);
+        .put("seconds", -1)
+        .members(totals);
     json.array(
         "trend",
         into -> trend.forEach(it -> into.beginArray().item(it.atMs()).item(it.lag()).endArray()));
@@ -109,18 +109,6 @@ final class QueueApi {
       return Kind.UNKNOWN;
     }
     return totals.lag() == 0 ? Kind.UP_TO_DATE : LagDiagnosis.direction(trend);
-  }
-
-  private static void write(JsonWriter json, QueueTotals totals) {
-    json.put("lag", totals.lag())
-        .put("waiting", totals.waiting())
-        .put("inFlight", totals.inFlight())
-        .put("delayed", totals.delayed())
-        .put("blocked", totals.blocked())
-        .put("archiving", totals.archiving())
-        .put("failed", totals.failed())
-        .put("deleted", totals.deleted())
-        .put("unmeasured", totals.unmeasured());
   }
 
   Response one(Group group, Query query) {
@@ -177,7 +165,7 @@ final class QueueApi {
   }
 
   private static void write(JsonWriter json, Partition partition, long nowMs) {
-    write(begin(json, partition), QueueTotals.of(partition));
+    begin(json, partition).members(QueueTotals.of(partition));
     partition
         .status()
         .ifPresent(status -> {

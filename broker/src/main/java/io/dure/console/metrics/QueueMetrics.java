@@ -1,8 +1,8 @@
 package io.dure.console.metrics;
 
+import io.dure.admin.QueueTotals;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterClient.Group;
-import io.dure.console.node.QueueTotals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.dure.console.node;
 
+import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
 import io.dure.console.node.ClusterClient.Committed;
 import io.dure.console.node.ClusterClient.Group;

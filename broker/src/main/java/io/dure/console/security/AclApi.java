@@ -1,6 +1,9 @@
 package io.dure.console.security;
 
+import io.dure.admin.AclChange;
+import io.dure.admin.AclFields;
 import io.dure.base.JsonWriter;
+import io.dure.base.JsonWriter.Inline;
 import io.dure.console.access.AclCommands;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -59,7 +62,8 @@ final class AclApi {
             .value("principal")
             .map(principal -> of(principal, acls))
             .orElseGet(() -> acls.matching(AclFilter.ALL));
-    return Listing.of(query, "acls", all, AclCommands::text, AclApi::write);
+    return Listing.of(
+        query, "acls", all, AclCommands::text, (json, acl) -> json.value(AclFields.of(acl)));
   }
 
   Response previewAdd(Query query) {
@@ -74,7 +78,7 @@ final class AclApi {
 
   private AclChange addition(Query query) {
     return AclChange.adding(
-        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(client), visitor);
+        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(client));
   }
 
   Response previewRemove(Query query) {
@@ -98,26 +102,21 @@ final class AclApi {
         query.flag("all")
             ? of(query.required("principal"), acls)
             : acls.matching(AclFilter.of(AclParameters.exact(query)));
-    return AclChange.removing(selected, acls, authorizer, visitor);
+    return AclChange.removing(selected, acls, authorizer);
   }
 
-  private static Response response(AclChange change) {
-    var json = new JsonWriter().begin().put("total", change.acls().size());
-    json.array(
-        "acls", into -> change.acls().stream().limit(Listing.PAGE).forEach(it -> write(into, it)));
-    json.put("locksOut", change.locksOut());
-    json.array(
-        "warnings",
-        into ->
+  private Response response(AclChange change) {
+    record Warning(AclChange.Kind warning, @Inline AclFields acl) {}
+    record Result(int total, List<AclFields> acls, boolean locksOut, List<Warning> warnings) {}
+    var result =
+        new Result(
+            change.acls().size(),
+            change.acls().stream().limit(Listing.PAGE).map(AclFields::of).toList(),
+            change.locksOut(visitor.principal(), visitor.host()),
             change.warnings().stream()
                 .limit(MAX_WARNINGS)
-                .forEach(it ->
-                    AclParameters.write(into.begin().put("warning", it.kind().name()), it.acl())
-                        .end()));
-    return Response.json(json.end().toString());
-  }
-
-  private static void write(JsonWriter json, Acl acl) {
-    AclParameters.write(json.begin(), acl).end();
+                .map(it -> new Warning(it.kind(), AclFields.of(it.acl())))
+                .toList());
+    return Response.json(new JsonWriter().value(result).toString());
   }
 }

@@ -1,16 +1,15 @@
 package io.dure.console.security;
 
-import io.dure.base.JsonWriter;
+import io.dure.admin.AclFields;
+import io.dure.admin.Grant;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
-import io.dure.security.IpNetwork;
 import io.dure.security.PatternType;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,26 +17,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads ACLs from the parameters of a request. A single ACL is given by the fields that {@link
- * #write} produces. The parameters {@code read}, {@code write}, {@code group}, {@code
- * transactionalId} and {@code admin} correspond to the options of {@code dure acl add}.
+ * Reads ACLs from the parameters of a request. A single ACL is given by the {@link AclFields}. The
+ * parameters {@code read}, {@code write}, {@code group}, {@code transactionalId} and {@code admin}
+ * correspond to the options of {@code dure acl add}.
  */
-public final class AclParameters {
+final class AclParameters {
   private static final int MAX_ACLS = 100;
   private static final int MAX_NAME_CHARS = 1_024;
 
   private AclParameters() {}
-
-  /** Writes the fields of an ACL into an open JSON object. */
-  public static JsonWriter write(JsonWriter json, Acl acl) {
-    return json.put("principal", acl.principal())
-        .put("permission", acl.permission().name())
-        .put("operation", acl.operation().name())
-        .put("type", acl.resource().type().name())
-        .put("pattern", acl.resource().patternType().name())
-        .put("name", acl.resource().name())
-        .put("host", acl.host());
-  }
 
   /** Returns one ACL without validating it, because other tools can store any ACL. */
   static Acl exact(Query query) {
@@ -47,13 +35,18 @@ public final class AclParameters {
   /** Returns at least one valid ACL. */
   static List<Acl> toAdd(Query query) {
     String principal = query.required("principal");
-    if (!isPrincipal(principal) || principal.length() > MAX_NAME_CHARS) {
+    if (!Grant.isPrincipal(principal) || principal.length() > MAX_NAME_CHARS) {
       throw new InvalidQueryException(
           "the principal must have the form User:NAME and at most %d characters"
               .formatted(MAX_NAME_CHARS));
     }
-    String host = address(query.value("host").orElse(Acl.ANY_HOST));
-    List<Acl> acls = ofTasks(query, principal, host, permission(query));
+    String host =
+        query
+            .value("host")
+            .filter(it -> !it.equals(Acl.ANY_HOST))
+            .map(AclParameters::address)
+            .orElse(Acl.ANY_HOST);
+    List<Acl> acls = new ArrayList<>(ofTasks(query, principal, host, permission(query)));
     if (query.value("operation").isPresent()) {
       acls.add(single(query, principal, host));
     }
@@ -66,10 +59,6 @@ public final class AclParameters {
   /** Returns the ACLs that are granted together with a new user; possibly none. */
   static List<Acl> ofNewUser(Query query, String principal) {
     return validated(ofTasks(query, principal, Acl.ANY_HOST, PermissionType.ALLOW));
-  }
-
-  static boolean isPrincipal(String text) {
-    return text.matches("[A-Z][A-Za-z]*:.+");
   }
 
   private static Acl single(Query query, String principal, String host) {
@@ -93,47 +82,26 @@ public final class AclParameters {
     return constant(PermissionType.class, "permission", query.value("permission").orElse("ALLOW"));
   }
 
-  private record Grant(AclOperation operation, ResourceType type, String name) {}
-
   private static List<Acl> ofTasks(
       Query query, String principal, String host, PermissionType permission) {
-    List<Grant> grants = new ArrayList<>();
-    topics(query, "read")
-        .forEach(name -> grants.add(new Grant(AclOperation.READ, ResourceType.TOPIC, name)));
-    topics(query, "write")
-        .forEach(name -> grants.add(new Grant(AclOperation.WRITE, ResourceType.TOPIC, name)));
-    query
-        .value("group")
-        .ifPresent(name -> grants.add(new Grant(AclOperation.READ, ResourceType.GROUP, name)));
-    query
-        .value("transactionalId")
-        .ifPresent(
-            name -> grants.add(new Grant(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, name)));
-    if (query.flag("admin")) {
-      for (ResourceType type : ResourceType.values()) {
-        grants.add(new Grant(AclOperation.ALL, type, ResourcePattern.ANY_NAME));
-      }
-    }
-    List<Acl> acls = new ArrayList<>();
-    grants.forEach(
-        it -> acls.add(new Acl(pattern(it), principal, host, it.operation(), permission)));
-    return acls;
+    return Grant.of(use -> names(query, use), query.flag("admin")).stream()
+        .map(it -> it.acl(principal, host, permission))
+        .toList();
   }
 
-  private static Stream<String> topics(Query query, String name) {
+  private static List<String> names(Query query, Grant.Use use) {
+    return switch (use) {
+      case READ -> topics(query, "read");
+      case WRITE -> topics(query, "write");
+      case GROUP -> query.value("group").stream().toList();
+      case TRANSACTIONAL_ID -> query.value("transactionalId").stream().toList();
+    };
+  }
+
+  private static List<String> topics(Query query, String name) {
     return Stream.of(query.value(name).orElse("").split("[\\s,]+", -1))
-        .filter(topic -> !topic.isEmpty());
-  }
-
-  /** As on the command line, a trailing asterisk denotes a prefix. */
-  private static ResourcePattern pattern(Grant grant) {
-    String name = grant.name();
-    if (grant.type() == ResourceType.CLUSTER) {
-      return ResourcePattern.literal(grant.type(), ResourceType.CLUSTER_NAME);
-    }
-    return name.length() > 1 && name.endsWith(ResourcePattern.ANY_NAME)
-        ? ResourcePattern.prefixed(grant.type(), name.substring(0, name.length() - 1))
-        : ResourcePattern.literal(grant.type(), name);
+        .filter(topic -> !topic.isEmpty())
+        .toList();
   }
 
   private static List<Acl> validated(List<Acl> acls) {
@@ -152,9 +120,7 @@ public final class AclParameters {
       throw new InvalidQueryException(
           "a resource name can have at most %d characters".formatted(MAX_NAME_CHARS));
     }
-    if (type == ResourceType.TOPIC
-        && !resource.equals(ResourcePattern.literal(type, ResourcePattern.ANY_NAME))
-        && !resource.name().matches("[a-zA-Z0-9._-]+")) {
+    if (Grant.isInvalidTopic(resource)) {
       throw new InvalidQueryException(
           "invalid topic name %s; use letters, digits, '.', '_' and '-', and a trailing * for a prefix"
               .formatted(resource.name()));
@@ -166,18 +132,11 @@ public final class AclParameters {
     }
   }
 
-  /** Returns an address in canonical form, because brokers compare addresses as strings. */
   private static String address(String text) {
-    if (text.equals(Acl.ANY_HOST)
-        || (IpNetwork.isCidr(text) && IpNetwork.parse(text).isPresent())) {
-      return text;
-    }
-    try {
-      return InetAddress.ofLiteral(text).getHostAddress();
-    } catch (IllegalArgumentException _) {
-      throw new InvalidQueryException(
-          "the host must be an IP address or a network such as 10.0.0.0/8, but is " + text);
-    }
+    return Grant.host(text)
+        .orElseThrow(() ->
+            new InvalidQueryException(
+                "the host must be an IP address or a network such as 10.0.0.0/8, but is " + text));
   }
 
   private static <E extends Enum<E>> E constant(Class<E> type, String name, String value) {

@@ -1,5 +1,6 @@
 package io.dure.console.security;
 
+import io.dure.admin.Grant;
 import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
@@ -136,7 +137,7 @@ final class UserApi {
           name
               + " is reserved: its permissions would apply to other users; choose a different name");
     }
-    if (AclParameters.isPrincipal(name)) {
+    if (Grant.isPrincipal(name)) {
       throw new InvalidQueryException(
           "specify the user name without a principal type: "
               + name.substring(name.indexOf(':') + 1));

@@ -2,6 +2,7 @@ package io.dure.cli.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.admin.QueueTotals;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -32,7 +33,7 @@ class QueueViewTest {
 
   @Test
   void waitingIsTheRestOfTheLag() {
-    assertThat(queue.total()).contains(new QueueCounts(40, 28, 2, 4, 5, 1, 6, 7));
+    assertThat(queue.total()).contains(new QueueTotals(40, 28, 2, 4, 5, 1, 6, 7, 0));
     assertThat(queue.dueInMs(queue.report().partitions().getFirst())).contains(500L);
   }
 

@@ -2,6 +2,7 @@ package io.dure.console.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.admin.Grant;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -77,8 +78,7 @@ class AclCommandsTest {
   void shellPreservesEveryQuotedName() throws Exception {
     for (String name :
         List.of("a\\'; echo #", "\\", "a  b", "~", "`id`", "$HOME", "!!", "{a,b}", "?")) {
-      String command =
-          AclCommands.granting("User:app", AclCommands.Grant.GROUP, name).orElseThrow();
+      String command = AclCommands.granting("User:app", Grant.Use.GROUP, name).orElseThrow();
       String printing = command.replace("./dure acl add app --group", "printf '<%s>'");
       Process shell = new ProcessBuilder("sh", "-c", printing).start();
 

@@ -1,4 +1,4 @@
-package io.dure.cli.security;
+package io.dure.admin;
 
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -6,8 +6,6 @@ import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
 import io.dure.security.Decision;
 import io.dure.security.ResourcePattern;
-import java.util.List;
-import java.util.Set;
 
 /**
  * An authorization query, evaluated against the brokers' ACLs with the same logic that the brokers
@@ -16,7 +14,8 @@ import java.util.Set;
  * @param host the client address, or {@link Acl#ANY_HOST} for an address that no ACL mentions. For
  *     a network, only ACLs that cover the whole network apply.
  */
-record AclQuery(String principal, String host, AclOperation operation, ResourcePattern resource) {
+public record AclQuery(
+    String principal, String host, AclOperation operation, ResourcePattern resource) {
 
   /**
    * Returns the query that corresponds to an ACL. A prefixed pattern is treated as a resource whose
@@ -26,20 +25,12 @@ record AclQuery(String principal, String host, AclOperation operation, ResourceP
     return new AclQuery(rule.principal(), rule.host(), rule.operation(), rule.resource());
   }
 
-  AclQuery from(String address) {
+  public AclQuery from(String address) {
     return new AclQuery(principal, address, operation, resource);
   }
 
-  /**
-   * Evaluates the query. Unknown settings are treated as unset: there are no super users, and
-   * access is denied by default.
-   */
-  Decision decide(List<Acl> rules, AuthorizerSettings settings) {
-    AclSet acls = AclSet.EMPTY;
-    for (Acl rule : rules) {
-      acls = acls.with(rule);
-    }
-    return new Authorizer(settings.superUsers().orElse(Set.of()), settings.isOpen().orElse(false))
+  public Decision decide(AclSet acls, Authorizer rules) {
+    return rules
         .permissionsOf(principal, host, acls)
         .decide(operation, resource.type(), resource.name());
   }

@@ -1,4 +1,4 @@
-package io.dure.console.node;
+package io.dure.admin;
 
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
@@ -8,8 +8,11 @@ import java.util.List;
 /**
  * The sums over partitions of a share group.
  *
- * @param lag of the partitions whose lag is known
+ * @param lag the offsets that are not completed, in the partitions whose lag is known
  * @param waiting the records that can be delivered now, or have not been examined yet
+ * @param archiving the records whose dead letters are not committed yet
+ * @param failed the total number of records that were rejected or reached the delivery limit
+ * @param deleted the total number of offsets that were deleted before they were completed
  * @param unmeasured the number of partitions whose leader did not respond
  */
 public record QueueTotals(
@@ -23,7 +26,7 @@ public record QueueTotals(
     long deleted,
     int unmeasured) {
 
-  private static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   public static QueueTotals of(List<QueueReport.Partition> partitions) {
     return partitions.stream().map(QueueTotals::of).reduce(NONE, QueueTotals::plus);

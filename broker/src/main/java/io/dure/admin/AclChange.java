@@ -1,6 +1,5 @@
-package io.dure.console.security;
+package io.dure.admin;
 
-import io.dure.console.login.ConsoleUser;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -15,12 +14,12 @@ import java.util.Set;
 /**
  * ACLs to add or remove, and the effects that a user may not expect.
  *
- * @param locksOut whether the console user can no longer change ACLs afterwards
+ * @param after all ACLs after the change
  */
-record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
+public record AclChange(List<Acl> acls, List<Warning> warnings, AclSet after, Authorizer rules) {
   private static final Decision OPEN = new Decision.ByDefault(true);
 
-  enum Kind {
+  public enum Kind {
     /** The warning's ACL takes precedence over an added ACL. */
     STILL_DENIED,
     /** The warning's ACL allows the same operation as a removed ACL. */
@@ -31,9 +30,9 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
     OPENS
   }
 
-  record Warning(Kind kind, Acl acl) {}
+  public record Warning(Kind kind, Acl acl) {}
 
-  static AclChange adding(List<Acl> acls, AclSet before, Authorizer rules, ConsoleUser visitor) {
+  public static AclChange adding(List<Acl> acls, AclSet before, Authorizer rules) {
     AclSet after = before;
     for (Acl acl : acls) {
       after = after.with(acl);
@@ -41,7 +40,7 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
     List<Warning> warnings = new ArrayList<>();
     for (Acl acl : acls) {
       if (acl.permission() == PermissionType.ALLOW
-          && decide(acl, after, rules) instanceof Decision.ByAcl(Acl other)
+          && AclQuery.of(acl).decide(after, rules) instanceof Decision.ByAcl(Acl other)
           && other.permission() == PermissionType.DENY) {
         warnings.add(new Warning(Kind.STILL_DENIED, other));
       }
@@ -49,10 +48,10 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
         warnings.add(new Warning(Kind.CLOSES, acl));
       }
     }
-    return of(acls, warnings, after, rules, visitor);
+    return new AclChange(acls, warnings.stream().distinct().toList(), after, rules);
   }
 
-  static AclChange removing(List<Acl> acls, AclSet before, Authorizer rules, ConsoleUser visitor) {
+  public static AclChange removing(List<Acl> acls, AclSet before, Authorizer rules) {
     AclSet after = before;
     for (Acl acl : acls) {
       after = after.without(acl);
@@ -60,7 +59,7 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
     List<Warning> warnings = new ArrayList<>();
     for (Acl acl : acls) {
       if (acl.permission() == PermissionType.ALLOW
-          && decide(acl, after, rules) instanceof Decision.ByAcl(Acl other)
+          && AclQuery.of(acl).decide(after, rules) instanceof Decision.ByAcl(Acl other)
           && other.permission() == PermissionType.ALLOW) {
         warnings.add(new Warning(Kind.STILL_ALLOWED, other));
       }
@@ -68,16 +67,15 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
         warnings.add(new Warning(Kind.OPENS, acl));
       }
     }
-    return of(acls, warnings, after, rules, visitor);
+    return new AclChange(acls, warnings.stream().distinct().toList(), after, rules);
   }
 
-  private static AclChange of(
-      List<Acl> acls, List<Warning> warnings, AclSet after, Authorizer rules, ConsoleUser visitor) {
-    Decision own =
-        rules
-            .permissionsOf(visitor.principal(), visitor.host(), after)
-            .decide(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-    return new AclChange(acls, warnings.stream().distinct().toList(), !own.allowed());
+  /** Returns whether this user can no longer change ACLs afterwards. */
+  public boolean locksOut(String principal, String host) {
+    return !rules
+        .permissionsOf(principal, host, after)
+        .decide(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
+        .allowed();
   }
 
   /**
@@ -85,13 +83,6 @@ record AclChange(List<Acl> acls, List<Warning> warnings, boolean locksOut) {
    */
   private static boolean isOpen(Acl acl, AclSet acls, Authorizer rules) {
     var ordinary = new Authorizer(Set.of(), rules.allowsWithoutAcl());
-    return decide(acl, acls, ordinary).equals(OPEN);
-  }
-
-  /** Evaluates the operation of an ACL. A prefix is treated as the name of a resource. */
-  private static Decision decide(Acl acl, AclSet acls, Authorizer rules) {
-    return rules
-        .permissionsOf(acl.principal(), acl.host(), acls)
-        .decide(acl.operation(), acl.resource().type(), acl.resource().name());
+    return AclQuery.of(acl).decide(acls, ordinary).equals(OPEN);
   }
 }
