@@ -36,6 +36,7 @@ import io.dure.server.bootstrap.NodeStarter;
 import io.dure.server.bootstrap.OnlyVoterCheck;
 import io.dure.server.config.Config;
 import io.dure.server.directory.AuditFile;
+import io.dure.server.directory.CompressionLibraries;
 import io.dure.server.directory.DivergedMarker;
 import io.dure.server.directory.LocalClusterData;
 import io.dure.server.directory.MetaProperties;
@@ -145,6 +146,7 @@ final class Server {
     var process = new UUID(rng.nextLong(), rng.nextLong());
     unprotectedAddresses = listeners.unprotectedAddresses(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
+    CompressionLibraries.load(disk.root());
     threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
     watchdog = new Watchdog(listeners::disconnectClients, task -> post(task::run), fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);

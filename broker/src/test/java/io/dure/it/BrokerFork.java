@@ -61,6 +61,11 @@ public final class BrokerFork {
         process.awaitReady(READY_WITHIN).replaceFirst(".*node=(\\d+) .*", "$1"));
   }
 
+  /** Returns the listener's address from the ready line. */
+  String address() {
+    return process.awaitReady(READY_WITHIN).replaceFirst(".*listen=(\\S+).*", "$1");
+  }
+
   /** Returns the address of the broker's console, if it was started with one. */
   public String console() {
     return "http://" + process.awaitReady(READY_WITHIN).replaceFirst(".*console=", "");
