@@ -234,6 +234,10 @@ class ArchitectureTest {
             "doctor",
             "pki",
             "schema"));
+    // Not part of DATA, because event loops share its counters.
+    allowedDependencies.replaceAll(
+        (name, uses) -> DATA.contains(name) ? uses : union(uses, Set.of("memory")));
+    allowedDependencies.put("memory", Set.of());
     return allowedDependencies;
   }
 

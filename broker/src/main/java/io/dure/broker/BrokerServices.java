@@ -13,10 +13,10 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.Loggers;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.link.SourceLink;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.Authorizer;
@@ -60,7 +60,7 @@ public record BrokerServices(
     TlsStores tlsStores,
     QuotaWindow quotaWindow,
     SourceLink.Factory sourceLinks,
-    MemoryAccounts memory,
+    MemoryBudgets memory,
     Clock clock,
     Rng rng,
     Loop home,

@@ -3,7 +3,6 @@ package io.dure.controller;
 import static io.dure.controller.state.CommandJob.decided;
 
 import io.dure.base.CheckFailed;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
@@ -44,6 +43,7 @@ import io.dure.controller.topic.PartitionCreations;
 import io.dure.controller.topic.Reassignments;
 import io.dure.controller.topic.TopicCreations;
 import io.dure.controller.topic.TopicDeletions;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
@@ -119,18 +119,13 @@ public final class Controller {
 
   /** Creates a controller without a limit on the memory of the metadata. */
   public Controller(NodeId self, ControllerSettings settings) {
-    this(self, settings, MemoryBudget.ofHeap(Long.MAX_VALUE));
+    this(self, settings, MemoryBudgets.ofHeap(Long.MAX_VALUE));
   }
 
-  public Controller(NodeId self, ControllerSettings settings, MemoryBudget budget) {
-    this.admission = new MetadataAdmission(budget);
+  public Controller(NodeId self, ControllerSettings settings, MemoryBudgets budgets) {
+    this.admission = new MetadataAdmission(budgets);
     this.self = self;
     this.settings = settings;
-  }
-
-  /** Returns the number of changes that were rejected for lack of memory since the last call. */
-  public long takeMemoryRejections() {
-    return admission.takeRejections();
   }
 
   public boolean isActive() {

@@ -1,36 +1,41 @@
 package io.dure.doctor;
 
-import io.dure.base.MemoryShare;
-import io.dure.base.MemoryUse;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the heap shares of each broker that are nearly full or have rejected requests. */
+/** Finds the memory budgets of each broker that are nearly full or have rejected requests. */
 final class MemoryCheck {
   private static final int NEARLY_FULL_PERCENT = 90;
+
+  /** A mirror that is catching up, or a few console users, reserve all of these budgets. */
+  private static final Set<Budget> FULL_IN_NORMAL_USE =
+      Set.of(Budget.MIRRORS, Budget.MIRROR_BUFFERS, Budget.CONSOLE);
 
   private MemoryCheck() {}
 
   /**
-   * Returns one finding for each such share.
+   * Returns one finding for each such budget.
    *
-   * @param memory the shares of each broker
+   * @param memory the budgets of each broker
    */
   static List<Finding> of(Map<Integer, List<MemoryUse>> memory) {
     List<Finding> findings = new ArrayList<>();
     new TreeMap<>(memory)
-        .forEach((broker, shares) -> {
-          for (MemoryUse use : shares) {
+        .forEach((broker, budgets) -> {
+          for (MemoryUse use : budgets) {
             long percent = 100 * use.usedBytes() / Math.max(1, use.limitBytes());
-            // These shares can reject requests below the threshold, because they keep reserves and
+            // These budgets can reject requests below the threshold, because they keep reserves and
             // each coordinator has its own limit.
-            boolean rejected = rejectsWhenFull(use.share()) && use.rejections() > 0;
-            // A mirror that is catching up uses all of its share for fetches.
-            boolean full = percent >= NEARLY_FULL_PERCENT && use.share() != MemoryShare.MIRRORS;
+            boolean rejected = rejectsWhenFull(use.budget()) && use.rejections() > 0;
+            boolean full =
+                percent >= NEARLY_FULL_PERCENT && !FULL_IN_NORMAL_USE.contains(use.budget());
             if (full || rejected) {
               findings.add(finding(broker, use, percent));
             }
@@ -40,14 +45,14 @@ final class MemoryCheck {
   }
 
   private static Finding finding(int broker, MemoryUse use, long percent) {
-    boolean rejects = rejectsWhenFull(use.share());
+    boolean rejects = rejectsWhenFull(use.budget());
     return Finding.of(
         rejects ? Code.MEMORY_NEARLY_FULL : Code.MEMORY_BUSY,
         rejects ? Severity.MEDIUM : Severity.LOW,
         "broker",
         String.valueOf(broker),
         "share",
-        use.share().label(),
+        use.budget().label(),
         "percent",
         String.valueOf(percent),
         "mib",
@@ -59,13 +64,21 @@ final class MemoryCheck {
   }
 
   /**
-   * Returns whether a full share rejects requests. The other shares free memory automatically by
+   * Returns whether a full budget rejects requests. The other budgets free memory automatically by
    * delaying clients or evicting entries.
    */
-  private static boolean rejectsWhenFull(MemoryShare share) {
-    return switch (share) {
+  private static boolean rejectsWhenFull(Budget budget) {
+    return switch (budget) {
       case GROUPS, TRANSACTIONS, METADATA -> true;
-      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS, QUEUES, MIRRORS -> false;
+      case REQUESTS,
+          RESPONSES,
+          PRODUCERS,
+          FETCH_SESSIONS,
+          QUEUES,
+          MIRRORS,
+          MIRROR_BUFFERS,
+          CONSOLE ->
+          false;
     };
   }
 }

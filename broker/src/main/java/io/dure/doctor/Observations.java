@@ -1,10 +1,10 @@
 package io.dure.doctor;
 
 import io.dure.base.LeaderRacks;
-import io.dure.base.MemoryUse;
 import io.dure.base.MirrorProblem;
 import io.dure.base.QueueProblem;
 import io.dure.base.QuotaWait;
+import io.dure.memory.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * @param quorum empty if no broker reported it
  * @param waits the clients that were throttled by quotas, by broker
- * @param memory the heap shares, by broker
+ * @param memory the memory budgets, by broker
  * @param fromOutside whether the observer connects over a network instead of running on a broker's
  *     machine
  * @param queues the problems of share groups

@@ -1,12 +1,12 @@
 package io.dure.group;
 
-import io.dure.base.MemoryAllowance;
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.Topics;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudget.Growth;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,9 +21,9 @@ final class GroupAdmission {
           + " increase the heap size of all brokers.";
 
   private final GroupTable table;
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
 
-  GroupAdmission(GroupTable table, MemoryAllowance memory) {
+  GroupAdmission(GroupTable table, MemoryBudget memory) {
     this.table = table;
     this.memory = memory;
   }

@@ -1,7 +1,6 @@
 package io.dure.group;
 
 import io.dure.base.Identity;
-import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.config.CoordinatorKeys;
 import io.dure.config.GroupKeys;
@@ -9,6 +8,7 @@ import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.TopicRefresh;
 import io.dure.group.consumer.Topics;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
@@ -22,12 +22,12 @@ import java.util.Optional;
 final class GroupClusterView {
   private final GroupSettings settings;
   private final NodeId self;
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
   private final TopicRefresh refresh = new TopicRefresh();
   private ClusterImage image = ClusterImage.EMPTY;
   private Topics topics = new Topics(ClusterImage.EMPTY);
 
-  GroupClusterView(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+  GroupClusterView(GroupSettings settings, NodeId self, MemoryBudget memory) {
     this.memory = memory;
     this.settings = settings;
     this.self = self;

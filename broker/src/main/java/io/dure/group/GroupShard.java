@@ -1,9 +1,9 @@
 package io.dure.group;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.coordinator.Decision;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ import java.util.Optional;
 public final class GroupShard {
   private final GroupSettings settings;
   private final GroupTable table;
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
   private final GroupClusterView groupClusterView;
   private final ConsumerGroups consumers;
   private final ClassicBridge bridge;
@@ -40,7 +40,7 @@ public final class GroupShard {
 
   /** Creates a shard with no memory limit. */
   public GroupShard(GroupSettings settings, NodeId self) {
-    this(settings, self, MemoryAllowance.unlimited());
+    this(settings, self, MemoryBudget.unlimited());
   }
 
   /**
@@ -49,7 +49,7 @@ public final class GroupShard {
    * @param self the broker that leads the partition
    * @param memory limits what requests may add; replayed records are only counted
    */
-  public GroupShard(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+  public GroupShard(GroupSettings settings, NodeId self, MemoryBudget memory) {
     this.memory = memory;
     this.table = new GroupTable(memory);
     this.settings = settings;

@@ -1,7 +1,7 @@
 package io.dure.group;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.group.share.ShareTable;
+import io.dure.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,11 +23,11 @@ final class GroupTable {
   private final Map<String, Alarm> alarmOf = new TreeMap<>();
   private final NavigableSet<Alarm> alarms =
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::groupId));
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
   private final ShareTable shares;
   private long applied;
 
-  GroupTable(MemoryAllowance memory) {
+  GroupTable(MemoryBudget memory) {
     this.memory = memory;
     this.shares = new ShareTable(memory);
   }

@@ -2,9 +2,8 @@ package io.dure.net;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
@@ -48,7 +47,7 @@ public final class ControllerListener {
         new PeerHello(
             self.node(), self.process(), Optional.empty(), self.endpoint(), List.of(), List.of());
     var settings = new NetSettings(MAX_FRAME_BYTES, REQUEST_BYTES, IDLE_MS, MAX_CONNECTIONS, 0);
-    var memory = new MemoryAccounts(MemoryBudget.ofHeap(BUDGET_BYTES));
+    var memory = MemoryBudgets.ofHeap(BUDGET_BYTES);
     var inbound =
         new InboundConnections(settings, memory, clock, security, new Redirect(disclosed));
     return new ControllerListener(Listener.bind(address, loops, inbound, security.listener()));

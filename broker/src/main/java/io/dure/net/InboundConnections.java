@@ -1,10 +1,10 @@
 package io.dure.net;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.config.NetworkKeys;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestSink;
@@ -51,7 +51,7 @@ final class InboundConnections {
   private final RejectionLog failedLogins;
   private final RejectionLog overloads;
   private final RequestMemory loginMemory;
-  private final MemoryAccounts accounts;
+  private final MemoryBudgets budgets;
   private final RequestSizes sizes;
   private final ResponseMemory responseMemory;
   private final ConnectionSlots slots;
@@ -61,7 +61,7 @@ final class InboundConnections {
 
   InboundConnections(
       NetSettings settings,
-      MemoryAccounts accounts,
+      MemoryBudgets budgets,
       Clock clock,
       BrokerSecurity brokers,
       PeerStreams peers) {
@@ -74,16 +74,14 @@ final class InboundConnections {
     this.clock = clock;
     this.peers = peers;
     this.overloads = new RejectionLog(clock);
-    this.accounts = accounts;
-    this.sizes = new RequestSizes(accounts);
+    this.budgets = budgets;
+    this.sizes = new RequestSizes(budgets);
     this.memory =
         new RequestMemory(
-            settings.requestBytes(),
-            sizes::frameBytes,
-            bytes -> accounts.add(MemoryShare.REQUESTS, bytes));
+            settings.requestBytes(), sizes::frameBytes, budgets.of(Budget.REQUESTS)::add);
     this.loginMemory =
-        new RequestMemory(Math.min(NetSettings.LOGIN_BYTES, accounts.budget().heapBytes() / 64));
-    this.responseMemory = new ResponseMemory(accounts);
+        new RequestMemory(Math.min(NetSettings.LOGIN_BYTES, budgets.heapBytes() / 64));
+    this.responseMemory = new ResponseMemory(budgets);
   }
 
   NetSettings settings() {
@@ -122,9 +120,9 @@ final class InboundConnections {
   /** Counts and logs a client connection that is closed for lack of memory. */
   void onOverload(InetAddress client, Overload kind, String detail) {
     if (kind.isEviction()) {
-      accounts.countEvictions(kind.share(), 1);
+      budgets.of(kind.budget()).countEvictions(1);
     } else {
-      accounts.countRejection(kind.share());
+      budgets.of(kind.budget()).countRejection("a client connection");
     }
     overloads.overloaded(client, kind, detail);
   }

@@ -1,31 +1,29 @@
 package io.dure.net;
 
-import io.dure.base.MemoryShare;
+import io.dure.memory.Budget;
 
 /**
  * The reasons for closing a client connection for lack of memory, each with advice for the
  * operator.
  */
 enum Overload {
-  REQUEST_TOO_LARGE(
-      MemoryShare.REQUESTS, "Send smaller requests, or increase the broker's heap size"),
-  NO_REQUEST_MEMORY(
-      MemoryShare.REQUESTS, "Increase queued.max.request.bytes or the broker's heap size"),
-  REQUEST_TOO_SLOW(MemoryShare.REQUESTS, "Check the client and its network"),
+  REQUEST_TOO_LARGE(Budget.REQUESTS, "Send smaller requests, or increase the broker's heap size"),
+  NO_REQUEST_MEMORY(Budget.REQUESTS, "Increase queued.max.request.bytes or the broker's heap size"),
+  REQUEST_TOO_SLOW(Budget.REQUESTS, "Check the client and its network"),
   RESPONSE_TOO_LARGE(
-      MemoryShare.RESPONSES, "Request less data at a time, or increase the broker's heap size"),
-  RESPONSES_NOT_READ(MemoryShare.RESPONSES, "Check the client, or increase the broker's heap size");
+      Budget.RESPONSES, "Request less data at a time, or increase the broker's heap size"),
+  RESPONSES_NOT_READ(Budget.RESPONSES, "Check the client, or increase the broker's heap size");
 
-  private final MemoryShare share;
+  private final Budget budget;
   private final String advice;
 
-  Overload(MemoryShare share, String advice) {
-    this.share = share;
+  Overload(Budget budget, String advice) {
+    this.budget = budget;
     this.advice = advice;
   }
 
-  MemoryShare share() {
-    return share;
+  Budget budget() {
+    return budget;
   }
 
   String advice() {

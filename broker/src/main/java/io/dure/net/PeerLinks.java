@@ -4,7 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.codec.MalformedData;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
@@ -54,7 +54,7 @@ public final class PeerLinks implements Outbox {
       List<SocketLoop> loops,
       Clock clock,
       NetSettings settings,
-      MemoryAccounts memory,
+      MemoryBudgets memory,
       BrokerSecurity security,
       PeerHello self,
       PeerEvents events) {

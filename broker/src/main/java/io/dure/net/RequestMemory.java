@@ -82,7 +82,7 @@ final class RequestMemory {
   private int waiters;
   private volatile long usedBytes;
 
-  /** Creates a pool that is not part of the broker's memory share for requests. */
+  /** Creates a pool that is not part of the broker's memory budget for requests. */
   RequestMemory(long limitBytes) {
     this(limitBytes, () -> Long.MAX_VALUE, _ -> {});
   }

@@ -1,5 +1,7 @@
 package io.dure.net;
 
+import io.dure.memory.Reservation;
+
 /**
  * Reports the unsent responses of one connection to the {@link ResponseMemory}. Confined to the
  * connection's event loop.
@@ -14,22 +16,20 @@ final class ResponseAccount {
   private final ResponseMemory memory;
   private final SendQueue unsent;
   private final ResponseMemory.Holder holder;
-  private long reportedBytes;
+  private final Reservation reserved;
   private boolean blocked;
 
   ResponseAccount(ResponseMemory memory, SendQueue unsent, ResponseMemory.Holder holder) {
     this.memory = memory;
     this.unsent = unsent;
     this.holder = holder;
+    this.reserved = memory.newReservation();
   }
 
   /** Reports the current size of the queue. */
   void update() {
     long bytes = unsent.retainedBytes() < MIN_BYTES ? 0 : unsent.retainedBytes();
-    if (bytes != reportedBytes) {
-      memory.add(bytes - reportedBytes);
-      reportedBytes = bytes;
-    }
+    reserved.resize(bytes);
     if (blocked && bytes == 0) {
       blocked = false;
       memory.remove(holder);
@@ -43,14 +43,14 @@ final class ResponseAccount {
    */
   void afterWrite(long lastReadMs) {
     update();
-    if (reportedBytes > 0) {
+    if (reserved.bytes() > 0) {
       blocked = true;
-      memory.onBlocked(holder, reportedBytes, lastReadMs);
+      memory.onBlocked(holder, reserved.bytes(), lastReadMs);
     }
   }
 
   /** Returns whether memory is scarce and this connection holds some of it. */
   boolean isOverdrawn() {
-    return reportedBytes > 0 && memory.isScarce();
+    return reserved.bytes() > 0 && memory.isScarce();
   }
 }

@@ -1,8 +1,10 @@
 package io.dure.net;
 
-import static io.dure.base.MemoryShare.RESPONSES;
+import static io.dure.memory.Budget.RESPONSES;
 
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.Reservation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,24 +29,23 @@ final class ResponseMemory {
   /** The unsent responses of a connection whose socket is full. */
   private record Backlog(Holder holder, long bytes, long lastReadMs) {}
 
-  private final MemoryAccounts accounts;
+  private final MemoryBudget budget;
   private final long limitBytes;
   private final Map<Holder, Backlog> backlogs = new HashMap<>();
   private long backlogBytes;
 
-  ResponseMemory(MemoryAccounts accounts) {
-    this.accounts = accounts;
-    this.limitBytes = accounts.limit(RESPONSES);
+  ResponseMemory(MemoryBudgets budgets) {
+    this.budget = budgets.of(RESPONSES);
+    this.limitBytes = budget.limitBytes();
   }
 
-  /** Adds to the bytes in use; {@code bytes} is negative to release memory. */
-  void add(long bytes) {
-    accounts.add(RESPONSES, bytes);
+  Reservation newReservation() {
+    return new Reservation(budget);
   }
 
   /** Returns whether more than half of the limit is in use. */
   boolean isScarce() {
-    return accounts.used(RESPONSES) > limitBytes / 2;
+    return budget.usedBytes() > limitBytes / 2;
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.dure.rpc;
 
-import io.dure.base.MemoryShare;
-import io.dure.base.MemoryUse;
 import io.dure.base.QueueProblem;
 import io.dure.base.QuotaWait;
 import io.dure.codec.Tag;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,12 +67,12 @@ public record NodeStatus(
    */
   public record Disk(String path, long totalBytes, long usableBytes, boolean low) {}
 
-  /** A {@link MemoryUse} with the label of its share, which a later release may have added. */
+  /** A {@link MemoryUse} with the label of its budget, which a later release may have added. */
   public record Share(
       String label, long limitBytes, long usedBytes, long rejections, long evictions) {
     public static Share of(MemoryUse use) {
       return new Share(
-          use.share().label(),
+          use.budget().label(),
           use.limitBytes(),
           use.usedBytes(),
           use.rejections(),
@@ -80,13 +80,13 @@ public record NodeStatus(
     }
 
     private Stream<MemoryUse> ifKnown() {
-      return Stream.of(MemoryShare.values())
-          .filter(share -> share.label().equals(label))
-          .map(share -> new MemoryUse(share, limitBytes, usedBytes, rejections, evictions));
+      return Stream.of(Budget.values())
+          .filter(budget -> budget.label().equals(label))
+          .map(budget -> new MemoryUse(budget, limitBytes, usedBytes, rejections, evictions));
     }
   }
 
-  /** Returns the usage of the heap shares that are known to this release. */
+  /** Returns the usage of the memory budgets that are known to this release. */
   public List<MemoryUse> memory() {
     return shares.stream().flatMap(Share::ifKnown).toList();
   }

@@ -9,6 +9,8 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.durability.JournalLimits;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.TopicImage;
@@ -21,9 +23,7 @@ import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.durability.RecoveryBacklog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
-import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataMemory;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -139,8 +139,8 @@ public final class Node {
               durabilityContext(loop),
               directories,
               newDirectories,
-              new ByteBudget(
-                  LoopContext.tailLimit(environment.memory().budget(), environment.loops().size())),
+              new MemoryBudget(
+                  LoopContext.tailLimit(environment.memory(), environment.loops().size())),
               replicationThrottle,
               diskSpace,
               environment.memory(),
@@ -219,7 +219,7 @@ public final class Node {
   }
 
   /** Returns the heap accounting of this node. */
-  public MemoryAccounts memory() {
+  public MemoryBudgets memory() {
     return environment.memory();
   }
 

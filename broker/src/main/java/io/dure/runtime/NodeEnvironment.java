@@ -3,11 +3,11 @@ package io.dure.runtime;
 import io.dure.base.Clock;
 import io.dure.base.Disk;
 import io.dure.base.Rng;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.stall.ThreadActivity;
 import java.util.List;
@@ -36,7 +36,7 @@ public record NodeEnvironment(
     FlushQueue planning,
     ThreadActivity activity,
     Outbox outbox,
-    MemoryAccounts memory,
+    MemoryBudgets memory,
     FatalHandler fatal) {
   public NodeEnvironment {
     loops = List.copyOf(loops);

@@ -59,7 +59,7 @@ record NodeStatusReader(
         unheard,
         handlers.get().map(apis -> apis.quotas().recentWaits()).orElse(List.of()),
         openAddresses,
-        node.memory().shares().stream().map(NodeStatus.Share::of).toList(),
+        node.memory().usage().stream().map(NodeStatus.Share::of).toList(),
         Optional.of(wallMs),
         Optional.of(
             new NodeStatus.Disk(

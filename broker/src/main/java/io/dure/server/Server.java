@@ -1,7 +1,6 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
@@ -11,6 +10,8 @@ import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
@@ -24,7 +25,6 @@ import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.DescriptorPool;
 import io.dure.runtime.storage.FileDisk;
@@ -101,7 +101,7 @@ final class Server {
   private final ConnectionLimit connectionLimit = ConnectionLimit.ofThisProcess();
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>(TASK_QUEUE_CAPACITY);
 
-  private final MemoryAccounts memory;
+  private final MemoryBudgets memory;
   private final FileDisk disk;
   private final ServerSecurity security;
   private final ServerListeners listeners;
@@ -135,7 +135,7 @@ final class Server {
   Server(Config config, Consumer<String> announce) throws ConfigException, InterruptedException {
     this.config = config;
     this.announce = announce;
-    memory = new MemoryAccounts(HeapBudget.of(config, Runtime.getRuntime().maxMemory()));
+    memory = HeapBudget.of(config, Runtime.getRuntime().maxMemory(), clock);
     initialResources = new InitialResources(config);
     Path data = Path.of(config.get(NodeKeys.LOG_DIRS));
     LocalClusterData.warning(data).ifPresent(log::warn);
@@ -182,7 +182,7 @@ final class Server {
   private NetSettings netSettings() {
     return new NetSettings(
         config.get(NetworkKeys.REQUEST_MAX_BYTES),
-        memory.limit(MemoryShare.REQUESTS),
+        memory.of(Budget.REQUESTS).limitBytes(),
         config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
         connectionLimit.limitFor(config.get(NetworkKeys.MAX_CONNECTIONS)),
         config.get(NetworkKeys.PEER_QUEUE_BYTES));

@@ -1,8 +1,8 @@
 package io.dure.txn;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
+import io.dure.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +38,10 @@ final class TxnDecisionBuilder {
    * counts a rejection if not.
    */
   boolean admit(String transactionalId, Set<NamedPartition> partitions) {
-    MemoryAllowance memory = table.memory();
+    MemoryBudget memory = table.memory();
     long bytes = TxnSize.of(transactionalId, partitions);
     return memory.admit(
-        find(transactionalId).isEmpty() ? MemoryAllowance.Growth.NEW : memory.stepOf(bytes),
+        find(transactionalId).isEmpty() ? MemoryBudget.Growth.NEW : memory.stepOf(bytes),
         bytes - table.sizeBytes(transactionalId));
   }
 

@@ -1,8 +1,8 @@
 package io.dure.txn;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
+import io.dure.memory.MemoryBudget;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -28,10 +28,10 @@ public final class TxnShard {
 
   /** Creates a shard with no memory limit. */
   public TxnShard(TxnSettings settings) {
-    this(settings, MemoryAllowance.unlimited());
+    this(settings, MemoryBudget.unlimited());
   }
 
-  public TxnShard(TxnSettings settings, MemoryAllowance memory) {
+  public TxnShard(TxnSettings settings, MemoryBudget memory) {
     this.table = new TxnTable(memory);
     this.settings = settings;
     this.initProducerIdRules = new InitProducerIdRules(settings);

@@ -1,7 +1,7 @@
 package io.dure.txn;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
+import io.dure.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,13 +26,13 @@ final class TxnTable {
   private final NavigableSet<Alarm> alarmsInOrder =
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::transactionalId));
 
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
 
-  TxnTable(MemoryAllowance memory) {
+  TxnTable(MemoryBudget memory) {
     this.memory = memory;
   }
 
-  MemoryAllowance memory() {
+  MemoryBudget memory() {
     return memory;
   }
 

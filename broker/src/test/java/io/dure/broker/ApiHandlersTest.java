@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.BrokerSettings;
@@ -12,7 +11,7 @@ import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Apis;
 import java.util.List;
@@ -52,7 +51,7 @@ class ApiHandlersTest {
                 (_, _) -> {
                   throw new AssertionError("unexpected connection to a source");
                 },
-                new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+                MemoryBudgets.ofHeap(1L << 30),
                 new Clock() {
                   @Override
                   public long nowMs() {

@@ -1,7 +1,6 @@
 package io.dure.broker;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.admin.AdminFixture;
@@ -20,8 +19,8 @@ import io.dure.broker.request.TlsStores;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.txn.TxnSettings;
@@ -142,7 +141,7 @@ final class AuthorizationFixture {
         (_, _) -> {
           throw new AssertionError("unexpected connection to a source");
         },
-        new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+        MemoryBudgets.ofHeap(1L << 30),
         clock,
         new FakeRng(),
         cluster.loop,

@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.TopicId;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardingHandler;
@@ -23,10 +22,10 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
 import io.dure.controller.api.CommandResult.TopicCreation;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.TopicSettings;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -363,12 +362,7 @@ class ControllerApisTest {
           }
         };
     return new InitProducerIdHandler(
-        new TxnShards(
-            cluster,
-            TxnSettings.DEFAULTS,
-            ids,
-            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-            clock),
+        new TxnShards(cluster, TxnSettings.DEFAULTS, ids, MemoryBudgets.ofHeap(1L << 30), clock),
         ids);
   }
 

@@ -1,9 +1,8 @@
 package io.dure.broker;
 
-import static io.dure.base.MemoryShare.FETCH_SESSIONS;
+import static io.dure.memory.Budget.FETCH_SESSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -14,7 +13,8 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.segment.AbortedTxn;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.SmallBudgets;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -45,8 +45,7 @@ class FetchHandlerTest {
           true, true, Map.of("message.max.bytes", "1000"), 100_000, false, 2, 50, 50);
 
   /** Memory for fetch sessions with four partitions in total. */
-  private final MemoryAccounts memory =
-      new MemoryAccounts(MemoryBudget.ofHeap(1 << 30).with(FETCH_SESSIONS, 1_400));
+  private final MemoryBudgets memory = SmallBudgets.of(FETCH_SESSIONS, 1_400);
 
   private FetchHandler handler =
       new FetchHandler(cluster, partitions, settings, memory, new FakeRng());
@@ -455,11 +454,11 @@ class FetchHandlerTest {
     FetchResponseData second = send(session(fetch(12, 0, 0, 2, 0), 0, 0), 12);
     assertThat(second.sessionId()).isZero();
     assertThat(second.responses().getFirst().partitions()).hasSize(2);
-    assertThat(memory.rejections(FETCH_SESSIONS)).isOne();
+    assertThat(memory.of(FETCH_SESSIONS).rejections()).isOne();
 
     cluster.loop.advance(FetchSessions.EVICTABLE_AFTER_MS + 1);
     assertThat(send(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId()).isPositive();
-    assertThat(memory.evictions(FETCH_SESSIONS)).isOne();
+    assertThat(memory.of(FETCH_SESSIONS).evictions()).isOne();
     assertThat(send(session(fetch(12), first, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
   }
@@ -467,11 +466,11 @@ class FetchHandlerTest {
   @Test
   void sessionExceedingMemoryLimitIsClosed() {
     int id = send(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
-    assertThat(memory.used(FETCH_SESSIONS)).isPositive();
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isPositive();
 
     assertThat(send(session(fetch(12, 3, 0, 4, 0, 5, 0), id, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
-    assertThat(memory.used(FETCH_SESSIONS)).isZero();
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isZero();
   }
 
   @Test

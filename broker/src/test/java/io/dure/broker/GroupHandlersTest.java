@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.group.ConsumerGroupDescribeHandler;
@@ -27,9 +26,9 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.topic.TopicCreation;
 import io.dure.group.GroupSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.Apis;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -82,11 +81,7 @@ class GroupHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakeLoop loop = cluster.loop;
   private final GroupShards groups =
-      new GroupShards(
-          cluster,
-          GroupSettings.DEFAULTS,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-          clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final FindCoordinatorHandler find =
       new FindCoordinatorHandler(
           cluster, new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));

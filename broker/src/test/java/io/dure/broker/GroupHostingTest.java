@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.CoordinatorReply;
@@ -21,9 +20,9 @@ import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.group.Protocol;
 import io.dure.log.format.BatchFormat;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.PeerComparedClock;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -51,11 +50,7 @@ class GroupHostingTest {
   private final PartitionId partition = new PartitionId(offsets, 0);
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
   private final GroupShards groups =
-      new GroupShards(
-          cluster,
-          GroupSettings.DEFAULTS,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-          clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
 
   private long wallAheadMs;
 
@@ -298,11 +293,7 @@ class GroupHostingTest {
     var many = new FakeCluster();
     many.topic(InternalTopics.OFFSETS, 50);
     var spread =
-        new GroupShards(
-            many,
-            GroupSettings.DEFAULTS,
-            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-            clock());
+        new GroupShards(many, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
 
     assertThat(spread.coordinatorOf("").orElseThrow().index()).isEqualTo(0);
     assertThat(spread.coordinatorOf("my-group").orElseThrow().index())

@@ -2,7 +2,6 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.TransactionVerifier;
@@ -18,8 +17,8 @@ import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.host.ProducerActivity;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +54,7 @@ class QuotaHandlersTest {
           cluster,
           partitions,
           BrokerSettings.DEFAULT,
-          new MemoryAccounts(MemoryBudget.ofHeap(1 << 30)),
+          MemoryBudgets.ofHeap(1 << 30),
           new FakeRng());
 
   private <Q extends ApiMessage, R extends ApiMessage> R send(

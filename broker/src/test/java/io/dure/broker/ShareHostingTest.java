@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.broker.group.GroupShards;
 import io.dure.broker.request.FakeReply;
@@ -12,12 +11,12 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupSettings;
 import io.dure.group.share.ShareCommand;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.rpc.ShareRequest.Written;
 import io.dure.rpc.ShareSummary;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.share.api.ShareGroupApis;
 import io.dure.wire.WireError;
@@ -45,11 +44,7 @@ class ShareHostingTest {
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
   private final RequestHandlers handlers = new RequestHandlers();
   private final GroupShards groups =
-      new GroupShards(
-          cluster,
-          GroupSettings.DEFAULTS,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-          clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final ShareGroupApis apis = new ShareGroupApis(cluster, groups, loop);
 
   ShareHostingTest() {

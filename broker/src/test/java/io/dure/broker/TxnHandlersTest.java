@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.BrokerSettings;
@@ -18,7 +17,7 @@ import io.dure.broker.txn.ListTransactionsHandler;
 import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.TxnShards;
 import io.dure.coordinator.ProducerRef;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
@@ -63,7 +62,7 @@ class TxnHandlersTest {
           cluster,
           TxnSettings.DEFAULTS,
           new ProducerIds(cluster, loop),
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          MemoryBudgets.ofHeap(1L << 30),
           clock());
 
   private Clock clock() {

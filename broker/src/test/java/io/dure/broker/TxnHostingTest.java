@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
@@ -13,8 +12,8 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersMapper;
 import io.dure.coordinator.ProducerRef;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.host.PeerComparedClock;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.Transaction;
 import io.dure.txn.TransactionState;
@@ -55,7 +54,7 @@ class TxnHostingTest {
           cluster,
           TxnSettings.DEFAULTS,
           new ProducerIds(cluster, loop),
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          MemoryBudgets.ofHeap(1L << 30),
           clock());
 
   /** One callback per marker request sent. Running a callback completes its request. */

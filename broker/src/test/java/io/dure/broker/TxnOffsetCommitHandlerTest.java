@@ -3,7 +3,6 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.TransactionVerifier;
@@ -15,8 +14,8 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupSettings;
 import io.dure.log.format.TxnMarker;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -78,11 +77,7 @@ class TxnOffsetCommitHandlerTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakeLoop loop = cluster.loop;
   private final GroupShards groups =
-      new GroupShards(
-          cluster,
-          GroupSettings.DEFAULTS,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-          clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final FakeVerifier verifier = new FakeVerifier();
   private final TxnOffsetCommitHandler commit =
       new TxnOffsetCommitHandler(cluster, groups, verifier);

@@ -3,8 +3,6 @@ package io.dure.console;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.Latencies;
-import io.dure.base.MemoryShare;
-import io.dure.base.MemoryUse;
 import io.dure.base.MirrorPhase;
 import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
@@ -22,6 +20,8 @@ import io.dure.console.node.UserQuotas;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordWriter;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerFenced;
@@ -240,7 +240,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
 
   @Override
   public List<MemoryUse> memory() {
-    return List.of(new MemoryUse(MemoryShare.PRODUCERS, 1_000, 400, 3, 2));
+    return List.of(new MemoryUse(Budget.PRODUCERS, 1_000, 400, 3, 2));
   }
 
   @Override

@@ -2,8 +2,6 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
 import io.dure.base.MirrorOptions;
 import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
@@ -12,6 +10,9 @@ import io.dure.config.BalanceKeys;
 import io.dure.config.GroupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.SmallBudgets;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataSize;
 import io.dure.metadata.MirrorChange;
@@ -31,13 +32,13 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The controller rejects growth of the metadata beyond its share of the heap. */
+/** The controller rejects growth of the metadata beyond its memory budget. */
 class MetadataMemoryTest {
   private static final int LIMIT = 100_000;
 
   private final TestCluster cluster = TestCluster.of(3);
 
-  private void limit(MemoryBudget budget) {
+  private void limit(MemoryBudgets budget) {
     cluster.budget = budget;
     cluster.takeOver(1);
   }
@@ -71,7 +72,7 @@ class MetadataMemoryTest {
   }
 
   private void fill() {
-    limit(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.METADATA, LIMIT));
+    limit(SmallBudgets.of(Budget.METADATA, LIMIT));
     cluster.execute(credential("ann"));
     IntStream.range(0, 100).forEach(i -> cluster.create("t" + i, 3, 3));
     IntStream.range(0, 100).forEach(i -> cluster.execute(acls(i, 1)));
@@ -100,12 +101,12 @@ class MetadataMemoryTest {
     var entity = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("b".repeat(100))));
     var quota = new Command.QuotaChange(entity, Map.of("producer_byte_rate", Optional.of(1e6)));
     assertRejected(new Command.AlterQuotas(List.of(quota), false));
-    assertThat(cluster.controller.takeMemoryRejections()).isEqualTo(6);
+    assertThat(cluster.budget.of(Budget.METADATA).rejections()).isEqualTo(6);
   }
 
   @Test
   void mirrorStopsCreatingTopicsWhenFullButCanStillFailOver() {
-    limit(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.METADATA, LIMIT));
+    limit(SmallBudgets.of(Budget.METADATA, LIMIT));
     var mirror = new UUID(4, 1);
     cluster.execute(createMirror(mirror, "old"));
     List<MirrorChange.FollowedTopic> topics =
@@ -136,7 +137,7 @@ class MetadataMemoryTest {
   @Test
   void maintenanceContinuesWhenFullAndDeletionFreesMemory() {
     fill();
-    limit(cluster.budget.with(MemoryShare.METADATA, LIMIT / 2));
+    limit(SmallBudgets.of(Budget.METADATA, LIMIT / 2));
 
     assertThat(cluster.create("__consumer_offsets", 16, 3).result().isDone()).isTrue();
     assertThat(cluster.execute(credential("ann")))
@@ -157,7 +158,7 @@ class MetadataMemoryTest {
 
   @Test
   void heapOf256MbAccepts20000PartitionsAndRejects30000() {
-    limit(MemoryBudget.ofHeap(247L << 20));
+    limit(MemoryBudgets.ofHeap(247L << 20));
 
     assertThat(cluster.create("a", 10_000, 3).result().isDone()).isTrue();
     assertThat(cluster.create("b", 10_000, 3).result().isDone()).isTrue();
@@ -166,7 +167,7 @@ class MetadataMemoryTest {
 
   @Test
   void heapOf256MbHolds20000AclsBeside10000Partitions() {
-    limit(MemoryBudget.ofHeap(247L << 20));
+    limit(MemoryBudgets.ofHeap(247L << 20));
 
     cluster.create("a", 10_000, 3);
     cluster.execute(acls(0, 10_000));

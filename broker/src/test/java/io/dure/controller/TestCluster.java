@@ -4,7 +4,6 @@ import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -13,6 +12,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.Feature;
@@ -46,7 +46,7 @@ public final class TestCluster {
   public Controller controller;
 
   /** The memory budget for controllers that are activated later. */
-  MemoryBudget budget = MemoryBudget.ofHeap(Long.MAX_VALUE);
+  MemoryBudgets budget = MemoryBudgets.ofHeap(Long.MAX_VALUE);
 
   /** Receives the computations that the controller requests. By default they complete at once. */
   public Consumer<ControllerEffect.Compute> planner = compute -> step(compute.work().get());

@@ -2,37 +2,37 @@ package io.dure.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryShare;
-import io.dure.base.MemoryUse;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the findings about heap shares. */
 class MemoryCheckTest {
-  private static List<Finding> findings(MemoryShare share, long usedMib) {
+  private static List<Finding> findings(Budget share, long usedMib) {
     var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5);
     return MemoryCheck.of(Map.of(2, List.of(use)));
   }
 
   @Test
   void fullShareOfMirrorsIsNotReported() {
-    assertThat(findings(MemoryShare.MIRRORS, 100)).isEmpty();
+    assertThat(findings(Budget.MIRRORS, 100)).isEmpty();
   }
 
   @Test
   void shareBelowNinetyPercentIsNotReported() {
-    assertThat(findings(MemoryShare.PRODUCERS, 89)).isEmpty();
+    assertThat(findings(Budget.PRODUCERS, 89)).isEmpty();
   }
 
   @Test
   void shareWithRejectionsIsReportedAtAnyUsage() {
-    assertThat(findings(MemoryShare.GROUPS, 29)).hasSize(1);
+    assertThat(findings(Budget.GROUPS, 29)).hasSize(1);
   }
 
   @Test
   void nearlyFullShareThatRejectsRequestsHasMediumSeverity() {
-    Finding finding = findings(MemoryShare.GROUPS, 90).getFirst();
+    Finding finding = findings(Budget.GROUPS, 90).getFirst();
 
     assertThat(finding.severity()).isEqualTo(Finding.Severity.MEDIUM);
     assertThat(FindingTexts.ENGLISH.description(finding))
@@ -41,7 +41,7 @@ class MemoryCheckTest {
 
   @Test
   void fullShareThatEvictsHasLowSeverity() {
-    Finding finding = findings(MemoryShare.PRODUCERS, 100).getFirst();
+    Finding finding = findings(Budget.PRODUCERS, 100).getFirst();
 
     assertThat(finding.severity()).isEqualTo(Finding.Severity.LOW);
     assertThat(FindingTexts.ENGLISH.description(finding)).contains("7 rejections and 5 evictions");

@@ -27,7 +27,7 @@ class GroupMemoryTest {
       assertThat(++accepted).isLessThan(10_000);
     }
     assertThat(shard.memory.usedBytes()).isLessThanOrEqualTo(LIMIT);
-    assertThat(shard.memory.takeRejections()).isPositive();
+    assertThat(shard.memory.rejections()).isPositive();
     return accepted;
   }
 

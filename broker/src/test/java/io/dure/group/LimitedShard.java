@@ -2,7 +2,6 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -15,6 +14,7 @@ import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  */
 final class LimitedShard {
   final List<GroupRecord> log = new ArrayList<>();
-  MemoryAllowance memory;
+  MemoryBudget memory;
   ClusterImage image = ClusterImage.EMPTY;
   private final Map<Long, GroupResponse> responses = new HashMap<>();
   private GroupShard shard;
@@ -41,7 +41,7 @@ final class LimitedShard {
   private long tickets;
 
   LimitedShard(long limitBytes) {
-    memory = new MemoryAllowance(limitBytes);
+    memory = new MemoryBudget(limitBytes);
     shard = newShard();
     collect(shard.resume(image, now()));
   }
@@ -56,7 +56,7 @@ final class LimitedShard {
 
   /** Replays the encoded log into a new shard with the given limit. */
   void failOver(long limitBytes) {
-    memory = new MemoryAllowance(limitBytes);
+    memory = new MemoryBudget(limitBytes);
     shard = newShard();
     for (GroupRecord each : log) {
       shard.apply(RecordCodec.decode(RecordCodec.key(each), RecordCodec.value(each)).orElseThrow());

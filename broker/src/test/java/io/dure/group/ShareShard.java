@@ -2,7 +2,6 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -11,6 +10,7 @@ import io.dure.coordinator.Decision;
 import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareRecord;
 import io.dure.group.share.ShareResponse;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
@@ -27,7 +27,7 @@ final class ShareShard {
   static final String GROUP = "jobs";
 
   final GroupLog log = new GroupLog();
-  MemoryAllowance memory = MemoryAllowance.unlimited();
+  MemoryBudget memory = MemoryBudget.unlimited();
   ClusterImage image = ClusterImage.EMPTY;
 
   /** The records of the last decision. */

@@ -3,12 +3,11 @@ package io.dure.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
+import io.dure.memory.MemoryBudgets;
 import io.dure.net.login.Accounts;
 import io.dure.net.login.Session;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
@@ -138,7 +137,7 @@ class ConnectionLoginTest {
     var inbound =
         new InboundConnections(
             NetSettings.defaults(),
-            new MemoryAccounts(MemoryBudget.ofHeap(1 << 30)),
+            MemoryBudgets.ofHeap(1 << 30),
             new TestClock(),
             new BrokerSecurity(listener, Optional.empty()),
             new NoPeers());

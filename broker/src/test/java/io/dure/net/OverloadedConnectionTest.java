@@ -1,8 +1,8 @@
 package io.dure.net;
 
-import static io.dure.base.MemoryShare.GROUPS;
-import static io.dure.base.MemoryShare.REQUESTS;
-import static io.dure.base.MemoryShare.RESPONSES;
+import static io.dure.memory.Budget.GROUPS;
+import static io.dure.memory.Budget.REQUESTS;
+import static io.dure.memory.Budget.RESPONSES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,7 +49,7 @@ class OverloadedConnectionTest {
     await()
         .pollInterval(Duration.ofMillis(5))
         .atMost(Duration.ofSeconds(10))
-        .until(() -> server.memory.used(REQUESTS) == bytes);
+        .until(() -> server.memory.of(REQUESTS).usedBytes() == bytes);
   }
 
   /** Sends the first bytes of a Metadata request that is padded to {@link #LARGE_BYTES}. */
@@ -73,13 +73,13 @@ class OverloadedConnectionTest {
       awaitUse(LARGE_BYTES);
       small.send(ApiKeys.METADATA, 9, 5, new MetadataRequestData());
       assertThat(small.receive().getInt()).isEqualTo(5);
-      assertThat(server.memory.evictions(REQUESTS)).isZero();
+      assertThat(server.memory.of(REQUESTS).evictions()).isZero();
 
       sendLarge(large, LARGE_BYTES);
 
       assertThat(large.receive().getInt()).isEqualTo(7);
       assertThat(stalled.isDisconnected()).isTrue();
-      assertThat(server.memory.evictions(REQUESTS)).isOne();
+      assertThat(server.memory.of(REQUESTS).evictions()).isOne();
     }
   }
 
@@ -99,12 +99,12 @@ class OverloadedConnectionTest {
 
   @Test
   void requestLargerThanRemainingHeapIsRejected() throws Exception {
-    server.memory.add(GROUPS, 100 << 20);
+    server.memory.of(GROUPS).add(100 << 20);
     try (var client = new RawClient(server.port())) {
       client.out.writeInt(100 << 20);
 
       assertThat(client.isDisconnected()).isTrue();
-      assertThat(server.memory.rejections(REQUESTS)).isOne();
+      assertThat(server.memory.of(REQUESTS).rejections()).isOne();
     }
   }
 
@@ -114,7 +114,7 @@ class OverloadedConnectionTest {
       client.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(900_000));
 
       assertThat(client.isDisconnected()).isTrue();
-      assertThat(server.memory.rejections(REQUESTS)).isOne();
+      assertThat(server.memory.of(REQUESTS).rejections()).isOne();
     }
   }
 
@@ -154,7 +154,7 @@ class OverloadedConnectionTest {
               new FindCoordinatorResponseData().setCoordinators(Collections.nCopies(1_200, entry)));
 
       assertThat(client.isDisconnected()).isTrue();
-      assertThat(server.memory.rejections(RESPONSES)).isOne();
+      assertThat(server.memory.of(RESPONSES).rejections()).isOne();
     }
   }
 }

@@ -2,9 +2,8 @@ package io.dure.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.SmallBudgets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,8 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which connections are closed when unsent responses exceed their share. */
 class ResponseMemoryTest {
   private final ResponseMemory memory =
-      new ResponseMemory(
-          new MemoryAccounts(MemoryBudget.ofHeap(1 << 30).with(MemoryShare.RESPONSES, 1_000)));
+      new ResponseMemory(SmallBudgets.of(Budget.RESPONSES, 1_000));
   private final List<String> evicted = new ArrayList<>();
 
   private ResponseMemory.Holder block(String name, long bytes, long lastReadMs) {

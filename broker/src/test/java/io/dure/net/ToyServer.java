@@ -1,11 +1,10 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
+import io.dure.memory.MemoryBudgets;
 import io.dure.net.tls.Tls;
 import io.dure.runtime.loop.EventLoop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.JoinRequest;
@@ -29,7 +28,7 @@ final class ToyServer implements AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   final Listener listener;
   final PeerLinks peers;
-  final MemoryAccounts memory = new MemoryAccounts(MemoryBudget.ofHeap(256 << 20));
+  final MemoryBudgets memory = MemoryBudgets.ofHeap(256 << 20);
   final PeerHello hello;
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final Queue<PeerMessage> messages = new ConcurrentLinkedQueue<>();

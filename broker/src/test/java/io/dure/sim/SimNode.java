@@ -3,7 +3,6 @@ package io.dure.sim;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
@@ -12,13 +11,13 @@ import io.dure.codec.MalformedData;
 import io.dure.config.GroupKeys;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.FatalHandler;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
@@ -156,7 +155,7 @@ public final class SimNode {
                 .withUncleanRestartWaitMs(0));
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
-    var memory = new MemoryAccounts(MemoryBudget.ofHeap(1L << 30));
+    var memory = MemoryBudgets.ofHeap(1L << 30);
     // A quarter of the processes in hectic runs constantly close and reopen their segments.
     boolean fewDescriptors =
         timeouts.equals(Timeouts.SHORT) && settings.process().getLeastSignificantBits() % 4 == 0;

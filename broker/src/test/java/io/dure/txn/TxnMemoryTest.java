@@ -2,8 +2,8 @@ package io.dure.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
+import io.dure.memory.MemoryBudget;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class TxnMemoryTest {
   private static final Moment NOW = new Moment(1_000, 1_700_000_000_000L);
 
   private final List<TxnRecord> log = new ArrayList<>();
-  private MemoryAllowance memory = new MemoryAllowance(LIMIT);
+  private MemoryBudget memory = new MemoryBudget(LIMIT);
   private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS, memory);
 
   private TxnResponse execute(TxnCommand command) {
@@ -67,7 +67,7 @@ class TxnMemoryTest {
     fill();
     long used = memory.usedBytes();
 
-    memory = new MemoryAllowance(LIMIT / 4);
+    memory = new MemoryBudget(LIMIT / 4);
     shard = new TxnShard(TxnSettings.DEFAULTS, memory);
     log.forEach(shard::apply);
     shard.resume(NOW);

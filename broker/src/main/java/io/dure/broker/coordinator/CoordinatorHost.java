@@ -2,7 +2,6 @@ package io.dure.broker.coordinator;
 
 import io.dure.base.Check;
 import io.dure.base.Clock;
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
@@ -11,6 +10,7 @@ import io.dure.coordinator.Decision;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.log.format.TxnMarker;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
@@ -80,7 +80,7 @@ public final class CoordinatorHost<C, A> {
       int epoch,
       LedPartition log,
       Consumer<C> submitInternal,
-      MemoryAllowance memory) {}
+      MemoryBudget memory) {}
 
   private enum Phase {
     LOADING,
@@ -99,7 +99,11 @@ public final class CoordinatorHost<C, A> {
   private final CoreFactory<C, A> cores;
   private final Clock clock;
   private final Cluster cluster;
-  private final CoordinatorMemory memory;
+  private final MemoryBudget budget;
+
+  /** This partition's part of the budget, which the core uses. */
+  private final MemoryBudget memory;
+
   private final Map<Long, Waiter<A>> waiters = new HashMap<>();
   private final ArrayDeque<Held> held = new ArrayDeque<>();
 
@@ -127,13 +131,15 @@ public final class CoordinatorHost<C, A> {
       CoreFactory<C, A> cores,
       Clock clock,
       Cluster cluster,
-      CoordinatorMemory memory) {
+      MemoryBudget budget,
+      MemoryBudget memory) {
     this.partition = partition;
     this.log = log;
     this.epoch = epoch;
     this.cores = cores;
     this.clock = clock;
     this.cluster = cluster;
+    this.budget = budget;
     this.memory = memory;
     this.core = createCore();
   }
@@ -152,9 +158,19 @@ public final class CoordinatorHost<C, A> {
             submitInternal(command);
           }
         };
-    return cores.create(
-        new CoordinatorContext<>(
-            partition, epoch, log, submitInternal, memory.renew(cluster.image())));
+    memory.release(memory.usedBytes());
+    adjustLimit();
+    return cores.create(new CoordinatorContext<>(partition, epoch, log, submitInternal, memory));
+  }
+
+  /**
+   * Each partition of the internal topic gets an equal part of the budget, regardless of which
+   * broker leads it, so that a single broker can load all partitions.
+   */
+  private void adjustLimit() {
+    int partitions =
+        cluster.image().topic(partition.topic()).map(t -> t.partitions().size()).orElse(1);
+    memory.setLimitBytes(budget.limitBytes() / Math.max(partitions, 1));
   }
 
   private void load(long pauseMs) {
@@ -376,7 +392,7 @@ public final class CoordinatorHost<C, A> {
   }
 
   void tick() {
-    memory.report(cluster.image());
+    adjustLimit();
     switch (phase) {
       case CLOSED -> {}
       case LOADING -> {
@@ -529,7 +545,7 @@ public final class CoordinatorHost<C, A> {
 
   void close() {
     phase = Phase.CLOSED;
-    memory.release();
+    memory.release(memory.usedBytes());
     incarnation++;
     failAll(WireError.NOT_COORDINATOR);
   }

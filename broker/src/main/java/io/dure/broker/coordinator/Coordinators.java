@@ -5,10 +5,10 @@ import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.coordinator.CoordinatorCommand;
 import io.dure.log.format.TxnMarker;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.wire.WireError;
 import java.util.Map;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /**
  * The coordinators of one type on this node, with one {@link CoordinatorHost} for each partition of
  * their internal topic that this node leads. Thread-safe; each host is confined to the event loop
- * of its partition. Subclasses specify the topic, the memory share and the core.
+ * of its partition. Subclasses specify the topic, the memory budget and the core.
  *
  * @param <C> the command type
  * @param <A> the response type
@@ -30,24 +30,24 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
   private final String topic;
   private final Cluster cluster;
   private final Clock clock;
-  private final ShareReporter share;
+  private final MemoryBudget memory;
   private final CoordinatorHost.CoreFactory<C, A> cores;
   private final Map<Integer, CoordinatorHost<C, A>> hosts = new ConcurrentHashMap<>();
 
   /**
    * @param topic the internal topic that stores the coordinator state
-   * @param share the memory share for all partitions of the topic combined
+   * @param memory the memory budget for all partitions of the topic combined
    */
   protected Coordinators(
       String topic,
       Cluster cluster,
       Clock clock,
-      ShareReporter share,
+      MemoryBudget memory,
       CoordinatorHost.CoreFactory<C, A> cores) {
     this.topic = topic;
     this.cluster = cluster;
     this.clock = clock;
-    this.share = share;
+    this.memory = memory;
     this.cores = cores;
   }
 
@@ -174,8 +174,8 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
 
   @Override
   public void opened(PartitionId partition, int epoch, Partitions.LedPartition log) {
-    var memory = new CoordinatorMemory(share, topic, partition);
-    var host = new CoordinatorHost<>(partition, epoch, log, cores, clock, cluster, memory);
+    var part = memory.part(topic + "-" + partition.index(), 0);
+    var host = new CoordinatorHost<>(partition, epoch, log, cores, clock, cluster, memory, part);
     hosts.put(partition.index(), host);
     host.start();
   }

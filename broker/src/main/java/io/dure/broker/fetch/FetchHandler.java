@@ -9,9 +9,9 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicAccess;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.security.AclOperation;
@@ -49,7 +49,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
   private final Cluster cluster;
   private final Partitions partitions;
   private final BrokerSettings settings;
-  private final MemoryAccounts memory;
+  private final MemoryBudgets memory;
   private final Rng rng;
 
   /** The fetch sessions of each event loop. There is one loop per CPU core. */
@@ -59,7 +59,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
       Cluster cluster,
       Partitions partitions,
       BrokerSettings settings,
-      MemoryAccounts memory,
+      MemoryBudgets memory,
       Rng rng) {
     this.cluster = cluster;
     this.partitions = partitions;

@@ -1,9 +1,11 @@
 package io.dure.broker.fetch;
 
-import static io.dure.base.MemoryShare.FETCH_SESSIONS;
+import static io.dure.memory.Budget.FETCH_SESSIONS;
 
 import io.dure.base.Rng;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudget.Growth;
+import io.dure.memory.MemoryBudgets;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,23 +23,23 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * loop, its session is not found and it creates a new one, which costs one full request.
  *
  * <p>There are at most {@code max} sessions, and the sessions of all loops combined stay within
- * their share of the heap. When space runs out, sessions that have been idle for more than two
- * minutes are evicted in LRU order. If that is not enough, new clients are served without a
- * session, and sessions that grow are closed.
+ * their memory budget. When space runs out, sessions that have been idle for more than two minutes
+ * are evicted in LRU order. If that is not enough, new clients are served without a session, and
+ * sessions that grow are closed.
  */
 public final class FetchSessions {
   public static final long EVICTABLE_AFTER_MS = 120_000;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
   private final int max;
-  private final MemoryAccounts memory;
+  private final MemoryBudget memory;
   private final Rng rng;
 
   /** The sessions by ID, least recently used first. */
   private final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
 
-  FetchSessions(int max, MemoryAccounts memory, Rng rng) {
-    this.memory = memory;
+  FetchSessions(int max, MemoryBudgets memory, Rng rng) {
+    this.memory = memory.of(FETCH_SESSIONS);
     this.max = max;
     this.rng = rng;
   }
@@ -50,9 +52,9 @@ public final class FetchSessions {
     var metadata = new FetchMetadata(request.sessionId(), request.sessionEpoch());
     boolean byTopicId = version >= FIRST_VERSION_WITH_TOPIC_IDS;
     // Evict proactively, because a loop cannot evict the idle sessions of another loop.
-    while (memory.used(FETCH_SESSIONS) > memory.limit(FETCH_SESSIONS) / 4 * 3
+    while (memory.usedBytes() > memory.limitBytes() / 4 * 3
         && evictIdle(nowMs, request.sessionId())) {
-      memory.countEvictions(FETCH_SESSIONS, 1);
+      memory.countEvictions(1);
     }
     if (metadata.isFull()) {
       remove(request.sessionId());
@@ -81,17 +83,15 @@ public final class FetchSessions {
     long beforeBytes = session.sizeBytes();
     session.update(items(request, byTopicId), forgotten(request, byTopicId));
     long growth = session.sizeBytes() - beforeBytes;
-    if (growth != 0) {
-      memory.add(FETCH_SESSIONS, growth);
+    if (!reserve(growth, nowMs, session.id())) {
+      sessions.remove(session.id());
+      memory.release(beforeBytes);
+      memory.countEvictions(1);
+      return new FetchPlan.Rejected(WireError.FETCH_SESSION_ID_NOT_FOUND);
     }
     if (session.isEmpty()) {
       remove(session.id());
       return new FetchPlan.Sessionless(List.of());
-    }
-    if (growth > 0 && !makeRoomFor(0, nowMs, session.id())) {
-      remove(session.id());
-      memory.countEvictions(FETCH_SESSIONS, 1);
-      return new FetchPlan.Rejected(WireError.FETCH_SESSION_ID_NOT_FOUND);
     }
     sessions.remove(session.id());
     sessions.put(session.id(), session);
@@ -113,22 +113,22 @@ public final class FetchSessions {
       id = 1 + rng.below(Integer.MAX_VALUE - 1);
     }
     var session = new FetchSession(id, byTopicId, items, nowMs);
-    if (!makeRoomFor(session.sizeBytes(), nowMs, id)) {
-      memory.countRejection(FETCH_SESSIONS);
+    if (!reserve(session.sizeBytes(), nowMs, id)) {
+      memory.countRejection("a fetch session");
       return Optional.empty();
     }
-    memory.add(FETCH_SESSIONS, session.sizeBytes());
+
     sessions.put(id, session);
     return Optional.of(session);
   }
 
-  /** Evicts idle sessions other than {@code keptId} until {@code bytes} more fit into the share. */
-  private boolean makeRoomFor(long bytes, long nowMs, int keptId) {
-    while (memory.used(FETCH_SESSIONS) + bytes > memory.limit(FETCH_SESSIONS)) {
+  /** Reserves memory, and evicts idle sessions other than {@code keptId} if that is necessary. */
+  private boolean reserve(long bytes, long nowMs, int keptId) {
+    while (!memory.tryReserve(Growth.OPERATION, bytes)) {
       if (!evictIdle(nowMs, keptId)) {
         return false;
       }
-      memory.countEvictions(FETCH_SESSIONS, 1);
+      memory.countEvictions(1);
     }
     return true;
   }
@@ -150,7 +150,7 @@ public final class FetchSessions {
   private void remove(int id) {
     FetchSession session = sessions.remove(id);
     if (session != null) {
-      memory.add(FETCH_SESSIONS, -session.sizeBytes());
+      memory.release(session.sizeBytes());
     }
   }
 

@@ -1,7 +1,6 @@
 package io.dure.broker.group;
 
 import io.dure.base.Identity;
-import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.broker.coordinator.CoordinatorCore;
@@ -18,6 +17,7 @@ import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareGroups;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
@@ -48,7 +48,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   private long nextTopicsCheckMs;
   private ClusterImage topicsSeen = ClusterImage.EMPTY;
 
-  GroupCore(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+  GroupCore(GroupSettings settings, NodeId self, MemoryBudget memory) {
     this.shard = new GroupShard(settings, self, memory);
   }
 

@@ -1,14 +1,13 @@
 package io.dure.broker.txn;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryShare;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
-import io.dure.runtime.loop.ShareReporter;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
 import io.dure.txn.TxnSettings;
@@ -22,21 +21,16 @@ import java.util.function.Function;
  * that this node leads. Thread-safe.
  */
 public final class TxnShards extends Coordinators<TxnCommand, TxnResponse> {
-  private static final String ADVICE =
-      "The share is divided equally among the partitions. New transactional IDs are"
-          + " rejected with POLICY_VIOLATION first, followed by additional partitions in"
-          + " transactions. Reuse transactional IDs, lower transactional.id.expiration.ms, or"
-          + " increase the heap size of all brokers.";
 
   private final ProducerIds ids;
 
   public TxnShards(
-      Cluster cluster, TxnSettings settings, ProducerIds ids, MemoryAccounts memory, Clock clock) {
+      Cluster cluster, TxnSettings settings, ProducerIds ids, MemoryBudgets memory, Clock clock) {
     super(
         InternalTopics.TRANSACTIONS,
         cluster,
         clock,
-        new ShareReporter(memory, MemoryShare.TRANSACTIONS, clock, ADVICE),
+        memory.of(Budget.TRANSACTIONS),
         context -> new TxnCore(settings, cluster, context));
     this.ids = ids;
   }

@@ -1,7 +1,6 @@
 package io.dure.cli.cluster;
 
 import io.dure.base.LeaderRacks;
-import io.dure.base.MemoryUse;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.Parallel;
@@ -10,6 +9,7 @@ import io.dure.config.BalanceKeys;
 import io.dure.config.ValueType;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.memory.MemoryUse;
 import io.dure.rpc.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +51,7 @@ final class ClusterHealth {
   private static final long CONTROLLER_MS = 2_000;
 
   private static final Comparator<MemoryUse> BY_LABEL =
-      Comparator.comparing(use -> use.share().label());
+      Comparator.comparing(use -> use.budget().label());
 
   private final Admin admin;
   private final NodeReports reports;

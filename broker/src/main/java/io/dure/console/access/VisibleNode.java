@@ -1,11 +1,11 @@
 package io.dure.console.access;
 
 import io.dure.base.Identity;
-import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.UserQuotas;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;

@@ -2,7 +2,6 @@ package io.dure.console.api;
 
 import io.dure.base.Endpoint;
 import io.dure.base.JsonWriter;
-import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.QuotaWait;
@@ -17,6 +16,7 @@ import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;

@@ -1,6 +1,5 @@
 package io.dure.console.metrics;
 
-import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
@@ -11,6 +10,7 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -259,13 +259,14 @@ public final class MetricsPage implements Page {
     page.counter("dure_jvm_gc_collections", "Number of garbage collections", collections);
   }
 
-  private static void memory(Series page, List<MemoryUse> shares) {
-    var limits = page.labelled("dure_memory_limit_bytes", "Size limit of a heap share", "share");
-    var used = page.labelled("dure_memory_used_bytes", "Estimated usage of a heap share", "share");
+  private static void memory(Series page, List<MemoryUse> budgets) {
+    var limits = page.labelled("dure_memory_limit_bytes", "Size limit of a memory budget", "share");
+    var used =
+        page.labelled("dure_memory_used_bytes", "Estimated usage of a memory budget", "share");
     Map<String, Long> rejections = new HashMap<>();
     Map<String, Long> evictions = new HashMap<>();
-    for (MemoryUse use : shares) {
-      String label = use.share().label();
+    for (MemoryUse use : budgets) {
+      String label = use.budget().label();
       limits.set(label, (double) use.limitBytes());
       used.set(label, (double) use.usedBytes());
       rejections.put(label, use.rejections());
@@ -273,12 +274,12 @@ public final class MetricsPage implements Page {
     }
     page.counters(
         "dure_memory_rejections",
-        "Requests rejected because a heap share was full",
+        "Requests rejected because a memory budget was full",
         "share",
         rejections);
     page.counters(
         "dure_memory_evictions",
-        "Entries or connections evicted because a heap share was full",
+        "Entries or connections evicted because a memory budget was full",
         "share",
         evictions);
   }

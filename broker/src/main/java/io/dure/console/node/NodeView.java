@@ -1,8 +1,8 @@
 package io.dure.console.node;
 
-import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;
@@ -149,7 +149,7 @@ public interface NodeView {
    */
   Optional<Long> certificateExpiryMs();
 
-  /** Returns the usage of this broker's heap shares. */
+  /** Returns the usage of this broker's memory budgets. */
   List<MemoryUse> memory();
 
   /** Returns the wall-clock time in milliseconds since the epoch. */

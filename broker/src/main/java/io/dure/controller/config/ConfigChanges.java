@@ -1,6 +1,5 @@
 package io.dure.controller.config;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.config.ClientMetricsKeys;
@@ -17,6 +16,7 @@ import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.controller.state.Work;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;

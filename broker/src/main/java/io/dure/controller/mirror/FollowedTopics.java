@@ -1,6 +1,5 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
 import io.dure.config.CopiedKeys;
@@ -11,6 +10,7 @@ import io.dure.controller.state.TopicNames;
 import io.dure.controller.topic.Assignments;
 import io.dure.controller.topic.PartitionCreations;
 import io.dure.controller.topic.TopicCreations;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -160,7 +160,7 @@ final class FollowedTopics {
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
     context
-        .memoryRejection(MemoryAllowance.Growth.OPERATION, records)
+        .memoryRejection(MemoryBudget.Growth.OPERATION, records)
         .ifPresentOrElse(rejection -> report(source, rejection), () -> context.append(records));
   }
 

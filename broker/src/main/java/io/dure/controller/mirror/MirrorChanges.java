@@ -1,11 +1,11 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.MirrorOptions;
 import io.dure.base.ProgramName;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.topic.TopicDeletions;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -105,7 +105,7 @@ public final class MirrorChanges {
                 0,
                 Optional.empty(),
                 false)));
-    return append(MemoryAllowance.Growth.NEW, records);
+    return append(MemoryBudget.Growth.NEW, records);
   }
 
   /** Returns this cluster's ID as Kafka's protocol shows it. */
@@ -140,10 +140,10 @@ public final class MirrorChanges {
             change.paused().orElse(mirror.paused()));
     return next.equals(mirror)
         ? MirrorResults.DONE
-        : append(MemoryAllowance.Growth.OPERATION, List.of(new MetadataRecord.MirrorChanged(next)));
+        : append(MemoryBudget.Growth.OPERATION, List.of(new MetadataRecord.MirrorChanged(next)));
   }
 
-  private CommandResult append(MemoryAllowance.Growth growth, List<MetadataRecord> records) {
+  private CommandResult append(MemoryBudget.Growth growth, List<MetadataRecord> records) {
     Optional<CommandResult.Result> rejection = context.memoryRejection(growth, records);
     if (rejection.isPresent()) {
       return new CommandResult.Rejected(rejection.get());

@@ -1,8 +1,8 @@
 package io.dure.controller.security;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;

@@ -2,7 +2,6 @@ package io.dure.controller.state;
 
 import io.dure.base.Check;
 import io.dure.base.Incarnation;
-import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.TopicKeys;
@@ -11,6 +10,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -259,7 +259,7 @@ public final class ControllerContext {
 
   /** Returns the rejection if there is not enough memory for the records of a client's request. */
   public Optional<CommandResult.Result> memoryRejection(
-      MemoryAllowance.Growth growth, List<MetadataRecord> records) {
+      MemoryBudget.Growth growth, List<MetadataRecord> records) {
     return admission.rejection(image, loads, growth, records);
   }
 

@@ -1,10 +1,10 @@
 package io.dure.controller.state;
 
-import io.dure.base.MemoryAllowance;
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.controller.api.CommandResult;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataSize;
@@ -17,26 +17,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Rejects requests that would make the metadata larger than its share of the heap, or give a broker
+ * Rejects requests that would make the metadata larger than its memory budget, or give a broker
  * more replicas than fit into its heap. All brokers are assumed to have the controller's heap size.
  * The controller's own records, deletions and broker settings are exempt.
  */
 public final class MetadataAdmission {
   /**
-   * An idle replica uses about 2 KiB; the rest is for active replicas and for the other memory
-   * shares.
+   * An idle replica uses about 2 KiB; the rest is for active replicas and for the memory budgets.
    */
   private static final long HEAP_PER_REPLICA = 12 << 10;
 
   private final long maxReplicas;
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
 
   /** The end offset of the image that was last measured. */
   private long measuredEnd = -1;
 
-  public MetadataAdmission(MemoryBudget budget) {
-    maxReplicas = budget.heapBytes() / HEAP_PER_REPLICA;
-    memory = new MemoryAllowance(budget.limit(MemoryShare.METADATA));
+  public MetadataAdmission(MemoryBudgets budgets) {
+    maxReplicas = budgets.heapBytes() / HEAP_PER_REPLICA;
+    memory = budgets.of(Budget.METADATA).forecast("the controller");
   }
 
   /** Starts from the image of a newly activated controller. */
@@ -59,7 +58,7 @@ public final class MetadataAdmission {
   Optional<CommandResult.Result> rejection(
       ClusterImage image,
       BrokerLoads loads,
-      MemoryAllowance.Growth growth,
+      MemoryBudget.Growth growth,
       List<MetadataRecord> records) {
     long bytes = MetadataSize.growth(image, records);
     if (!memory.fits(growth, bytes) && measuredEnd != image.endOffset()) {
@@ -75,7 +74,7 @@ public final class MetadataAdmission {
     for (Map.Entry<NodeId, Integer> each : addedReplicas(records).entrySet()) {
       long replicas = (long) loads.replicaCount(each.getKey()) + each.getValue();
       if (replicas > maxReplicas) {
-        memory.countRejection();
+        memory.countRejection("the controller");
         return rejected(
             ("Broker %d would have %d replicas, but its heap size allows at most %d. Delete"
                     + " unused topics, add brokers, or increase the heap size of all brokers.")
@@ -102,7 +101,7 @@ public final class MetadataAdmission {
       return List.of();
     }
     long bytes = MetadataSize.growth(image, records);
-    if (!memory.fits(MemoryAllowance.Growth.NEW, bytes) && measuredEnd != image.endOffset()) {
+    if (!memory.fits(MemoryBudget.Growth.NEW, bytes) && measuredEnd != image.endOffset()) {
       measure(image);
     }
     long partitions =
@@ -132,16 +131,12 @@ public final class MetadataAdmission {
   private boolean fits(
       long bytes, long freedBytes, boolean partitionsFit, Map<NodeId, Integer> replicas) {
     memory.add(-freedBytes);
-    boolean bytesFit = memory.fits(MemoryAllowance.Growth.NEW, bytes);
+    boolean bytesFit = memory.fits(MemoryBudget.Growth.NEW, bytes);
     memory.add(freedBytes);
     return bytesFit && partitionsFit && replicas.values().stream().allMatch(n -> n <= maxReplicas);
   }
 
   private static Optional<CommandResult.Result> rejected(String message) {
     return Optional.of(CommandResult.Result.rejected(WireError.POLICY_VIOLATION, message));
-  }
-
-  public long takeRejections() {
-    return memory.takeRejections();
   }
 }

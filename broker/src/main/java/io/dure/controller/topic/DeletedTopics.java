@@ -1,11 +1,11 @@
 package io.dure.controller.topic;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
@@ -85,7 +85,7 @@ public final class DeletedTopics {
   Optional<CommandResult.Result> admit(List<MetadataRecord> records, boolean validateOnly) {
     List<TopicImage> obstacles = context.deletedTopicsToErase(records);
     if (obstacles.isEmpty()) {
-      return context.memoryRejection(MemoryAllowance.Growth.NEW, records);
+      return context.memoryRejection(MemoryBudget.Growth.NEW, records);
     }
     if (!validateOnly) {
       obstacles.forEach(topic -> context.enqueue(new MetadataRecord.TopicDeleted(topic.id())));

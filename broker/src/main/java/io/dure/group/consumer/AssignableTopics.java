@@ -1,7 +1,7 @@
 package io.dure.group.consumer;
 
-import io.dure.base.MemoryAllowance;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +24,11 @@ record AssignableTopics(List<TopicImage> topics, boolean complete) {
       int added = Math.max(topic.partitions().size() - assigned.getOrDefault(topic.id(), 0), 0);
       growth += ConsumerSize.ofAssignment(Math.min(added, group.size()), added);
     }
-    MemoryAllowance memory = environment.memory();
-    if (memory.fits(memory.stepOf(group.sizeBytes() + growth), growth)) {
+    MemoryBudget memory = environment.memory();
+    if (memory.admit(memory.stepOf(group.sizeBytes() + growth), growth)) {
       return new AssignableTopics(all, true);
     }
-    memory.countRejection();
+
     environment.refresh().retryLater(group.id());
     return new AssignableTopics(
         all.stream()

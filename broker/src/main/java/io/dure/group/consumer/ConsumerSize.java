@@ -1,7 +1,7 @@
 package io.dure.group.consumer;
 
 import io.dure.base.HeapSize;
-import io.dure.base.MemoryAllowance;
+import io.dure.memory.MemoryBudget;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -96,8 +96,7 @@ public final class ConsumerSize {
   }
 
   /** Returns whether there is enough memory for a heartbeat, and counts a rejection if not. */
-  public static boolean admit(
-      ConsumerGroup group, HeartbeatRequest request, MemoryAllowance memory) {
+  public static boolean admit(ConsumerGroup group, HeartbeatRequest request, MemoryBudget memory) {
     Optional<ConsumerMember> known = group.member(request.memberId());
     if (request.leaves() || (known.isEmpty() && !request.joins())) {
       return true;
@@ -110,13 +109,13 @@ public final class ConsumerSize {
 
   /** Returns whether there is enough memory for a member with the given subscription. */
   public static boolean admit(
-      ConsumerGroup group, String memberId, MemberSubscription terms, MemoryAllowance memory) {
+      ConsumerGroup group, String memberId, MemberSubscription terms, MemoryBudget memory) {
     long bytes = ofMember(group.id(), memberId, terms);
     Optional<ConsumerMember> known =
         group.member(memberId).or(() -> terms.instanceId().flatMap(group::staticMember));
     return known.isPresent()
         ? memory.admit(
-            MemoryAllowance.Growth.OPERATION,
+            MemoryBudget.Growth.OPERATION,
             bytes - ofMember(group.id(), known.get().id(), known.get().subscription()))
         : memory.admit(memory.stepOf(group.sizeBytes()), bytes);
   }

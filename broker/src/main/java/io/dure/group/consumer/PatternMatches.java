@@ -1,6 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.base.MemoryAllowance;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +38,7 @@ final class PatternMatches {
         return;
       }
       long growth = ConsumerSize.ofNames(found.get()) - ConsumerSize.ofNames(before);
-      if (!environment.memory().admit(MemoryAllowance.Growth.EXTENSION, growth)) {
+      if (!environment.memory().admit(MemoryBudget.Growth.EXTENSION, growth)) {
         var kept = new TreeSet<>(before);
         kept.retainAll(found.get());
         store(group, regex, kept, environment, recordSink);

@@ -1,7 +1,7 @@
 package io.dure.group.share;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;

@@ -1,9 +1,9 @@
 package io.dure.group.share;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.group.share.MemberDeadlines.MemberKey;
 import io.dure.group.share.ShareCommand.Heartbeat;
 import io.dure.group.share.ShareMember.Assigned;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.core.ShareSettings;
 import io.dure.wire.WireError;

@@ -1,8 +1,8 @@
 package io.dure.group.share;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;

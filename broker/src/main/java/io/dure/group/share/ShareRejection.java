@@ -1,7 +1,7 @@
 package io.dure.group.share;
 
-import io.dure.base.MemoryAllowance.Growth;
 import io.dure.codec.FieldWriter;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.wire.WireError;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.dure.group.share;
 
-import io.dure.base.MemoryAllowance;
+import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ShareKey;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +10,9 @@ import java.util.TreeMap;
 /** The share groups of a shard, and their memory accounting. */
 public final class ShareTable {
   private final Map<String, ShareGroup> groups = new TreeMap<>();
-  private final MemoryAllowance memory;
+  private final MemoryBudget memory;
 
-  public ShareTable(MemoryAllowance memory) {
+  public ShareTable(MemoryBudget memory) {
     this.memory = memory;
   }
 
@@ -48,7 +48,7 @@ public final class ShareTable {
     return List.copyOf(groups.values());
   }
 
-  MemoryAllowance memory() {
+  MemoryBudget memory() {
     return memory;
   }
 }

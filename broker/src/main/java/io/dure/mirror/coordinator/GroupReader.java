@@ -34,7 +34,7 @@ final class GroupReader {
   private GroupReader(Round round, Set<SourcePartition> partitions) {
     this.round = round;
     this.partitions = partitions;
-    this.remainingBytes = round.services().memory().budget().heapBytes() / HEAP_DIVISOR;
+    this.remainingBytes = round.services().memory().heapBytes() / HEAP_DIVISOR;
   }
 
   static void read(

@@ -1,7 +1,8 @@
 package io.dure.mirror.copy;
 
-import io.dure.base.MemoryShare;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,13 +16,13 @@ final class FetchMemory {
   private static final int MIN_FETCH_BYTES = 64 << 10;
   private static final int MAX_FETCH_BYTES = 4 << 20;
 
-  private final MemoryAccounts accounts;
+  private final MemoryBudget budget;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
-  private long reservedBytes;
+
   private int lanes;
 
-  FetchMemory(MemoryAccounts accounts) {
-    this.accounts = accounts;
+  FetchMemory(MemoryBudgets budgets) {
+    this.budget = budgets.of(Budget.MIRRORS);
   }
 
   void addLanes(int count) {
@@ -30,13 +31,13 @@ final class FetchMemory {
 
   /** Returns a size that lets each lane fetch while its previous response is being committed. */
   int fetchBytes() {
-    long perFetch = accounts.limit(MemoryShare.MIRRORS) / (2L * Math.max(1, lanes));
+    long perFetch = budget.limitBytes() / (2L * Math.max(1, lanes));
     return Math.clamp(perFetch, MIN_FETCH_BYTES, MAX_FETCH_BYTES);
   }
 
   /** Reserves memory, or returns empty and runs {@code retry} once some has been released. */
   Optional<Reservation> reserve(int bytes, Runnable retry) {
-    if (reservedBytes > 0 && reservedBytes + bytes > accounts.limit(MemoryShare.MIRRORS)) {
+    if (!budget.fitsOrIsEmpty(bytes)) {
       waiting.add(retry);
       return Optional.empty();
     }
@@ -54,8 +55,8 @@ final class FetchMemory {
     void resize(long newBytes) {
       long change = newBytes - bytes;
       bytes = newBytes;
-      reservedBytes += change;
-      accounts.add(MemoryShare.MIRRORS, change);
+
+      budget.add(change);
       if (change < 0 && !waiting.isEmpty()) {
         List<Runnable> woken = List.copyOf(waiting);
         waiting.clear();

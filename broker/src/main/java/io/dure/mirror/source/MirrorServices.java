@@ -3,9 +3,9 @@ package io.dure.mirror.source;
 import io.dure.base.Rng;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.partition.api.Partitions;
 
 /**
@@ -19,7 +19,7 @@ public record MirrorServices(
     Sources sources,
     BrokerSettings settings,
     boolean hasAuthorizer,
-    MemoryAccounts memory,
+    MemoryBudgets memory,
     MirrorTiming timing,
     Rng rng,
     Loop home) {}

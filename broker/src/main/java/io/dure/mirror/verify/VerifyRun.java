@@ -1,7 +1,7 @@
 package io.dure.mirror.verify;
 
-import io.dure.base.MemoryShare;
 import io.dure.base.PartitionId;
+import io.dure.memory.Budget;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
@@ -119,7 +119,7 @@ final class VerifyRun {
         Math.min(
             end, Math.max(Math.max(local.start(), sourceStart), tailOnly ? end - TAIL_OFFSETS : 0));
     long maxKeys =
-        services.memory().limit(MemoryShare.MIRRORS)
+        services.memory().of(Budget.MIRRORS).limitBytes()
             / 2
             / Verifier.MAX_FULL_RUNS
             / UnmatchedKeys.ENTRY_BYTES;

@@ -2,15 +2,14 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
-import io.dure.base.MemoryBudget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.LogOpener;
-import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
@@ -41,10 +40,10 @@ public record LoopContext(
     DurabilityContext durability,
     DirectoryLocks directories,
     NewDirectories newDirectories,
-    ByteBudget tailBytes,
+    MemoryBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
-    MemoryAccounts memory,
+    MemoryBudgets memory,
     FatalHandler fatal) {
   /** The maximum size of the recent records that all partitions of a loop cache for followers. */
   private static final long TAIL_BYTES = 48L << 20;
@@ -53,7 +52,7 @@ public record LoopContext(
    * Returns the limit of {@link #tailBytes} for each loop. All loops together use at most one
    * sixteenth of the heap.
    */
-  public static long tailLimit(MemoryBudget budget, int loops) {
+  public static long tailLimit(MemoryBudgets budget, int loops) {
     return Math.min(TAIL_BYTES, budget.heapBytes() / 16 / loops);
   }
 

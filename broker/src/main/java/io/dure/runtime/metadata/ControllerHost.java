@@ -1,7 +1,6 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.controller.Controller;
 import io.dure.controller.api.Command;
@@ -13,7 +12,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -47,10 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class ControllerHost {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerHost.class);
 
-  private static final String MEMORY_ADVICE =
-      "New topics, partitions, configurations, ACLs, users or quotas are rejected with"
-          + " POLICY_VIOLATION. Delete unused ones, or give all brokers a larger heap.";
-
   /** The maximum number of pending commands. Further commands are rejected. */
   private static final int MAX_PENDING = 10_000;
 
@@ -82,7 +76,7 @@ public final class ControllerHost {
   private final LoopContext context;
   private final MetadataLog log;
   private final Controller controller;
-  private final ShareReporter memory;
+
   private final IneffectiveSettingLog ineffectiveSettings;
   private final Map<Long, Pending> pending = new HashMap<>();
   private final ArrayDeque<DeferredResponse> deferred = new ArrayDeque<>();
@@ -97,10 +91,8 @@ public final class ControllerHost {
   ControllerHost(LoopContext context, MetadataLog log, ControllerSettings settings) {
     this.context = context;
     this.log = log;
-    this.controller =
-        new Controller(context.settings().self(), settings, context.memory().budget());
-    this.memory =
-        new ShareReporter(context.memory(), MemoryShare.METADATA, context.clock(), MEMORY_ADVICE);
+    this.controller = new Controller(context.settings().self(), settings, context.memory());
+
     this.ineffectiveSettings = new IneffectiveSettingLog(context.clock(), controller::topicName);
   }
 
@@ -188,7 +180,7 @@ public final class ControllerHost {
       }
     }
     stepping = false;
-    memory.countRejections(controller.takeMemoryRejections(), "the controller");
+
     if (controller.hasBacklog() && events.isEmpty() && !resumeScheduled) {
       resumeScheduled = true;
       context.loop().schedule(RESUME_DELAY_MS, this::resume);

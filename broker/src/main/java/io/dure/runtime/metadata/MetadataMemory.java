@@ -1,11 +1,11 @@
 package io.dure.runtime.metadata;
 
-import io.dure.base.MemoryShare;
+import io.dure.memory.Budget;
+import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataSize;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 
 /**
  * Reports the size of the committed metadata on this node, at most once a second. Accessed only
@@ -15,13 +15,13 @@ public final class MetadataMemory {
   private static final long DELAY_MS = 1_000;
 
   private final Loop loop;
-  private final MemoryAccounts accounts;
+  private final Reservation memory;
   private ClusterImage newest = ClusterImage.EMPTY;
   private boolean scheduled;
 
   public MetadataMemory(LoopContext context) {
     this.loop = context.loop();
-    this.accounts = context.memory();
+    this.memory = new Reservation(context.memory().of(Budget.METADATA));
   }
 
   public void onImage(ClusterImage image) {
@@ -34,7 +34,6 @@ public final class MetadataMemory {
 
   private void report() {
     scheduled = false;
-    accounts.add(
-        MemoryShare.METADATA, MetadataSize.of(newest) - accounts.used(MemoryShare.METADATA));
+    memory.resize(MetadataSize.of(newest));
   }
 }

@@ -2,7 +2,7 @@ package io.dure.runtime.storage;
 
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class RecentRecords {
 
   private static final BatchSpan[] NO_SPANS = {};
 
-  private final ByteBudget loopBudget;
+  private final MemoryBudget loopBudget;
   private BatchSpan[] ring = NO_SPANS;
   private int head;
   private int size;
@@ -29,7 +29,7 @@ public final class RecentRecords {
   // request the same records.
   private Optional<BatchSpan> merged = Optional.empty();
 
-  public RecentRecords(ByteBudget loopBudget) {
+  public RecentRecords(MemoryBudget loopBudget) {
     this.loopBudget = loopBudget;
   }
 
@@ -43,7 +43,7 @@ public final class RecentRecords {
     ring[(head + size) & (ring.length - 1)] = span;
     size++;
     bytes += span.sizeBytes();
-    loopBudget.acquire(span.sizeBytes());
+    loopBudget.add(span.sizeBytes());
     while (size > 1 && (bytes > MAX_BYTES || loopBudget.isExceeded())) {
       dropOldest();
     }
@@ -82,7 +82,7 @@ public final class RecentRecords {
   private void keepMerged(Optional<BatchSpan> now) {
     merged.ifPresent(before -> loopBudget.release(before.sizeBytes()));
     merged = now;
-    merged.ifPresent(kept -> loopBudget.acquire(kept.sizeBytes()));
+    merged.ifPresent(kept -> loopBudget.add(kept.sizeBytes()));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.dure.server.console;
 
 import io.dure.base.Clock;
 import io.dure.base.Latencies;
-import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.security.DeniedOperation;
@@ -11,6 +10,7 @@ import io.dure.broker.telemetry.ClientReport;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.UserQuotas;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -195,7 +195,7 @@ public final class InProcessNodeView implements NodeView {
 
   @Override
   public List<MemoryUse> memory() {
-    return node.get().map(here -> here.memory().shares()).orElse(List.of());
+    return node.get().map(here -> here.memory().usage()).orElse(List.of());
   }
 
   @Override

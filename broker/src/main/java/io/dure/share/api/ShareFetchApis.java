@@ -8,9 +8,9 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.share.api.ShareSession.Member;
 import io.dure.share.api.ShareSessions.Outcome;
 import io.dure.share.core.ShareDefaults;
@@ -51,7 +51,7 @@ public final class ShareFetchApis {
       Deliveries deliveries,
       ShareDefaults defaults,
       BrokerSettings settings,
-      MemoryAccounts memory,
+      MemoryBudgets memory,
       Loop home) {
     this.cluster = cluster;
     this.deliveries = deliveries;

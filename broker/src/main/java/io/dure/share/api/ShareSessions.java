@@ -1,13 +1,15 @@
 package io.dure.share.api;
 
-import static io.dure.base.MemoryShare.FETCH_SESSIONS;
+import static io.dure.memory.Budget.FETCH_SESSIONS;
 
 import io.dure.base.Identity;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudget.Growth;
+import io.dure.memory.MemoryBudgets;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.share.api.ShareSession.Member;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.core.ShareError;
@@ -55,7 +57,7 @@ final class ShareSessions {
   private final Cluster cluster;
   private final Deliveries deliveries;
   private final ShareDefaults defaults;
-  private final MemoryAccounts memory;
+  private final MemoryBudget memory;
   private final Loop home;
   private final ConcurrentHashMap<Member, ShareSession> sessions = new ConcurrentHashMap<>();
 
@@ -66,18 +68,18 @@ final class ShareSessions {
       Cluster cluster,
       Deliveries deliveries,
       ShareDefaults defaults,
-      MemoryAccounts memory,
+      MemoryBudgets memory,
       Loop home) {
     this.cluster = cluster;
     this.deliveries = deliveries;
     this.defaults = defaults;
-    this.memory = memory;
+    this.memory = memory.of(FETCH_SESSIONS);
     this.home = home;
   }
 
   /**
-   * Opens a session, replacing the member's earlier one. Concurrent calls can exceed the limits by
-   * one session per event loop.
+   * Opens a session, replacing the member's earlier one. Concurrent calls can exceed the number of
+   * sessions by one session per event loop.
    */
   Outcome open(Member member, ConnectionSignals connection, List<PartitionId> partitions) {
     while (true) {
@@ -93,7 +95,7 @@ final class ShareSessions {
           (old == null ? ShareSession.empty(member, connection) : old)
               .withPartitions(new LinkedHashSet<>(partitions))
               .afterRequest(connection, ShareRequestMetadata.INITIAL_EPOCH, cluster.nowMs());
-      if (!hasRoom(old, opened)) {
+      if (!reserve(old, opened)) {
         return outOfMemory();
       }
       if (tryReplace(old, opened)) {
@@ -123,7 +125,7 @@ final class ShareSessions {
       }
       ShareSession next =
           old.update(listed, forgotten).afterRequest(connection, epoch, cluster.nowMs());
-      if (!hasRoom(old, next)) {
+      if (!reserve(old, next)) {
         end(old);
         return outOfMemory();
       }
@@ -142,9 +144,8 @@ final class ShareSessions {
     return List.copyOf(added);
   }
 
-  private boolean hasRoom(@Nullable ShareSession old, ShareSession next) {
-    long growth = growth(old, next);
-    return growth <= 0 || memory.used(FETCH_SESSIONS) + growth <= memory.limit(FETCH_SESSIONS);
+  private boolean reserve(@Nullable ShareSession old, ShareSession next) {
+    return memory.tryReserve(Growth.OPERATION, Math.max(0, growth(old, next)));
   }
 
   private static long growth(@Nullable ShareSession old, ShareSession next) {
@@ -152,24 +153,23 @@ final class ShareSessions {
   }
 
   private Outcome outOfMemory() {
-    memory.countRejection(FETCH_SESSIONS);
+    memory.countRejection("a share session");
     return rejected(
         WireError.SHARE_SESSION_LIMIT_REACHED,
         "The broker's memory for fetch sessions is exhausted. Close unused consumers or give the"
             + " broker a larger heap.");
   }
 
+  /** Replaces a session after {@link #reserve}, and releases the memory that is not needed. */
   private boolean tryReplace(@Nullable ShareSession old, ShareSession next) {
     boolean replaced =
         old == null
             ? sessions.putIfAbsent(next.member(), next) == null
             : sessions.replace(next.member(), old, next);
+    long growth = growth(old, next);
+    memory.release(Math.max(0, replaced ? -growth : growth));
     if (!replaced) {
       return false;
-    }
-    long growth = growth(old, next);
-    if (growth != 0) {
-      memory.add(FETCH_SESSIONS, growth);
     }
     ConnectionSignals connection = next.connection();
     if (old == null || !Identity.same(old.connection(), connection)) {
@@ -203,7 +203,7 @@ final class ShareSessions {
           }
           session.partitions().forEach(partition -> release(member, partition));
           session.former().forEach(partition -> release(member, partition));
-          memory.add(FETCH_SESSIONS, -session.sizeBytes());
+          memory.release(session.sizeBytes());
           return null;
         });
   }

@@ -1,12 +1,13 @@
 package io.dure.share.host;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryShare;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
 import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.AppendDeadLetters;
@@ -14,8 +15,6 @@ import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareRequest.Resume;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.MemoryAccounts;
-import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.peer.RequestHandlers;
@@ -56,12 +55,12 @@ public final class SharePartitions implements Deliveries {
       Partitions partitions,
       ShareDefaults defaults,
       BrokerSettings settings,
-      MemoryAccounts memory,
+      MemoryBudgets memory,
       Clock clock,
       Rng rng) {
     this.cluster = cluster;
     this.partitions = partitions;
-    var share = new ShareReporter(memory, MemoryShare.QUEUES, clock, "Increase the heap size.");
+    var share = memory.of(Budget.QUEUES);
     this.factory =
         loop ->
             new LoopSharePartitions(

@@ -7,13 +7,13 @@ import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.share.core.ShareDefaults;
 import java.util.Optional;
@@ -25,7 +25,7 @@ record ShareServices(
     Partitions partitions,
     ShareDefaults defaults,
     BrokerSettings settings,
-    ShareReporter memory,
+    MemoryBudget memory,
     Clock clock,
     Rng rng,
     Loop loop) {

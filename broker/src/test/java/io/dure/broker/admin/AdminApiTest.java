@@ -2,8 +2,6 @@ package io.dure.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryShare;
-import io.dure.base.MemoryUse;
 import io.dure.base.MirrorOptions;
 import io.dure.base.MirrorRecovery;
 import io.dure.base.MirrorSource;
@@ -12,6 +10,8 @@ import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.codec.FieldWriter;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryUse;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.rpc.AdminRequest;
@@ -209,8 +209,8 @@ class AdminApiTest {
   }
 
   @Test
-  void unknownMemoryShareIsSkipped() {
-    var known = new MemoryUse(MemoryShare.GROUPS, 100, 90, 7, 5);
+  void unknownMemoryBudgetIsSkipped() {
+    var known = new MemoryUse(Budget.GROUPS, 100, 90, 7, 5);
     var status =
         new NodeStatus(
             Map.of(),

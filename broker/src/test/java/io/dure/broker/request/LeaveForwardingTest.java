@@ -3,7 +3,6 @@ package io.dure.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakeRng;
@@ -12,7 +11,7 @@ import io.dure.broker.group.GroupShards;
 import io.dure.broker.group.LeaveForwarding;
 import io.dure.broker.group.LeaveGroupHandler;
 import io.dure.group.GroupSettings;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.MemoryBudgets;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -38,11 +37,7 @@ class LeaveForwardingTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final GroupShards groups =
-      new GroupShards(
-          cluster,
-          GroupSettings.DEFAULTS,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
-          clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final Queue<WireError> coordinatorErrors = new ArrayDeque<>();
 
   private Clock clock() {

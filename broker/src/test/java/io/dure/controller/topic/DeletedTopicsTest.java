@@ -2,7 +2,6 @@ package io.dure.controller.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.controller.Controller;
 import io.dure.controller.TestCluster;
@@ -10,6 +9,7 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
@@ -193,7 +193,7 @@ class DeletedTopicsTest {
     // A heap for 1,000 replicas.
     cluster.controller =
         new Controller(
-            new NodeId(1), ControllerSettings.DEFAULTS, MemoryBudget.ofHeap(12_000L << 10));
+            new NodeId(1), ControllerSettings.DEFAULTS, MemoryBudgets.ofHeap(12_000L << 10));
     cluster.step(
         new ControllerEvent.Activated(
             ++cluster.controllerEpoch,

@@ -3,7 +3,6 @@ package io.dure.mirror.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.CopyStop;
-import io.dure.base.MemoryBudget;
 import io.dure.base.MirrorOptions;
 import io.dure.base.MirrorPhase;
 import io.dure.base.MirrorRecovery;
@@ -21,6 +20,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.CommandResult;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -49,7 +49,6 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.Verification;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -88,7 +87,7 @@ class MirrorAdminRequestsTest {
             new Sources(links, cluster.loop, MirrorTiming.DEFAULTS),
             settings,
             false,
-            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+            MemoryBudgets.ofHeap(1L << 30),
             MirrorTiming.DEFAULTS,
             new FakeRng(),
             cluster.loop),

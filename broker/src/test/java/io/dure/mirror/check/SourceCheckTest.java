@@ -2,20 +2,19 @@ package io.dure.mirror.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
 import io.dure.base.MirrorOptions;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Ids;
+import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
 import io.dure.rpc.SourceReport;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,7 +61,7 @@ class SourceCheckTest {
           new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
           BrokerSettings.DEFAULT,
           false,
-          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          MemoryBudgets.ofHeap(1L << 30),
           MirrorTiming.DEFAULTS,
           new FakeRng(),
           cluster.loop);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.CopySeal;
 import io.dure.base.CopyStop;
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryBudget;
 import io.dure.base.MirrorOptions;
 import io.dure.base.MirrorPhase;
 import io.dure.base.MirrorSource;
@@ -29,6 +28,7 @@ import io.dure.group.GroupShard;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.group.StoredOffset;
+import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
@@ -44,7 +44,6 @@ import io.dure.rpc.PeerRequest;
 import io.dure.rpc.SyncStatus;
 import io.dure.rpc.TypedRequest;
 import io.dure.rpc.Verification;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.RequestHandlers;
@@ -103,7 +102,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
                 null,
                 BrokerSettings.DEFAULT,
                 hasAuthorizer,
-                new MemoryAccounts(MemoryBudget.ofHeap(128 << 20)),
+                MemoryBudgets.ofHeap(128 << 20),
                 TIMING,
                 rng,
                 loop),

@@ -2,16 +2,15 @@ package io.dure.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FetchMemoryTest {
-  private final MemoryAccounts accounts = new MemoryAccounts(MemoryBudget.ofHeap(100L << 20));
+  private final MemoryBudgets accounts = MemoryBudgets.ofHeap(100L << 20);
   private final FetchMemory memory = new FetchMemory(accounts);
 
   @Test
@@ -23,8 +22,8 @@ class FetchMemoryTest {
             .count();
 
     assertThat(granted).isPositive();
-    assertThat(accounts.used(MemoryShare.MIRRORS))
-        .isLessThanOrEqualTo(accounts.limit(MemoryShare.MIRRORS));
+    assertThat(accounts.of(Budget.MIRRORS).usedBytes())
+        .isLessThanOrEqualTo(accounts.of(Budget.MIRRORS).limitBytes());
   }
 
   @Test
@@ -38,6 +37,6 @@ class FetchMemoryTest {
     assertThat(woken).isEmpty();
     append.release();
     assertThat(woken).containsExactly("second");
-    assertThat(accounts.used(MemoryShare.MIRRORS)).isZero();
+    assertThat(accounts.of(Budget.MIRRORS).usedBytes()).isZero();
   }
 }

@@ -8,9 +8,9 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.memory.MemoryBudget;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.GroupCommitLog;
-import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.replica.PendingAppends;
@@ -55,7 +55,7 @@ class RecordMemoryTest {
 
   @Test
   void recentRecordsOfOneLoopShareOneBudget() {
-    var budget = new ByteBudget(4 * MIB);
+    var budget = new MemoryBudget(4 * MIB);
     var tails = new ArrayList<RecentRecords>();
     for (int i = 0; i < 8; i++) {
       tails.add(new RecentRecords(budget));
@@ -108,7 +108,7 @@ class RecordMemoryTest {
 
   @Test
   void expiryCallbackMayAppendAgainImmediately() {
-    var budget = new ByteBudget(MIB);
+    var budget = new MemoryBudget(MIB);
     var waiting = new PendingAppends(budget, new Latencies(), new SystemClock());
     var outcomes = new ArrayList<AppendOutcome>();
     var committed = new AppendOutcome.Committed(0, -1, 0);

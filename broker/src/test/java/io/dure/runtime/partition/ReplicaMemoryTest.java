@@ -2,11 +2,11 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.sim.SimClient;
@@ -42,7 +42,7 @@ class ReplicaMemoryTest {
   private void assertEachNodeCounts(long producers) {
     cluster.runForMs(3_000);
     for (NodeId node : cluster.voters()) {
-      assertThat(cluster.node(node).memory().used(MemoryShare.PRODUCERS))
+      assertThat(cluster.node(node).memory().of(Budget.PRODUCERS).usedBytes())
           .isEqualTo(producers * ProducerMemory.ENTRY_BYTES);
     }
   }
@@ -58,21 +58,21 @@ class ReplicaMemoryTest {
     cluster.startAll();
     client.awaitServing();
     assertEachNodeCounts(10);
-    MemoryAccounts first = cluster.node(cluster.voters().getFirst()).memory();
-    assertThat(first.used(MemoryShare.METADATA)).isPositive();
+    MemoryBudgets first = cluster.node(cluster.voters().getFirst()).memory();
+    assertThat(first.of(Budget.METADATA).usedBytes()).isPositive();
 
     var delete = new Command.DeleteTopics(List.of(new Command.TopicRef.ById(partition.topic())));
     cluster.alive().forEach(sim -> sim.node().command(delete, Runnable::run, _ -> {}));
     client.purge(partition.topic());
     assertEachNodeCounts(0);
-    assertThat(first.used(MemoryShare.METADATA)).isZero();
+    assertThat(first.of(Budget.METADATA).usedBytes()).isZero();
   }
 
   @Test
   void leaderWithFullShareRejectsOnlyNewProducersAndStillDeduplicates() {
     produce(1, 0);
-    MemoryAccounts memory = cluster.node(client.awaitLeader(partition)).memory();
-    memory.add(MemoryShare.PRODUCERS, memory.limit(MemoryShare.PRODUCERS) / 32 * 31);
+    MemoryBudgets memory = cluster.node(client.awaitLeader(partition)).memory();
+    memory.of(Budget.PRODUCERS).add(memory.of(Budget.PRODUCERS).limitBytes() / 32 * 31);
     cluster.runForMs(3_000);
 
     assertThat(produce(2, 0))

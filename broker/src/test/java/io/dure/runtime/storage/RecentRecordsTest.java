@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RecentRecordsTest {
   @Test
   void droppingRecordsReleasesThemAndTheirMergedCopy() {
-    var budget = new ByteBudget(1_000);
+    var budget = new MemoryBudget(1_000);
     var recent = new RecentRecords(budget);
     for (int offset = 0; offset < 3; offset++) {
       var epochs = List.of(new EpochHistory.Entry(0, offset));
@@ -24,7 +24,7 @@ class RecentRecordsTest {
 
     assertThat(recent.read(1, 100, 3)).isEmpty();
     assertThat(recent.read(2, 100, 3)).isPresent();
-    assertThat(budget.allows(850)).isTrue();
-    assertThat(budget.allows(950)).isFalse();
+    assertThat(budget.fitsOrIsEmpty(850)).isTrue();
+    assertThat(budget.fitsOrIsEmpty(950)).isFalse();
   }
 }

@@ -1,14 +1,14 @@
 package io.dure.share.api;
 
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.SmallBudgets;
 import io.dure.metadata.FeatureLevel;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.share.core.ShareDefaults;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.WireError;
@@ -42,8 +42,7 @@ abstract class ShareFetchFixture {
   final FakeDeliveries deliveries = new FakeDeliveries();
   final Uuid orders = Ids.wire(cluster.topic("orders", 7));
   final Connection connection = new Connection();
-  final MemoryAccounts memory =
-      new MemoryAccounts(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.FETCH_SESSIONS, 20_000));
+  final MemoryBudgets memory = SmallBudgets.of(Budget.FETCH_SESSIONS, 20_000);
   private final ShareFetchApis apis =
       new ShareFetchApis(
           cluster,

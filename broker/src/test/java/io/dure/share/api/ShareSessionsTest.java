@@ -1,6 +1,6 @@
 package io.dure.share.api;
 
-import static io.dure.base.MemoryShare.FETCH_SESSIONS;
+import static io.dure.memory.Budget.FETCH_SESSIONS;
 import static io.dure.wire.WireError.INVALID_SHARE_SESSION_EPOCH;
 import static io.dure.wire.WireError.NONE;
 import static io.dure.wire.WireError.SHARE_SESSION_LIMIT_REACHED;
@@ -38,7 +38,7 @@ class ShareSessionsTest extends ShareFetchFixture {
     assertThat(deliveries.calls)
         .containsExactly("acknowledge 0", "release 0 of a", "release 3 of a");
     assertThat(connection.errorOf(fetch(1))).isEqualTo(SHARE_SESSION_NOT_FOUND);
-    assertThat(memory.used(FETCH_SESSIONS)).isZero();
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isZero();
   }
 
   @Test
@@ -69,7 +69,7 @@ class ShareSessionsTest extends ShareFetchFixture {
     assertThat(next.errorOf(fetch(1).setMaxRecords(0))).isEqualTo(NONE);
     next.close();
     assertThat(deliveries.calls).containsExactly("release 0 of a", "release 3 of a");
-    assertThat(memory.used(FETCH_SESSIONS)).isZero();
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isZero();
   }
 
   @Test
@@ -105,11 +105,11 @@ class ShareSessionsTest extends ShareFetchFixture {
     int[] many = IntStream.range(0, 1_000).toArray();
     assertThat(connection.errorOf(fetch(0, many))).isEqualTo(SHARE_SESSION_LIMIT_REACHED);
     connection.open(0);
-    assertThat(memory.used(FETCH_SESSIONS)).isPositive();
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isPositive();
     assertThat(connection.errorOf(fetch(1, many))).isEqualTo(SHARE_SESSION_LIMIT_REACHED);
     assertThat(deliveries.calls).containsExactly("release 0 of a");
-    assertThat(memory.used(FETCH_SESSIONS)).isZero();
-    assertThat(memory.rejections(FETCH_SESSIONS)).isEqualTo(2);
+    assertThat(memory.of(FETCH_SESSIONS).usedBytes()).isZero();
+    assertThat(memory.of(FETCH_SESSIONS).rejections()).isEqualTo(2);
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.group.CopyOffsetsHandler;
@@ -18,13 +16,15 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.group.GroupSettings;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.SmallBudgets;
 import io.dure.mirror.admin.Mirrors;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Sources;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.ProducerActivity;
-import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -48,8 +48,7 @@ final class Brokers implements FaultyCluster.Listener {
     final SimNode sim;
     final Cluster view;
     final GroupShards groups;
-    final MemoryAccounts memory =
-        new MemoryAccounts(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.MIRRORS, MIRROR_BYTES));
+    final MemoryBudgets memory = SmallBudgets.of(Budget.MIRRORS, MIRROR_BYTES);
     final List<SimSourceLink> links = new ArrayList<>();
     final Mirrors mirrors;
     final ProduceHandler produce;
@@ -147,7 +146,7 @@ final class Brokers implements FaultyCluster.Listener {
   public void afterTurn(SimNode sim) {
     if (!sim.isDead()) {
       copies.inspect(sim);
-      long used = brokers.get(sim.id()).memory.used(MemoryShare.MIRRORS);
+      long used = brokers.get(sim.id()).memory.of(Budget.MIRRORS).usedBytes();
       Rules.require(
           used >= 0 && used <= MIRROR_BYTES,
           "memory stays within its share",

@@ -1,7 +1,7 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.MemoryShare;
 import io.dure.broker.request.InternalTopics;
+import io.dure.memory.Budget;
 import io.dure.metadata.MirrorImage;
 import io.dure.rpc.CopyProgress;
 import io.dure.runtime.partition.api.Partitions;
@@ -247,7 +247,7 @@ final class MirrorWorld {
             copies.mirror().isEmpty()
                 && brokers.running().stream()
                     .allMatch(it ->
-                        it.memory.used(MemoryShare.MIRRORS) == 0
+                        it.memory.of(Budget.MIRRORS).usedBytes() == 0
                             && it.links.stream().allMatch(SimSourceLink::isClosed)));
   }
 }

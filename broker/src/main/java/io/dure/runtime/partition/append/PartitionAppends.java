@@ -181,7 +181,7 @@ public final class PartitionAppends {
                   : WireError.NOT_ENOUGH_REPLICAS,
               "too few replicas are reachable to commit the batch"));
     }
-    if (!services.waitingBytes().allows(sizeBytes)) {
+    if (!services.waitingBytes().fitsOrIsEmpty(sizeBytes)) {
       return Optional.of(
           partition.rejected(
               WireError.REQUEST_TIMED_OUT, "too much data is already waiting to be committed"));

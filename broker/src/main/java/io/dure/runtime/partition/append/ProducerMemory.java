@@ -1,11 +1,11 @@
 package io.dure.runtime.partition.append;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryShare;
 import io.dure.log.producer.EvictableProducers;
 import io.dure.log.producer.ProducerTracker;
-import io.dure.runtime.loop.MemoryAccounts;
-import io.dure.runtime.loop.ShareReporter;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -15,11 +15,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Keeps the producer state of all replicas of the broker within its share of the heap. Each event
- * loop has one for its own replicas, and reads the use of the whole broker.
+ * Keeps the producer state of all replicas of the broker within its memory budget. Each event loop
+ * has one for its own replicas, and reads the use of the whole broker.
  *
  * <pre>
- *   up to 12/16 of the share   nothing is evicted or rejected
+ *   up to 12/16 of the budget     nothing is evicted or rejected
  *   above 12/16                producers that are idle for RETRY_WINDOW_MS are evicted, and new
  *                              ones are admitted at a rate that falls to zero at 15/16
  *   above 16/16                producers are evicted down to 14/16, however recent they are
@@ -40,13 +40,9 @@ public final class ProducerMemory implements ProducerTracker {
   /** The maximum time for which unused admissions accumulate. */
   private static final long BURST_MS = 5_000;
 
-  private static final String ADVICE =
-      "Idle producers are evicted, and new ones are delayed with NOT_ENOUGH_REPLICAS. Reuse"
-          + " producers instead of creating one for each record, or give the broker a larger heap.";
-
   private record Candidate(EvictableProducers table, long rank) {}
 
-  private final ShareReporter share;
+  private final MemoryBudget budget;
   private final Clock clock;
   private final int loops;
   private final Supplier<Stream<EvictableProducers>> tables;
@@ -63,11 +59,8 @@ public final class ProducerMemory implements ProducerTracker {
    * @param tables the producer state of this loop's open replicas
    */
   public ProducerMemory(
-      MemoryAccounts accounts,
-      Clock clock,
-      int loops,
-      Supplier<Stream<EvictableProducers>> tables) {
-    this.share = new ShareReporter(accounts, MemoryShare.PRODUCERS, clock, ADVICE);
+      MemoryBudgets budgets, Clock clock, int loops, Supplier<Stream<EvictableProducers>> tables) {
+    this.budget = budgets.of(Budget.PRODUCERS);
     this.clock = clock;
     this.loops = loops;
     this.tables = tables;
@@ -84,16 +77,16 @@ public final class ProducerMemory implements ProducerTracker {
   @Override
   public void onEntries(int added) {
     ownBytes += (long) added * ENTRY_BYTES;
-    share.add((long) added * ENTRY_BYTES);
+    budget.add((long) added * ENTRY_BYTES);
   }
 
   private long sixteenths(int count) {
-    return share.limitBytes() / 16 * count;
+    return budget.limitBytes() / 16 * count;
   }
 
   /** Returns whether new producers have to be admitted by {@link #admit}. */
   boolean isScarce() {
-    return share.usedBytes() >= sixteenths(12);
+    return budget.usedBytes() >= sixteenths(12);
   }
 
   /**
@@ -104,7 +97,7 @@ public final class ProducerMemory implements ProducerTracker {
    * @param replicas the number of replicas on this event loop
    */
   boolean admit(int entries, int replicas) {
-    if (share.usedBytes() >= sixteenths(15)) {
+    if (budget.usedBytes() >= sixteenths(15)) {
       return false;
     }
     if ((long) entries * ENTRY_BYTES * replicas * loops < sixteenths(1)) {
@@ -118,7 +111,7 @@ public final class ProducerMemory implements ProducerTracker {
   }
 
   void countRejection(String partition) {
-    share.countRejections(1, partition);
+    budget.countRejection(partition);
   }
 
   /** Counts the producers of a log that was just opened. */
@@ -130,11 +123,11 @@ public final class ProducerMemory implements ProducerTracker {
   }
 
   public void onTick(long nowMs) {
-    long room = Math.clamp(sixteenths(15) - share.usedBytes(), 0, sixteenths(3));
+    long room = Math.clamp(sixteenths(15) - budget.usedBytes(), 0, sixteenths(3));
     double perMs = (double) room / ENTRY_BYTES / RETRY_WINDOW_MS / loops;
     admissions = Math.min(admissions + perMs * (nowMs - tickedMs), Math.max(perMs * BURST_MS, 1));
     tickedMs = nowMs;
-    if (nowMs >= nextIdleCheckMs && share.usedBytes() > sixteenths(12)) {
+    if (nowMs >= nextIdleCheckMs && budget.usedBytes() > sixteenths(12)) {
       nextIdleCheckMs = nowMs + IDLE_CHECK_MS;
       long beforeMs = nowMs - RETRY_WINDOW_MS;
       evict(
@@ -150,19 +143,20 @@ public final class ProducerMemory implements ProducerTracker {
   }
 
   /**
-   * Evicts from the largest tables if the share is exceeded. The last activity of a producer loaded
-   * from a snapshot is unknown, so producers whose batches have old timestamps are evicted first.
+   * Evicts from the largest tables if the budget is exceeded. The last activity of a producer
+   * loaded from a snapshot is unknown, so producers whose batches have old timestamps are evicted
+   * first.
    */
   private void enforceLimit() {
     long target = sixteenths(14);
-    if (share.usedBytes() <= share.limitBytes() || ownBytes <= target / loops) {
+    if (!budget.isExceeded() || ownBytes <= target / loops) {
       return;
     }
     for (long timestampMs : List.of(clock.plausibleWallMs() - RETRY_WINDOW_MS, Long.MAX_VALUE)) {
       if (timestampMs == Long.MAX_VALUE
-          && share.usedBytes() > target
+          && budget.usedBytes() > target
           && ownBytes > target / loops) {
-        share.warn("producers that wrote recently, whose retries may now be duplicated");
+        budget.warn("producers that wrote recently, whose retries may now be duplicated");
       }
       evict(
           tables.get().filter(table -> table.entries() > 0),
@@ -171,7 +165,7 @@ public final class ProducerMemory implements ProducerTracker {
           target,
           target / loops);
     }
-    if (share.usedBytes() > share.limitBytes() && ownBytes > target / loops) {
+    if (budget.isExceeded() && ownBytes > target / loops) {
       nextForcedMs = clock.nowMs() + IDLE_CHECK_MS; // only open transactions are left
     }
   }
@@ -192,11 +186,11 @@ public final class ProducerMemory implements ProducerTracker {
       long ownTargetBytes) {
     var queue = new PriorityQueue<>(Comparator.comparingLong(Candidate::rank));
     from.forEach(table -> queue.add(new Candidate(table, rank.applyAsLong(table))));
-    while (share.usedBytes() > targetBytes && ownBytes > ownTargetBytes && !queue.isEmpty()) {
+    while (budget.usedBytes() > targetBytes && ownBytes > ownTargetBytes && !queue.isEmpty()) {
       EvictableProducers table = queue.remove().table();
       int evicted = evictPortion.applyAsInt(table);
       if (evicted > 0) {
-        share.countEvictions(evicted);
+        budget.countEvictions(evicted);
         queue.add(new Candidate(table, rank.applyAsLong(table)));
       }
     }

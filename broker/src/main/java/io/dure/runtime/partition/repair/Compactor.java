@@ -164,7 +164,7 @@ public final class Compactor {
     long committed = host.partition().highWatermark();
     long wallMs = context.clock().plausibleWallMs();
     // Every loop may be compacting at the same time.
-    int maxKeys = Compaction.maxKeys(context.memory().budget().heapBytes() / context.loopCount());
+    int maxKeys = Compaction.maxKeys(context.memory().heapBytes() / context.loopCount());
     tryRead(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
         .flatMap(begun -> begun)
         .ifPresent(compaction -> {

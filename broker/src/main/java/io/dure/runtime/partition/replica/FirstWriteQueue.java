@@ -1,6 +1,6 @@
 package io.dure.runtime.partition.replica;
 
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ final class FirstWriteQueue<R> {
 
   private final Loop loop;
   private final int batchSize;
-  private final ByteBudget budget;
+  private final MemoryBudget budget;
   private final SequencedMap<R, ArrayDeque<QueuedWrite>> waiting = new LinkedHashMap<>();
 
   /** The replicas in {@link #waiting} that go first. */
@@ -47,7 +47,7 @@ final class FirstWriteQueue<R> {
    * @param batchSize the number of first writes before the loop does other work
    * @param budget limits the queued bytes; a write that does not fit runs immediately
    */
-  FirstWriteQueue(Loop loop, int batchSize, ByteBudget budget) {
+  FirstWriteQueue(Loop loop, int batchSize, MemoryBudget budget) {
     this.loop = loop;
     this.batchSize = batchSize;
     this.budget = budget;
@@ -71,8 +71,8 @@ final class FirstWriteQueue<R> {
       write.run();
       return;
     }
-    boolean fits = budget.allows(sizeBytes);
-    budget.acquire(sizeBytes);
+    boolean fits = budget.fitsOrIsEmpty(sizeBytes);
+    budget.add(sizeBytes);
     waiting
         .computeIfAbsent(replica, _ -> new ArrayDeque<>(2))
         .add(new QueuedWrite(sizeBytes, write));

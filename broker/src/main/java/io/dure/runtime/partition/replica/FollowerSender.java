@@ -135,7 +135,7 @@ final class FollowerSender {
   }
 
   private long maxQueuedBytes() {
-    return Math.clamp(context.memory().budget().heapBytes() / 32, CATCH_UP_BYTES, MAX_QUEUED_BYTES);
+    return Math.clamp(context.memory().heapBytes() / 32, CATCH_UP_BYTES, MAX_QUEUED_BYTES);
   }
 
   private long startOffset() {

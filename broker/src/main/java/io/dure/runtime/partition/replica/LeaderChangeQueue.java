@@ -1,6 +1,6 @@
 package io.dure.runtime.partition.replica;
 
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import java.util.ArrayDeque;
 
 /**
@@ -20,12 +20,12 @@ public final class LeaderChangeQueue {
 
   private record QueuedWrite(int sizeBytes, Runnable write) {}
 
-  private final ByteBudget budget;
+  private final MemoryBudget budget;
   private final ArrayDeque<QueuedWrite> queued = new ArrayDeque<>(0);
   private long sinceMs = NONE;
   private boolean deposed;
 
-  LeaderChangeQueue(ByteBudget budget) {
+  LeaderChangeQueue(MemoryBudget budget) {
     this.budget = budget;
   }
 
@@ -64,10 +64,10 @@ public final class LeaderChangeQueue {
 
   /** Queues {@code write}. Returns false without queuing if the caller must run it now. */
   boolean tryEnqueue(int sizeBytes, Runnable write) {
-    if (!isInProgress() || !budget.allows(sizeBytes)) {
+    if (!isInProgress() || !budget.fitsOrIsEmpty(sizeBytes)) {
       return false;
     }
-    budget.acquire(sizeBytes);
+    budget.add(sizeBytes);
     queued.add(new QueuedWrite(sizeBytes, write));
     return true;
   }

@@ -3,7 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.Clock;
 import io.dure.base.Identity;
 import io.dure.base.Latencies;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import java.util.ArrayDeque;
@@ -15,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * The appends of one partition that are in the leader's log but not yet committed, ordered by end
- * offset. A {@link ByteBudget} limits their size. Accessed only from the partition's event loop.
+ * offset. A {@link MemoryBudget} limits their size. Accessed only from the partition's event loop.
  */
 public final class PendingAppends {
   /**
@@ -35,7 +35,7 @@ public final class PendingAppends {
     }
   }
 
-  private final ByteBudget budget;
+  private final MemoryBudget budget;
   private final Latencies commits;
   private final Clock clock;
   // A duplicate batch may wait for a lower end offset than newer appends, so duplicates have a
@@ -48,14 +48,14 @@ public final class PendingAppends {
    *
    * @param commits records the latency from {@code sinceNs} to the commit
    */
-  public PendingAppends(ByteBudget budget, Latencies commits, Clock clock) {
+  public PendingAppends(MemoryBudget budget, Latencies commits, Clock clock) {
     this.budget = budget;
     this.commits = commits;
     this.clock = clock;
   }
 
   public void add(PendingAppend waiting) {
-    budget.acquire(waiting.sizeBytes());
+    budget.add(waiting.sizeBytes());
     appended.add(waiting);
   }
 

@@ -2,7 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.Clock;
 import io.dure.base.Latencies;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.wire.WireError;
 
@@ -34,7 +34,7 @@ public final class PendingClientRequests {
    * @param commits records the append-to-commit latency
    */
   PendingClientRequests(
-      PartitionView partition, ByteBudget budget, Latencies commits, Clock clock) {
+      PartitionView partition, MemoryBudget budget, Latencies commits, Clock clock) {
     this.partition = partition;
     this.appends = new PendingAppends(budget, commits, clock);
     this.leaderChange = new LeaderChangeQueue(budget);

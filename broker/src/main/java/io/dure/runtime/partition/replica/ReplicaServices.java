@@ -2,12 +2,12 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.host.ReplicationThrottle;
-import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.peer.BrokerRequests;
@@ -30,7 +30,7 @@ public final class ReplicaServices {
   private final ReplicaSettings replicaSettings;
   private final BrokerRequests brokerRequests;
   private final Supplier<ClusterImage> appliedImage;
-  private final ByteBudget waitingBytes;
+  private final MemoryBudget waitingBytes;
   private final FirstWriteQueue<ReplicaHost> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
 
@@ -56,10 +56,12 @@ public final class ReplicaServices {
     this.replicaSettings = replicaSettings;
     this.brokerRequests = brokerRequests;
     this.appliedImage = appliedImage;
-    this.waitingBytes = new ByteBudget(context.settings().waitingBytes());
+    this.waitingBytes = new MemoryBudget(context.settings().waitingBytes());
     this.firstWrites =
         new FirstWriteQueue<>(
-            context.loop(), context.settings().openBatchSize(), new ByteBudget(FIRST_WRITE_BYTES));
+            context.loop(),
+            context.settings().openBatchSize(),
+            new MemoryBudget(FIRST_WRITE_BYTES));
   }
 
   public LoopContext context() {
@@ -75,7 +77,7 @@ public final class ReplicaServices {
   }
 
   /** Returns the budget for all appends waiting to be committed. */
-  public ByteBudget waitingBytes() {
+  public MemoryBudget waitingBytes() {
     return waitingBytes;
   }
 

@@ -3,15 +3,15 @@ package io.dure.runtime.partition.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
-import io.dure.base.MemoryBudget;
-import io.dure.base.MemoryShare;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerTable;
 import io.dure.log.producer.ProducerTracker;
-import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.memory.SmallBudgets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,10 +28,8 @@ class ProducerMemoryTest {
   private static final int ENTRIES = 1_600;
   private static final long WALL_MS = 1_700_000_000_000L;
 
-  private final MemoryAccounts accounts =
-      new MemoryAccounts(
-          MemoryBudget.ofHeap(1L << 30)
-              .with(MemoryShare.PRODUCERS, (long) ENTRIES * ProducerMemory.ENTRY_BYTES));
+  private final MemoryBudgets accounts =
+      SmallBudgets.of(Budget.PRODUCERS, (long) ENTRIES * ProducerMemory.ENTRY_BYTES);
   private final List<PackedProducers> tables = new ArrayList<>();
   private long nowMs = 1_000;
   private long nextOffset;
@@ -97,7 +95,7 @@ class ProducerMemoryTest {
   }
 
   private long usedEntries() {
-    return accounts.used(MemoryShare.PRODUCERS) / ProducerMemory.ENTRY_BYTES;
+    return accounts.of(Budget.PRODUCERS).usedBytes() / ProducerMemory.ENTRY_BYTES;
   }
 
   @Test
@@ -119,8 +117,8 @@ class ProducerMemoryTest {
       assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
     }
 
-    assertThat(accounts.rejections(MemoryShare.PRODUCERS)).isPositive();
-    assertThat(accounts.evictions(MemoryShare.PRODUCERS)).isPositive();
+    assertThat(accounts.of(Budget.PRODUCERS).rejections()).isPositive();
+    assertThat(accounts.of(Budget.PRODUCERS).evictions()).isPositive();
     assertThat(produce(quiet, id, 0)).isTrue();
     assertThat(produce(flooded, id, 0)).isTrue();
   }

@@ -2,7 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import java.util.ArrayDeque;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FirstWriteQueueTest {
   private final ArrayDeque<Runnable> timers = new ArrayDeque<>();
-  private final ByteBudget budget = new ByteBudget(100);
+  private final MemoryBudget budget = new MemoryBudget(100);
   private final List<String> written = new ArrayList<>();
   private final FirstWriteQueue<Character> queue = new FirstWriteQueue<>(new Timers(), 2, budget);
 

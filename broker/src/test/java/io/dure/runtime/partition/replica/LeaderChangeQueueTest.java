@@ -6,7 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -154,7 +154,7 @@ class LeaderChangeQueueTest {
 
   @Test
   void queuedWritesAreBoundedAndRetriedInOrder() {
-    var waitingForLeader = new LeaderChangeQueue(new ByteBudget(100));
+    var waitingForLeader = new LeaderChangeQueue(new MemoryBudget(100));
     List<String> retried = new ArrayList<>();
     assertThat(waitingForLeader.tryEnqueue(10, () -> retried.add("too early"))).isFalse();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
 import io.dure.base.Latencies;
-import io.dure.runtime.loop.ByteBudget;
+import io.dure.memory.MemoryBudget;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class PendingClientRequestsTest {
               return new AppendOutcome.Rejected(error, reason, Optional.empty());
             }
           },
-          new ByteBudget(1_000),
+          new MemoryBudget(1_000),
           new Latencies(),
           new StoppedClock());
 

@@ -1,0 +1,52 @@
+package io.dure.memory;
+
+import java.util.Locale;
+
+/** The memory budgets of a broker, each with its percentage of the heap. */
+public enum Budget {
+  /** Requests that are being read or processed. */
+  REQUESTS(15, false, "Send fewer or smaller requests at a time"),
+  /** Responses that clients have not read yet. */
+  RESPONSES(4, false, "Request less data at a time"),
+  /** The sequence numbers of idempotent and transactional producers, in all partitions. */
+  PRODUCERS(9, true, "Reuse producers instead of creating one for each record"),
+  /** Consumer groups and share groups, with their members, offsets and stored delivery state. */
+  GROUPS(30, true, "Delete unused groups (dure group delete)"),
+  /** The share-partitions of which this broker is the leader, and their pending records. */
+  QUEUES(6, true, "Use fewer share groups or partitions, add brokers"),
+  /** Transactional IDs and their transactions. */
+  TRANSACTIONS(4, true, "Reuse transactional IDs, lower transactional.id.expiration.ms"),
+  /** Incremental fetch sessions and share sessions. */
+  FETCH_SESSIONS(3, true, "Close unused consumers"),
+  /** Records that were fetched from the source of a mirror and are not yet committed. */
+  MIRRORS(4, false, "Run fewer mirrors at a time"),
+  /** Responses that are being received from the sources of mirrors. */
+  MIRROR_BUFFERS(2, false, "Run fewer mirrors at a time"),
+  /** Records that the console reads and decodes. */
+  CONSOLE(4, false, "Read fewer records in the console at a time"),
+  /** Topics, configurations, ACLs, users and quotas. */
+  METADATA(12, true, "Delete unused topics, configurations, ACLs, users or quotas");
+
+  final int percent;
+
+  /** Whether the budget holds long-lived state, as opposed to buffers that are soon released. */
+  final boolean isState;
+
+  private final String advice;
+
+  Budget(int percent, boolean isState, String advice) {
+    this.percent = percent;
+    this.isState = isState;
+    this.advice = advice;
+  }
+
+  /** Returns what an operator can do if the budget is exhausted. */
+  public String advice() {
+    return advice + ", or increase the heap size of all brokers (docs/sizing.md).";
+  }
+
+  /** Returns the name used in metrics and messages, such as {@code fetch_sessions}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
