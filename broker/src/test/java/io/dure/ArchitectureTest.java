@@ -180,7 +180,7 @@ class ArchitectureTest {
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
     allowedDependencies.put("broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime", "doctor")));
-    allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime")));
+    allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
     BiConsumer<String, String> feature =
         (name, uses) ->
             allowedDependencies.put(
@@ -193,7 +193,7 @@ class ArchitectureTest {
     feature.accept(
         "share.api",
         "share.core share.host group broker.admin broker.audit broker.coordinator broker.fetch broker.group");
-    allowedDependencies.put("mirror.link", union(DATA, Set.of("mirror.core", "net.login")));
+    allowedDependencies.put("mirror.link", union(DATA, Set.of("client")));
     String source = "mirror.core mirror.link mirror.source ";
     feature.accept("mirror.source", source);
     feature.accept("mirror.check", source);
@@ -207,7 +207,8 @@ class ArchitectureTest {
     // implements.
     allowedDependencies.put("doctor", Set.of("base"));
     allowedDependencies.put("admin", Set.of("base", "security", "rpc"));
-    allowedDependencies.put("schema", Set.of("base"));
+    allowedDependencies.put("client", Set.of("base", "wire"));
+    allowedDependencies.put("schema", Set.of("base", "client"));
     allowedDependencies.put("pki", Set.of());
     allowedDependencies.put("config", Set.of("base"));
     allowedDependencies.put(
@@ -219,13 +220,14 @@ class ArchitectureTest {
             PROTOCOL,
             SHELL,
             FEATURES,
-            Set.of("config", "console", "doctor", "pki", "schema")));
+            Set.of("client", "config", "console", "doctor", "pki", "schema")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",
         Set.of(
             "base",
             "admin",
+            "client",
             "codec",
             "wire",
             "rpc",

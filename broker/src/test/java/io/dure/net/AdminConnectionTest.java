@@ -3,10 +3,10 @@ package io.dure.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.client.KafkaExchange;
 import io.dure.codec.Schema;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.ClientCall;
-import io.dure.wire.KafkaExchange;
 import io.dure.wire.Request;
 import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;

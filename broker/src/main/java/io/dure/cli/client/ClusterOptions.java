@@ -7,7 +7,6 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Milliseconds;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.ConfigException;
-import io.dure.config.file.ClientSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.dure.cli.client;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.client.KafkaExchange;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Reachability;
-import io.dure.wire.KafkaExchange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;

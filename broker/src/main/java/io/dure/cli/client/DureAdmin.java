@@ -1,10 +1,10 @@
 package io.dure.cli.client;
 
+import io.dure.client.KafkaExchange;
 import io.dure.codec.Schema;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RequestCodec;
 import io.dure.wire.AdminFrame;
-import io.dure.wire.KafkaExchange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

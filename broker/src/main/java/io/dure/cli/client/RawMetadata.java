@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import io.dure.wire.KafkaExchange;
+import io.dure.client.KafkaExchange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.dure.cli.demo;
 
-import io.dure.wire.KafkaExchange;
+import io.dure.client.KafkaExchange;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

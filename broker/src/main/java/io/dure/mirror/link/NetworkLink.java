@@ -3,7 +3,6 @@ package io.dure.mirror.link;
 import io.dure.base.Endpoint;
 import io.dure.base.ErrorText;
 import io.dure.base.MirrorSource;
-import io.dure.mirror.core.SourceSettings;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.ArrayList;

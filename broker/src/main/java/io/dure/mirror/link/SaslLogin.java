@@ -1,6 +1,5 @@
 package io.dure.mirror.link;
 
-import io.dure.mirror.core.SourceLogin;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.Map;

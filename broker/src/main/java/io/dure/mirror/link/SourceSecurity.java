@@ -2,8 +2,6 @@ package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
 import io.dure.base.MirrorSource;
-import io.dure.mirror.core.SourceLogin;
-import io.dure.mirror.core.SourceSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

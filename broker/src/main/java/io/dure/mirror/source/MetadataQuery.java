@@ -2,8 +2,8 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.request.Ids;
-import io.dure.mirror.core.SourceSettings;
 import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.link.SourceSettings;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.request.CompletionCounter;
-import io.dure.mirror.core.SourceSettings;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.link.SourceSettings;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.dure.server.config;
 
+import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
-import io.dure.config.file.ClientSettings;
 import io.dure.net.login.Mechanism;
 import java.net.URI;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import javax.security.auth.login.Configuration;
 /** Reads a listener's users from the {@code KafkaServer} section of a JAAS file. */
 final class JaasFile {
   /** The setting that specifies the file. It has the same name as the Java system property. */
-  static final String KEY = ClientSettings.JAAS_FILE;
+  static final String KEY = JaasEntry.FILE_PROPERTY;
 
   private static final String SECTION = "KafkaServer";
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.MirrorSource;
-import io.dure.mirror.core.SourceSettings;
+import io.dure.mirror.link.SourceSettings;
 import io.dure.pki.TestCertificates;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package io.dure.config.file;
+package io.dure.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

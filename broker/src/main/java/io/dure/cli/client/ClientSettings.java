@@ -1,6 +1,9 @@
-package io.dure.config.file;
+package io.dure.cli.client;
 
+import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
+import io.dure.config.file.SettingValues;
+import io.dure.config.file.SettingsFile;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.KafkaException;
@@ -12,9 +15,6 @@ import org.apache.kafka.common.security.JaasContext;
  * only as a timeout or without naming the setting.
  */
 public final class ClientSettings {
-  /** The system property that specifies a JAAS file. */
-  public static final String JAAS_FILE = "java.security.auth.login.config";
-
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";
   private static final String JAAS = "sasl.jaas.config";
@@ -56,7 +56,7 @@ public final class ClientSettings {
     String jaas = settings.getOrDefault(JAAS, "");
     if (!jaas.isEmpty()) {
       checkJaas(jaas);
-    } else if (settings.containsKey(JAAS) || System.getProperty(JAAS_FILE) == null) {
+    } else if (settings.containsKey(JAAS) || System.getProperty(JaasEntry.FILE_PROPERTY) == null) {
       throw new ConfigException(
           "%s=%s requires %s, such as: %s".formatted(PROTOCOL, protocol, JAAS, JAAS_FORM));
     }

@@ -1,5 +1,6 @@
-package io.dure.wire;
+package io.dure.client;
 
+import io.dure.wire.RequestFrame;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,6 +1,7 @@
-package io.dure.mirror.core;
+package io.dure.mirror.link;
 
 import io.dure.base.PrintableText;
+import io.dure.client.JaasEntry;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.dure.mirror.core;
+package io.dure.client;
 
 import java.util.Map;
 import java.util.Optional;
@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The single login module of a {@code sasl.jaas.config}. The module is never loaded. */
-record JaasEntry(String module, Map<String, String> options) {
+public record JaasEntry(String module, Map<String, String> options) {
+  /** The system property that specifies a JAAS file. */
+  public static final String FILE_PROPERTY = "java.security.auth.login.config";
+
   private static final Pattern HEAD =
       Pattern.compile("\\s*+([\\w.$]++)\\s++(?i:required|requisite|sufficient|optional)\\b");
   private static final Pattern OPTION =
@@ -17,7 +20,7 @@ record JaasEntry(String module, Map<String, String> options) {
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-3][0-7]{2}|[0-7]{1,2}|.)");
 
   /** Returns the entry, or empty if the text is malformed. */
-  static Optional<JaasEntry> parse(String text) {
+  public static Optional<JaasEntry> parse(String text) {
     Matcher head = HEAD.matcher(text);
     if (!head.lookingAt()) {
       return Optional.empty();

@@ -1,4 +1,4 @@
-package io.dure.mirror.core;
+package io.dure.mirror.link;
 
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-package io.dure.mirror.core;
+package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
 import io.dure.base.MirrorSource;
