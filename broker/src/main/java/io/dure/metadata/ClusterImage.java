@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
+import io.dure.config.Feature;
 import io.dure.security.AclSet;
 import java.util.AbstractCollection;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.dure.metadata;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.wire.WireError;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package io.dure.metadata;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

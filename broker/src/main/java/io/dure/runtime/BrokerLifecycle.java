@@ -1,9 +1,9 @@
 package io.dure.runtime;
 
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.Feature;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.peer.PeerMessage;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
-import io.dure.metadata.Feature;
+import io.dure.config.Feature;
 import io.dure.metadata.ImageSnapshot;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.metadata.MetadataRecovery;

@@ -10,6 +10,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

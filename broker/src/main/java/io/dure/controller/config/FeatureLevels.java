@@ -1,13 +1,13 @@
 package io.dure.controller.config;
 
 import io.dure.base.FeatureRange;
+import io.dure.config.Feature;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.Feature;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;

@@ -1,10 +1,10 @@
 package io.dure.controller.security;
 
+import io.dure.config.Feature;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.Feature;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;

@@ -1,11 +1,11 @@
 package io.dure.runtime.settings;
 
+import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.Feature;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 

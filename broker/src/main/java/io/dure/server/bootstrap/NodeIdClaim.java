@@ -4,7 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.ErrorText;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
-import io.dure.metadata.Feature;
+import io.dure.config.Feature;
 import io.dure.net.BrokerSecurity;
 import io.dure.wire.PeerHello;
 import java.io.EOFException;

@@ -3,13 +3,13 @@ package io.dure.controller.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import io.dure.config.GroupKeys;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.Feature;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;

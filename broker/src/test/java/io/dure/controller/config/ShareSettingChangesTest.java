@@ -2,6 +2,7 @@ package io.dure.controller.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.config.Feature;
 import io.dure.config.GroupKeys;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
@@ -10,7 +11,6 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.Feature;
 import io.dure.server.config.Config;
 import io.dure.wire.WireError;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.dure.controller.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.metadata.Feature;
 import io.dure.metadata.ImageSnapshot;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;

@@ -3,10 +3,10 @@ package io.dure.controller.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.FeatureRange;
+import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;

@@ -3,6 +3,7 @@ package io.dure.controller.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import io.dure.controller.Controller;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
@@ -11,7 +12,6 @@ import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicImage;

@@ -1,4 +1,4 @@
-package io.dure.metadata;
+package io.dure.config;
 
 import io.dure.base.FeatureRange;
 import java.util.Arrays;
@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Kafka's features, which tell clients what a cluster supports, with the levels that this release
  * supports. The controller decides the finalized level of each feature and stores it in the
- * metadata log ({@link ClusterImage#features}); 0 means that the feature is disabled.
+ * metadata log ({@code ClusterImage#features}); 0 means that the feature is disabled.
  */
 @SuppressWarnings("ImmutableEnumChecker") // FeatureRange is an immutable record
 public enum Feature {
@@ -36,12 +36,12 @@ public enum Feature {
   /**
    * Specific to Dure. 1: the metadata log may contain ACLs, credentials and quotas. The level is
    * raised automatically with the first of them, so that a cluster that uses none remains readable
-   * by earlier releases. 2: also ACLs for networks and records of join tokens ({@link
+   * by earlier releases. 2: also ACLs for networks and records of join tokens ({@code
    * FeatureLevel}).
    */
   SECURITY_VERSION("dure.security.version", 0, 2),
   /**
-   * Specific to Dure. 1: replicas may acknowledge records before they are flushed ({@link
+   * Specific to Dure. 1: replicas may acknowledge records before they are flushed ({@code
    * FeatureLevel}). The level is raised automatically when this is first configured.
    */
   DURABILITY_VERSION("dure.durability.version", 0, 1),
