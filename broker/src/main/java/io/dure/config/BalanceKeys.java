@@ -56,6 +56,7 @@ public final class BalanceKeys {
   public static final Setting<List<String>> LEADER_RACKS =
       KEYS.broker("leader.racks", LIST)
           .with(RUNTIME_ONLY, CLUSTER_WIDE)
+          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The racks in which partitions are led, most preferred first. A partition is led in"
                   + " the first of these racks that has an in-sync replica, and in an unlisted rack"

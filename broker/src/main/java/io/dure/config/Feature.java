@@ -9,6 +9,9 @@ import java.util.Optional;
  * Kafka's features, which tell clients what a cluster supports, with the levels that this release
  * supports. The controller decides the finalized level of each feature and stores it in the
  * metadata log ({@code ClusterImage#features}); 0 means that the feature is disabled.
+ *
+ * <p>The features that are specific to Dure are closed. Every new format gets a level of {@link
+ * #DURE_VERSION}.
  */
 @SuppressWarnings("ImmutableEnumChecker") // FeatureRange is an immutable record
 public enum Feature {
@@ -62,7 +65,14 @@ public enum Feature {
    * Specific to Dure. 1: the metadata log may contain mirrors. The level is raised automatically
    * with the first mirror.
    */
-  MIRROR_VERSION("dure.mirror.version", 0, 1);
+  MIRROR_VERSION("dure.mirror.version", 0, 1),
+
+  /**
+   * Specific to Dure: one level for each release that stores something that its predecessor cannot
+   * read. 1: release 0.2.0. New clusters start at the highest level; an operator raises it to
+   * finalize an upgrade.
+   */
+  DURE_VERSION("dure.version", 0, 1);
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();
@@ -98,20 +108,26 @@ public enum Feature {
 
   /** Returns the initial level of a new cluster. */
   public int initial() {
-    return this == SECURITY_VERSION || this == DURABILITY_VERSION || this == MIRROR_VERSION
-        ? 0
-        : max();
+    return isRaisedOnFirstUse() ? 0 : max();
   }
 
   /**
-   * Returns whether the level may be lowered. Data written under {@link #SECURITY_VERSION}, {@link
-   * #STORAGE_VERSION} and {@link #RESTORE_VERSION} remains on disk, and earlier releases cannot
-   * read it.
+   * Returns whether the controller raises the level when a record requires it. Otherwise only an
+   * operator does.
+   */
+  public boolean isRaisedOnFirstUse() {
+    return this == SECURITY_VERSION || this == DURABILITY_VERSION || this == MIRROR_VERSION;
+  }
+
+  /**
+   * Returns whether the level may be lowered. It may not if data that was written under it remains
+   * on disk, and earlier releases cannot read it.
    */
   public boolean isDowngradable() {
-    return this != SECURITY_VERSION
-        && this != STORAGE_VERSION
-        && this != RESTORE_VERSION
-        && this != MIRROR_VERSION;
+    return switch (this) {
+      case SECURITY_VERSION, STORAGE_VERSION, RESTORE_VERSION, MIRROR_VERSION, DURE_VERSION ->
+          false;
+      default -> true;
+    };
   }
 }

@@ -60,6 +60,7 @@ public final class NetworkKeys {
                   + " of the process (ulimit -n).");
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       KEYS.broker("max.connections.per.ip", int32(0), Integer.MAX_VALUE)
+          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The maximum number of concurrent client connections from one IP address. Further"
                   + " connections are closed. Can be 0 only if there are overrides. Connections"
@@ -69,6 +70,7 @@ public final class NetworkKeys {
               "max.connections.per.ip.overrides",
               new ValueType<>(
                   ValueType.Code.STRING, "a list of HOST:COUNT", NetworkKeys::hostLimits))
+          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The limits that replace max.connections.per.ip for individual IP addresses or host"
                   + " names, for example gateway:1000,127.0.0.1:200. Host names are resolved at"
@@ -76,6 +78,7 @@ public final class NetworkKeys {
   public static final Setting<Integer> CONNECTION_RATE =
       KEYS.broker("max.connection.creation.rate", int32(0), Integer.MAX_VALUE)
           .with(Setting.Trait.PER_LISTENER)
+          .requires(Feature.DURE_VERSION, 1)
           .text(
               "The maximum number of new client connections per second. Further connections are"
                   + " delayed. With the prefix listener.name.NAME., the setting is an additional"

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A group of related settings, in declaration order. A class declares them in its static
@@ -78,6 +79,7 @@ public final class Section {
     private final String defaultValue;
     private final Set<Setting.Trait> traits = EnumSet.noneOf(Setting.Trait.class);
     private Optional<String> noEffect = Optional.empty();
+    private Optional<Setting.Gate<T>> gate = Optional.empty();
     private Optional<String> synonymKey = Optional.empty();
     private Optional<String> synonymText = Optional.empty();
     private Optional<Setting<T>> synonym = Optional.empty();
@@ -92,6 +94,16 @@ public final class Section {
     /** Adds traits. They also apply to the broker synonym of a topic setting. */
     Builder<T> with(Setting.Trait... more) {
       Collections.addAll(traits, more);
+      return this;
+    }
+
+    /** Declares the feature level that is needed to set the setting or its synonym at runtime. */
+    Builder<T> requires(Feature feature, int level) {
+      return requires(feature, level, _ -> true);
+    }
+
+    Builder<T> requires(Feature feature, int level, Predicate<T> values) {
+      gate = Optional.of(new Setting.Gate<>(feature, level, values));
       return this;
     }
 
@@ -124,6 +136,7 @@ public final class Section {
         var broker = new Builder<>(synonymKey.get(), Scope.BROKER, type, defaultValue);
         broker.traits.addAll(traits);
         broker.noEffect = noEffect;
+        broker.gate = gate;
         if (synonymText.isEmpty()) {
           broker.traits.add(Setting.Trait.DERIVED);
         }
@@ -135,7 +148,7 @@ public final class Section {
       }
       var setting =
           new Setting<>(
-              key, scope, type, defaultValue, text, noEffect, synonym, Set.copyOf(traits));
+              key, scope, type, defaultValue, text, noEffect, synonym, gate, Set.copyOf(traits));
       settings.add(setting);
       return setting;
     }

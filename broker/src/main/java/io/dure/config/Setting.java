@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A setting, which is also the typed key for reading its value. It is declared by a {@link
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param noEffect the reason why the setting has no effect, if it is accepted only for
  *     compatibility with Kafka
  * @param synonym the broker setting whose value applies if a topic or group has no override
+ * @param gate the feature level that the cluster needs before it stores the setting
  */
 public record Setting<T>(
     String key,
@@ -25,6 +27,7 @@ public record Setting<T>(
     String text,
     Optional<String> noEffect,
     Optional<Setting<T>> synonym,
+    Optional<Gate<T>> gate,
     Set<Trait> traits) {
   /** The start of the key of a setting for one listener, {@code listener.name.NAME.KEY}. */
   public static final String LISTENER_PREFIX = "listener.name.";
@@ -44,8 +47,18 @@ public record Setting<T>(
     /** An undocumented topic or group setting, which DescribeConfigs omits unless it is set. */
     INTERNAL,
     /** A broker synonym without a separate description. It is not listed in the help. */
-    DERIVED
+    DERIVED,
+    /**
+     * A topic setting that decides which records are kept or accepted. A mirror copies it even if
+     * the source uses its default, because the default of this cluster may differ.
+     */
+    MIRRORED,
+    /** A topic setting that a mirror copies if the source's topic overrides it. */
+    MIRRORED_IF_SET
   }
+
+  /** A level of a feature, and the values of a setting that require it. */
+  public record Gate<T>(Feature feature, int level, Predicate<T> values) {}
 
   /** A source of the values of settings, such as a node's startup configuration. */
   public interface Values {
@@ -54,6 +67,11 @@ public record Setting<T>(
 
   public boolean is(Trait trait) {
     return traits.contains(trait);
+  }
+
+  /** Returns the gate that applies to a value; empty if every release can store the value. */
+  public Optional<Gate<T>> gateOf(String value) {
+    return gate.filter(it -> type.stored(value).map(it.values()::test).orElse(true));
   }
 
   /** Returns the warning for a user who changes this setting, or empty if it has an effect. */
@@ -69,7 +87,8 @@ public record Setting<T>(
   /** Returns the variant of this setting for one listener. */
   public Setting<T> forListener(String listener) {
     String prefixed = LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + "." + key;
-    return new Setting<>(prefixed, scope, type, defaultValue, text, noEffect, synonym, traits);
+    return new Setting<>(
+        prefixed, scope, type, defaultValue, text, noEffect, synonym, gate, traits);
   }
 
   /** Parses and validates a startup value. */

@@ -62,7 +62,7 @@ public final class ShareGroupKeys {
   }
 
   public static final Setting<String> OFFSET_RESET =
-      KEYS.group(
+      declare(
               OFFSET_RESET_KEY,
               new ValueType<>(
                   ValueType.Code.STRING,
@@ -71,7 +71,7 @@ public final class ShareGroupKeys {
               LATEST)
           .text("The position at which the group starts in a partition that it has not consumed.");
   public static final Setting<String> ISOLATION_LEVEL =
-      KEYS.group(
+      declare(
               "share.isolation.level",
               oneOf(READ_COMMITTED, "read_uncommitted"),
               "read_uncommitted")
@@ -89,24 +89,25 @@ public final class ShareGroupKeys {
   public static final Limited MAX_LOCKS =
       limited("share.partition.max.record.locks", int32(100), ShareKeys.MAX_LOCKS);
   public static final Setting<Boolean> RENEWAL =
-      KEYS.group("share.renew.acknowledge.enable", BOOLEAN, "true")
+      declare("share.renew.acknowledge.enable", BOOLEAN, "true")
           .text("Allows members to renew the locks of their records.");
   public static final Setting<Long> RETRY_DELAY_MS =
-      KEYS.group("share.retry.delay.ms", DELAY, "0")
+      declare("share.retry.delay.ms", DELAY, "0")
           .text(
               "The time that a record waits after it is released or its lock expires. The delay"
                   + " doubles with each further attempt. Must not exceed"
                   + " share.retry.delay.max.ms.");
   public static final Setting<Long> RETRY_DELAY_MAX_MS =
-      KEYS.group("share.retry.delay.max.ms", DELAY, "900000")
+      declare("share.retry.delay.max.ms", DELAY, "900000")
           .text("The maximum time that a record waits between two delivery attempts.");
   public static final Setting<String> ORDERING =
-      KEYS.group("share.ordering", oneOf("none", BY_KEY), "none")
+      declare("share.ordering", oneOf("none", BY_KEY), "none")
           .text(
               "With key, a record is delivered only after all earlier records with its key in"
                   + " the partition are acknowledged or archived.");
   public static final Setting<String> DEAD_LETTER_TOPIC =
       KEYS.group("errors.deadletterqueue.topic.name", string("a topic name"), "")
+          .requires(Feature.SHARE_VERSION, 2)
           .text(
               "The topic for records that are rejected or reach the delivery limit. Its name"
                   + " must start with the brokers' errors.deadletterqueue.topic.name.prefix, and"
@@ -114,6 +115,7 @@ public final class ShareGroupKeys {
                   + " letters are written.");
   public static final Setting<Boolean> DEAD_LETTER_COPY =
       KEYS.group("errors.deadletterqueue.copy.record.enable", BOOLEAN, "false")
+          .requires(Feature.SHARE_VERSION, 2)
           .text("Copies the key, value and headers of a record into its dead letter.");
 
   private static final List<Limited> LIMITED =
@@ -126,18 +128,24 @@ public final class ShareGroupKeys {
           limited("share.assignment.interval.ms", int32(0), ShareKeys.ASSIGNMENT_INTERVAL_MS));
 
   static {
-    KEYS.group("share.assignor.offload.enable", BOOLEAN, "true")
+    declare("share.assignor.offload.enable", BOOLEAN, "true")
         .with(INTERNAL)
         .withoutEffect("every member is assigned all partitions of its topics");
   }
 
   private ShareGroupKeys() {}
 
+  private static <T> Section.Builder<T> declare(String key, ValueType<T> type, String standard) {
+    return KEYS.group(key, type, standard).requires(Feature.SHARE_VERSION, 1);
+  }
+
   private static Limited limited(String key, ValueType<Integer> type, ShareKeys.Bounded brokers) {
     String text =
         "%s Must be between the brokers' %s and %s."
             .formatted(brokers.standard().text(), brokers.min().key(), brokers.max().key());
-    return new Limited(KEYS.group(key, type, brokers.standard()).text(text), brokers);
+    return new Limited(
+        KEYS.group(key, type, brokers.standard()).requires(Feature.SHARE_VERSION, 1).text(text),
+        brokers);
   }
 
   private static String offsetReset(String text) throws InvalidValue {

@@ -69,10 +69,12 @@ public final class ShareKeys {
   public static final Setting<String> DEAD_LETTER_PREFIX =
       KEYS.broker("errors.deadletterqueue.topic.name.prefix", string("any string"), "dlq.")
           .with(CLUSTER_WIDE)
+          .requires(Feature.SHARE_VERSION, 2)
           .text("The required prefix of dead-letter topics. If empty, any name is allowed.");
   public static final Setting<Boolean> DEAD_LETTER_AUTO_CREATE =
       KEYS.broker("errors.deadletterqueue.auto.create.topics.enable", BOOLEAN, "false")
           .with(CLUSTER_WIDE)
+          .requires(Feature.SHARE_VERSION, 2)
           .text("Enables the creation of a missing dead-letter topic with its first dead letter.");
 
   public static final List<Bounded> BOUNDED =

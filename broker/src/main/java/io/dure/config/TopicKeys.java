@@ -2,6 +2,8 @@ package io.dure.config;
 
 import static io.dure.config.Setting.Trait.CLUSTER_WIDE;
 import static io.dure.config.Setting.Trait.INTERNAL;
+import static io.dure.config.Setting.Trait.MIRRORED;
+import static io.dure.config.Setting.Trait.MIRRORED_IF_SET;
 import static io.dure.config.ValueType.BOOLEAN;
 import static io.dure.config.ValueType.LIST;
 import static io.dure.config.ValueType.RATIO;
@@ -35,42 +37,52 @@ public final class TopicKeys {
 
   public static final Setting<List<String>> CLEANUP_POLICY =
       KEYS.topic("cleanup.policy", listOf("compact", "delete"), "delete")
+          .with(MIRRORED)
           .text("The retention policy for old records: delete, compact, or both.");
   public static final Setting<String> COMPRESSION_TYPE =
       KEYS.topic("compression.type", CODECS, "producer")
           .synonym("compression.type")
+          .with(MIRRORED_IF_SET)
           .text(
               "The compression type of the batches in the log. The value producer retains the"
                   + " codec set by the producer.");
   public static final Setting<Integer> COMPRESSION_GZIP_LEVEL =
       KEYS.topic("compression.gzip.level", int32(-1, 9), -1)
           .synonym("compression.gzip.level")
+          .with(MIRRORED_IF_SET)
           .text("The compression level to use if compression.type is gzip.");
   public static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       KEYS.topic("compression.lz4.level", int32(1, 17), 9)
           .synonym("compression.lz4.level")
+          .with(MIRRORED_IF_SET)
           .text("The compression level to use if compression.type is lz4.");
   public static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
       KEYS.topic("compression.zstd.level", int32(-131_072, 22), 3)
           .synonym("compression.zstd.level")
+          .with(MIRRORED_IF_SET)
           .text("The compression level to use if compression.type is zstd.");
   public static final Setting<Long> DELETE_RETENTION_MS =
       KEYS.topic("delete.retention.ms", int64(0), 86_400_000)
           .synonym("log.cleaner.delete.retention.ms")
+          .with(MIRRORED)
           .text("The time to retain tombstones in a compacted topic.");
   public static final Setting<Boolean> DEAD_LETTER_QUEUE =
       KEYS.topic("errors.deadletterqueue.group.enable", BOOLEAN, "false")
           .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.SHARE_VERSION, 2, enabled -> enabled)
           .text(
               "Allows share groups to write dead letters to the topic, which must not be compacted.");
   public static final Setting<Boolean> DELETION_PROTECTION =
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
+          .requires(Feature.RESTORE_VERSION, 1)
           .text("Rejects requests to delete the topic.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")
           .with(CLUSTER_WIDE)
+          .requires(Feature.DURABILITY_VERSION, 1, REPLICATED::equals)
           .text(
               "Controls when a replica acknowledges a record. With flushed, the record must"
                   + " be on disk. With replicated, it must be in memory, as in Apache Kafka.");
@@ -94,6 +106,7 @@ public final class TopicKeys {
                   + " follower.replication.throttled.rate.");
   public static final Setting<Integer> INDEX_INTERVAL_BYTES =
       KEYS.topic("index.interval.bytes", int32(0), 4096)
+          .with(MIRRORED_IF_SET)
           .text("The number of bytes between entries in the offset index.");
   public static final Setting<List<String>> LEADER_THROTTLED =
       KEYS.topic("leader.replication.throttled.replicas", REPLICAS)
@@ -110,35 +123,43 @@ public final class TopicKeys {
   public static final Setting<Long> MAX_COMPACTION_LAG_MS =
       KEYS.topic("max.compaction.lag.ms", int64(1), Long.MAX_VALUE)
           .synonym("log.cleaner.max.compaction.lag.ms")
+          .with(MIRRORED)
           .text("The maximum time that a record remains uncompacted in the log.");
   public static final Setting<Integer> MAX_DECOMPRESSED_BYTES =
       KEYS.topic("max.decompressed.message.bytes", int32(0), NO_DECOMPRESSION_LIMIT)
           .synonym("max.decompressed.message.bytes")
+          .with(MIRRORED)
           .text("The maximum size of a record in a compressed batch, after decompression.");
   public static final Setting<Integer> MAX_MESSAGE_BYTES =
       KEYS.topic("max.message.bytes", int32(0).in("bytes"), 1_048_588)
           .synonym("message.max.bytes", "The largest record batch size that a producer may send.")
+          .with(MIRRORED)
           .text("The largest allowed record batch size, after compression.");
   public static final Setting<Long> TIMESTAMP_AFTER_MAX_MS =
       KEYS.topic("message.timestamp.after.max.ms", int64(0), 3_600_000)
+          .with(MIRRORED)
           .text(
               "The maximum time by which a record's timestamp may be later than the broker's time.");
   public static final Setting<Long> TIMESTAMP_BEFORE_MAX_MS =
       KEYS.topic("message.timestamp.before.max.ms", int64(0), Long.MAX_VALUE)
+          .with(MIRRORED)
           .text(
               "The maximum time by which a record's timestamp may be earlier than the broker's time.");
   public static final Setting<String> TIMESTAMP_TYPE =
       KEYS.topic("message.timestamp.type", oneOf("CreateTime", "LogAppendTime"), "CreateTime")
+          .with(MIRRORED)
           .text(
               "Defines whether the timestamp of a record is its create time or the log append time.");
   public static final Setting<Double> MIN_CLEANABLE_DIRTY_RATIO =
       KEYS.topic("min.cleanable.dirty.ratio", RATIO, "0.5")
           .synonym("log.cleaner.min.cleanable.ratio")
+          .with(MIRRORED)
           .text(
               "The minimum ratio of uncompacted bytes to total bytes at which a log is compacted.");
   public static final Setting<Long> MIN_COMPACTION_LAG_MS =
       KEYS.topic("min.compaction.lag.ms", int64(0), 0)
           .synonym("log.cleaner.min.compaction.lag.ms")
+          .with(MIRRORED)
           .text("The minimum time that a record remains uncompacted in the log.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       KEYS.topic("min.insync.replicas", int32(1), 1)
@@ -174,38 +195,47 @@ public final class TopicKeys {
       KEYS.topic("restore.window.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 86_400_000)
           .synonym("restore.window.ms")
           .with(CLUSTER_WIDE)
+          .requires(Feature.RESTORE_VERSION, 1)
           .text(
               "The time during which the topic can be restored after it is deleted. If set to 0,"
                   + " it is erased when it is deleted.");
   public static final Setting<Long> RETENTION_BYTES =
       KEYS.topic("retention.bytes", int64(-1), -1)
+          .with(MIRRORED)
           .text(
               "The maximum size of a partition before old records are deleted. If set to -1, no"
                   + " size limit is applied.");
   public static final Setting<Long> RETENTION_MS =
       KEYS.topic("retention.ms", int64(-1), 604_800_000)
+          .with(MIRRORED)
           .text(
               "The maximum time to retain records before they are deleted. If set to -1, no time"
                   + " limit is applied.");
   public static final Setting<Integer> SEGMENT_BYTES =
       KEYS.topic("segment.bytes", int32(1 << 20).in("bytes"), 1_073_741_824)
           .synonym("log.segment.bytes", "The maximum size of a single log segment file.")
+          .with(MIRRORED_IF_SET)
           .text("The size at which a new segment is rolled.");
   public static final Setting<Integer> SEGMENT_INDEX_BYTES =
       KEYS.topic("segment.index.bytes", int32(4), 10_485_760)
           .synonym("log.index.size.max.bytes")
+          .with(MIRRORED_IF_SET)
           .text("The maximum size of a segment's index.");
   public static final Setting<Long> SEGMENT_JITTER_MS =
       KEYS.topic("segment.jitter.ms", int64(0), 0)
           .synonym("log.roll.jitter.ms")
+          .with(MIRRORED_IF_SET)
           .text("The maximum random jitter applied to the segment roll time.");
   public static final Setting<Long> SEGMENT_MS =
       KEYS.topic("segment.ms", int64(1), 604_800_000)
           .synonym("log.roll.ms")
+          .with(MIRRORED_IF_SET)
           .text("The time after which a new segment is rolled.");
   public static final Setting<Boolean> DELIVER_LATER =
       KEYS.topic("share.deliver.later.enable", BOOLEAN, "false")
           .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.SHARE_VERSION, 1)
           .text(
               "Hides a record from share consumers until the time in its dure-deliver-at header."
                   + " The topic must not be compacted.");
@@ -223,4 +253,21 @@ public final class TopicKeys {
           .text("The size at which a new segment is rolled. For testing only.");
 
   private TopicKeys() {}
+
+  /**
+   * Returns whether a mirror copies the setting from its source. The other settings describe the
+   * replication, the storage and the protection of a topic, which each cluster decides for itself.
+   */
+  public static boolean isCopied(String key) {
+    return isAlwaysCopied(key) || has(key, MIRRORED_IF_SET);
+  }
+
+  /** Returns whether the setting is copied even if the source's topic does not override it. */
+  public static boolean isAlwaysCopied(String key) {
+    return has(key, MIRRORED);
+  }
+
+  private static boolean has(String key, Setting.Trait trait) {
+    return Settings.find(Scope.TOPIC, key).filter(setting -> setting.is(trait)).isPresent();
+  }
 }

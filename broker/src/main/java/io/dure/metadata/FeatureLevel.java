@@ -3,7 +3,9 @@ package io.dure.metadata;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.config.Feature;
-import io.dure.config.TopicKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A level of a {@link Feature} that metadata records {@linkplain MetadataRecord#requiredLevel
@@ -44,7 +47,13 @@ public enum FeatureLevel {
   SHARE_GROUPS(Feature.SHARE_VERSION, 1, WireError.INVALID_CONFIG, "share groups"),
   DEAD_LETTERS(Feature.SHARE_VERSION, 2, WireError.INVALID_CONFIG, "dead letters"),
 
-  MIRRORS(Feature.MIRROR_VERSION, 1, WireError.UNSUPPORTED_VERSION, "mirrors");
+  MIRRORS(Feature.MIRROR_VERSION, 1, WireError.UNSUPPORTED_VERSION, "mirrors"),
+
+  /**
+   * A controller of e10bb8d3 would reject every change to the broker settings while one that it
+   * does not know is stored.
+   */
+  RELEASE_0_2(Feature.DURE_VERSION, 1, WireError.INVALID_CONFIG, "the features of release 0.2.0");
 
   private final Feature feature;
   private final int number;
@@ -58,28 +67,21 @@ public enum FeatureLevel {
     this.enables = enables;
   }
 
-  /** Returns the level that these topic or broker settings require. */
-  public static FeatureLevel ofSettings(Map<String, String> settings) {
-    return TopicSettings.requiresDurabilityLevel(settings) ? REPLICATED_DURABILITY : BASE;
-  }
-
+  /** Returns the level that a change of a topic, group or broker setting requires. */
   public static FeatureLevel ofSetting(String key, Optional<String> value) {
-    return value.map(text -> ofValue(key, text)).orElse(BASE);
+    return Stream.of(Scope.TOPIC, Scope.GROUP, Scope.BROKER)
+        .flatMap(scope -> Settings.find(scope, key).stream())
+        .findFirst()
+        .flatMap(setting -> value.flatMap(setting::gateOf))
+        .map(FeatureLevel::of)
+        .orElse(BASE);
   }
 
-  private static FeatureLevel ofValue(String key, String value) {
-    if (key.equals(TopicKeys.DELETION_PROTECTION.key())
-        || key.equals(TopicKeys.RESTORE_WINDOW_MS.key())) {
-      return TOPIC_RESTORE;
-    }
-    if (key.equals(TopicKeys.DEAD_LETTER_QUEUE.key())) {
-      // Earlier releases accept the value false.
-      return TopicKeys.DEAD_LETTER_QUEUE.get(Map.of(key, value)) ? DEAD_LETTERS : BASE;
-    }
-    if (key.startsWith("errors.deadletterqueue.")) {
-      return DEAD_LETTERS;
-    }
-    return key.startsWith("share.") ? SHARE_GROUPS : ofSettings(Map.of(key, value));
+  private static FeatureLevel of(Setting.Gate<?> gate) {
+    return Stream.of(values())
+        .filter(each -> each.feature == gate.feature() && each.number == gate.level())
+        .findFirst()
+        .orElseThrow();
   }
 
   /**
@@ -123,7 +125,7 @@ public enum FeatureLevel {
     if (isReached(image)) {
       return Optional.empty();
     }
-    if (this == TOPIC_RESTORE || feature == Feature.SHARE_VERSION) {
+    if (!feature.isRaisedOnFirstUse()) {
       return Optional.of(
           ("This cluster has not enabled %s. After all brokers are upgraded, run: kafka-features.sh"
                   + " --bootstrap-server HOST:PORT upgrade --feature %s=%d")

@@ -158,14 +158,6 @@ public final class TopicSettings {
         && (!internal || isOverridden(TopicKeys.DURABILITY));
   }
 
-  /**
-   * Returns whether these topic or broker settings require {@link
-   * FeatureLevel#REPLICATED_DURABILITY}.
-   */
-  public static boolean requiresDurabilityLevel(Map<String, String> configs) {
-    return TopicKeys.REPLICATED.equals(configs.get(TopicKeys.DURABILITY.key()));
-  }
-
   public boolean isOverridden(Setting<?> setting) {
     return overrides.containsKey(setting.key());
   }

@@ -1,6 +1,7 @@
 package io.dure.controller.membership;
 
 import io.dure.base.NodeId;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.BrokerImage;
@@ -102,7 +103,10 @@ public final class BrokerRegistrations {
    * support it.
    */
   private void raiseLevelOfDefaults() {
-    FeatureLevel level = FeatureLevel.ofSettings(context.settings().staticDefaults());
+    String key = TopicKeys.DURABILITY.key();
+    FeatureLevel level =
+        FeatureLevel.ofSetting(
+            key, Optional.ofNullable(context.settings().staticDefaults().get(key)));
     if (!level.isReached(context.image()) && level.rejection(context.image()).isEmpty()) {
       context.append(List.of(level.record()));
     }

@@ -1,7 +1,7 @@
 package io.dure.controller.mirror;
 
 import io.dure.base.TopicId;
-import io.dure.config.CopiedKeys;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
@@ -30,7 +30,7 @@ record FollowedSettings(Map<String, Optional<String>> changes, Map<String, Strin
       int replicas) {
     Map<String, Optional<String>> wanted = new TreeMap<>();
     overrides.keySet().stream()
-        .filter(key -> CopiedKeys.isCopied(key) && !source.settings().containsKey(key))
+        .filter(key -> TopicKeys.isCopied(key) && !source.settings().containsKey(key))
         .forEach(key -> wanted.put(key, Optional.empty()));
     source
         .settings()

@@ -2,7 +2,7 @@ package io.dure.controller.mirror;
 
 import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
-import io.dure.config.CopiedKeys;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
@@ -96,7 +96,7 @@ final class FollowedTopics {
   private void create(MirrorChange.FollowedTopic source) {
     // Every topic has at least one replica.
     FollowedSettings settings = settings(source, Map.of(), 1);
-    if (settings.rejected().keySet().stream().anyMatch(CopiedKeys::isAlwaysCopied)) {
+    if (settings.rejected().keySet().stream().anyMatch(TopicKeys::isAlwaysCopied)) {
       // This cluster's default might delete or compact records that the source keeps.
       return;
     }

@@ -1,6 +1,5 @@
 package io.dure.mirror.core;
 
-import io.dure.config.CopiedKeys;
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
 import java.util.Collections;
@@ -13,7 +12,8 @@ import java.util.TreeMap;
  * The settings of a source's topic, translated for this cluster. The controller validates the
  * values.
  *
- * @param values the overrides of the copy, sorted by key. All keys are {@link CopiedKeys}
+ * @param values the overrides of the copy, sorted by key. All keys satisfy {@link
+ *     TopicKeys#isCopied}
  * @param omitted the sorted keys that the source's topic overrides and that are not copied
  */
 public record CopiedSettings(Map<String, String> values, List<String> omitted) {
@@ -32,8 +32,7 @@ public record CopiedSettings(Map<String, String> values, List<String> omitted) {
   public static CopiedSettings of(Map<String, String> effective, Set<String> overridden) {
     Map<String, String> values = new TreeMap<>();
     effective.forEach((key, value) -> {
-      if (CopiedKeys.isAlwaysCopied(key)
-          || (CopiedKeys.isCopied(key) && overridden.contains(key))) {
+      if (TopicKeys.isAlwaysCopied(key) || (TopicKeys.isCopied(key) && overridden.contains(key))) {
         values.put(key, value);
       }
     });
@@ -53,7 +52,7 @@ public record CopiedSettings(Map<String, String> values, List<String> omitted) {
     return new CopiedSettings(
         Collections.unmodifiableMap(values),
         overridden.stream()
-            .filter(key -> !CopiedKeys.isCopied(key) && !key.equals(TIMESTAMP_DIFFERENCE))
+            .filter(key -> !TopicKeys.isCopied(key) && !key.equals(TIMESTAMP_DIFFERENCE))
             .sorted()
             .toList());
   }
@@ -82,7 +81,7 @@ public record CopiedSettings(Map<String, String> values, List<String> omitted) {
   /** Returns whether a topic with these overrides has exactly the copied settings. */
   public boolean matches(Map<String, String> overrides) {
     Map<String, String> copied = new TreeMap<>(overrides);
-    copied.keySet().removeIf(key -> !CopiedKeys.isCopied(key));
+    copied.keySet().removeIf(key -> !TopicKeys.isCopied(key));
     return copied.equals(values);
   }
 }
