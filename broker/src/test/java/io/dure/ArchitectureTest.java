@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
  * APIs that protocol packages must not use. It checks only the architecture.
  */
 class ArchitectureTest {
-  private static final Set<String> DATA = Set.of("base", "codec", "config", "log", "wire");
+  private static final Set<String> DATA =
+      Set.of("base", "text", "model", "codec", "config", "log", "wire");
   private static final Set<String> PROTOCOL =
       Set.of(
           "security",
@@ -120,6 +121,8 @@ class ArchitectureTest {
               "loop",
               "settings",
               "storage",
+              "tail",
+              "states",
               "uring",
               "durability",
               "peer",
@@ -161,12 +164,15 @@ class ArchitectureTest {
   private static Map<String, Set<String>> allowedDependencies() {
     Map<String, Set<String>> allowedDependencies = new TreeMap<>();
     allowedDependencies.put("base", Set.of());
+    allowedDependencies.put("text", Set.of("base"));
+    allowedDependencies.put("model", Set.of("base", "text"));
     allowedDependencies.put("log", Set.of("base"));
     allowedDependencies.put("codec", Set.of("base"));
-    allowedDependencies.put("wire", Set.of("base", "codec"));
+    allowedDependencies.put("wire", Set.of("base", "text", "codec"));
     allowedDependencies.put("security", Set.of("base"));
     allowedDependencies.put("metadata", union(DATA, Set.of("security")));
-    allowedDependencies.put("rpc", Set.of("base", "codec", "security", "metadata"));
+    allowedDependencies.put(
+        "rpc", Set.of("base", "text", "model", "codec", "security", "metadata"));
     allowedDependencies.put("replication", DATA);
     allowedDependencies.put("durability", union(DATA, Set.of("replication")));
     allowedDependencies.put("quorum", union(DATA, Set.of("replication")));
@@ -205,14 +211,16 @@ class ArchitectureTest {
         source + "mirror.check mirror.copy mirror.coordinator broker.admin broker.audit");
     // The console accesses its node through two interfaces that it declares and the server
     // implements.
-    allowedDependencies.put("doctor", Set.of("base"));
-    allowedDependencies.put("admin", Set.of("base", "security", "rpc"));
-    allowedDependencies.put("client", Set.of("base", "wire"));
-    allowedDependencies.put("schema", Set.of("base", "client"));
+    allowedDependencies.put("doctor", Set.of("base", "text", "model"));
+    allowedDependencies.put("schema", Set.of("base", "text", "client"));
+    allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
+    allowedDependencies.put("client", Set.of("base", "text", "wire"));
     allowedDependencies.put("pki", Set.of());
-    allowedDependencies.put("config", Set.of("base"));
+    allowedDependencies.put("config", Set.of("base", "text"));
     allowedDependencies.put(
-        "console", Set.of("base", "admin", "security", "metadata", "rpc", "doctor", "schema"));
+        "console",
+        Set.of(
+            "base", "text", "model", "admin", "security", "metadata", "rpc", "doctor", "schema"));
     allowedDependencies.put(
         "server",
         union(
@@ -228,6 +236,8 @@ class ArchitectureTest {
             "base",
             "admin",
             "client",
+            "text",
+            "model",
             "codec",
             "wire",
             "rpc",
@@ -350,7 +360,7 @@ class ArchitectureTest {
   void kafkaInternalsAreConfinedToWireLogAndNet() {
     noClasses()
         .that()
-        .resideInAnyPackage(packages(union(PROTOCOL, Set.of("base", "runtime"))))
+        .resideInAnyPackage(packages(union(PROTOCOL, Set.of("base", "text", "model", "runtime"))))
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.kafka..")

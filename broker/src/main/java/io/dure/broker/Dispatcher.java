@@ -1,7 +1,6 @@
 package io.dure.broker;
 
 import io.dure.base.Check;
-import io.dure.base.ErrorText;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.request.Access;
@@ -16,6 +15,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.Authorization;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.RpcHandler;
+import io.dure.text.ErrorText;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.ClientCall;
 import io.dure.wire.Request;

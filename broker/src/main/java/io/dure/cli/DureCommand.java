@@ -1,6 +1,5 @@
 package io.dure.cli;
 
-import io.dure.base.PrintableText;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.cluster.BrokerCommand;
@@ -25,6 +24,7 @@ import io.dure.cli.security.UserCommand;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.topic.TopicCommand;
+import io.dure.text.PrintableText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

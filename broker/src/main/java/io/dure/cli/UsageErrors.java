@@ -1,9 +1,9 @@
 package io.dure.cli;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.PrintableText;
-import io.dure.base.SimilarName;
+import io.dure.text.PrintableText;
+import io.dure.text.SimilarName;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;

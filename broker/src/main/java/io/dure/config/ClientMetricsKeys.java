@@ -3,7 +3,7 @@ package io.dure.config;
 import static io.dure.config.ValueType.LIST;
 import static io.dure.config.ValueType.int32;
 
-import io.dure.base.LinearPattern;
+import io.dure.text.LinearPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.dure.config;
 
-import static io.dure.base.ProgramName.DURE;
 import static io.dure.config.ValueType.BOOLEAN;
 import static io.dure.config.ValueType.PASSWORD;
 import static io.dure.config.ValueType.onlyClass;
 import static io.dure.config.ValueType.strings;
+import static io.dure.text.ProgramName.DURE;
 
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dure.console;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.PartitionId;
 import io.dure.console.api.ClientApi;
 import io.dure.console.node.History;
@@ -26,6 +25,7 @@ import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.rpc.ConsoleRequest.Search;
 import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.text.JsonWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

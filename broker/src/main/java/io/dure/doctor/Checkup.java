@@ -1,14 +1,14 @@
 package io.dure.doctor;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.PrintableText;
-import io.dure.base.QuotaWait;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.text.PrintableText;
+import io.dure.text.QuotaWait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.dure.doctor;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.doctor.Finding.Code;
 import java.util.Map;

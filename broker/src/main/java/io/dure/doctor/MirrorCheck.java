@@ -1,9 +1,9 @@
 package io.dure.doctor;
 
-import io.dure.base.MirrorProblem;
-import io.dure.base.PrintableText;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
+import io.dure.model.MirrorProblem;
+import io.dure.text.PrintableText;
 import java.util.List;
 import java.util.Map;
 

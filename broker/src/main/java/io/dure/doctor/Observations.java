@@ -1,10 +1,10 @@
 package io.dure.doctor;
 
 import io.dure.base.LeaderRacks;
-import io.dure.base.MirrorProblem;
-import io.dure.base.QueueProblem;
-import io.dure.base.QuotaWait;
 import io.dure.memory.MemoryUse;
+import io.dure.model.MirrorProblem;
+import io.dure.model.QueueProblem;
+import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.dure.doctor;
 
-import io.dure.base.PrintableText;
-import io.dure.base.QueueProblem;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
+import io.dure.model.QueueProblem;
+import io.dure.text.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

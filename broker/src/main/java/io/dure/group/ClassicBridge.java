@@ -20,7 +20,7 @@ import java.util.Optional;
  * consumer group (KIP-848). The coordinator computes the assignment itself, so no classic member is
  * designated the leader, and every request gets an immediate response.
  */
-final class ClassicBridge {
+public final class ClassicBridge {
   private final GroupTable table;
   private final GroupClusterView groupClusterView;
   private final Conversion conversion;
@@ -35,11 +35,11 @@ final class ClassicBridge {
    * Returns the group if it is a non-empty KIP-848 group. An empty group is deleted by {@link
    * #deleteIfEmpty}, and the classic protocol takes over.
    */
-  Optional<ConsumerGroup> nonEmptyConsumerGroup(String groupId) {
+  public Optional<ConsumerGroup> nonEmptyConsumerGroup(String groupId) {
     return table.find(groupId).flatMap(Group::consumer).filter(g -> !g.isEmpty());
   }
 
-  void deleteIfEmpty(String groupId, GroupDecisionBuilder decision) {
+  public void deleteIfEmpty(String groupId, GroupDecisionBuilder decision) {
     table
         .find(groupId)
         .flatMap(Group::consumer)
@@ -49,7 +49,7 @@ final class ClassicBridge {
 
   // ---- join
 
-  void join(
+  public void join(
       long ticket,
       ConsumerGroup group,
       GroupCommand.Join join,

@@ -1,6 +1,8 @@
 package io.dure.group;
 
 import io.dure.codec.Blob;
+import io.dure.group.classic.Member;
+import io.dure.group.classic.Rebalance;
 import io.dure.group.consumer.ClassicMemberMetadata;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;

@@ -2,6 +2,9 @@ package io.dure.group;
 
 import io.dure.base.HeapSize;
 import io.dure.codec.Blob;
+import io.dure.group.classic.GroupPhase;
+import io.dure.group.classic.Member;
+import io.dure.group.classic.Subscription;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.wire.WireError;
@@ -23,7 +26,7 @@ import java.util.Set;
  * since the group was downgraded from KIP-848; an instance ID belongs to a single member; an Empty
  * group has no selected protocol.
  */
-final class Group {
+public final class Group {
   private final String id;
 
   // Many groups have only offsets, so these tables are allocated when they are first written.
@@ -84,7 +87,7 @@ final class Group {
 
   // ---- members
 
-  void add(Member member) {
+  public void add(Member member) {
     if (members.isEmpty()) {
       leader = Optional.of(member.id());
     }
@@ -101,7 +104,7 @@ final class Group {
     member.instanceId().ifPresent(name -> staticIds.put(name, member.id()));
   }
 
-  void remove(Member member) {
+  public void remove(Member member) {
     members.remove(member.id());
     member.instanceId().ifPresent(name -> staticIds.remove(name, member.id()));
     if (isLeader(member.id())) {
@@ -114,7 +117,7 @@ final class Group {
    * Replaces {@code oldMember} with {@code newMember}, which inherits its position and, if
    * applicable, its leadership.
    */
-  void replace(Member oldMember, Member newMember) {
+  public void replace(Member oldMember, Member newMember) {
     var all = new ArrayList<>(members.values());
     all.replaceAll(m -> m == oldMember ? newMember : m);
     members.clear();
@@ -125,16 +128,16 @@ final class Group {
     removePendingSync(oldMember.id());
   }
 
-  Optional<Member> member(String memberId) {
+  public Optional<Member> member(String memberId) {
     return Optional.ofNullable(members.get(memberId));
   }
 
-  Optional<Member> staticMember(String instanceId) {
+  public Optional<Member> staticMember(String instanceId) {
     return Optional.ofNullable(staticIds.get(instanceId)).flatMap(this::member);
   }
 
   /** Validates the caller's member ID and instance ID. Returns the error, or NONE. */
-  WireError rejection(MemberRef ref) {
+  public WireError rejection(MemberRef ref) {
     if (ref.instanceId().isPresent()) {
       Optional<Member> known = staticMember(ref.instanceId().get());
       if (known.isEmpty()) {
@@ -147,15 +150,15 @@ final class Group {
     return members.containsKey(ref.memberId()) ? WireError.NONE : WireError.UNKNOWN_MEMBER_ID;
   }
 
-  Collection<Member> members() {
+  public Collection<Member> members() {
     return List.copyOf(members.values());
   }
 
-  int size() {
+  public int size() {
     return members.size();
   }
 
-  boolean isLeader(String memberId) {
+  public boolean isLeader(String memberId) {
     return leader.isPresent() && leader.get().equals(memberId);
   }
 
@@ -164,7 +167,7 @@ final class Group {
    * is true, the member's last KIP-848 epoch is also accepted, because no generation has started
    * since the downgrade.
    */
-  boolean isCurrent(String memberId, int claimed) {
+  public boolean isCurrent(String memberId, int claimed) {
     return claimed == generation
         || (lacksLeader() && member(memberId).filter(m -> m.formerEpoch() == claimed).isPresent());
   }
@@ -181,7 +184,7 @@ final class Group {
    * Elects a rejoined member as the leader if the current leader has not rejoined. Returns false if
    * no member has rejoined.
    */
-  boolean electJoinedLeader() {
+  public boolean electJoinedLeader() {
     Optional<Member> current = leader.flatMap(this::member);
     if (current.isPresent() && current.get().waitsForJoin()) {
       return true;
@@ -191,15 +194,15 @@ final class Group {
     return next.isPresent();
   }
 
-  boolean allJoined() {
+  public boolean allJoined() {
     return pendingDeadlines.isEmpty() && members.values().stream().allMatch(Member::waitsForJoin);
   }
 
-  int joinsWaiting() {
+  public int joinsWaiting() {
     return (int) members.values().stream().filter(Member::waitsForJoin).count();
   }
 
-  int rebalanceTimeoutMs() {
+  public int rebalanceTimeoutMs() {
     return members.values().stream().mapToInt(Member::rebalanceTimeoutMs).max().orElse(0);
   }
 
@@ -214,11 +217,11 @@ final class Group {
     }
   }
 
-  boolean isPending(String memberId) {
+  public boolean isPending(String memberId) {
     return pendingDeadlines.containsKey(memberId);
   }
 
-  void removePending(String memberId) {
+  public void removePending(String memberId) {
     if (pendingDeadlines.remove(memberId) != null) {
       pendingBytes -= GroupSize.ofPendingMember(memberId);
     }
@@ -227,18 +230,18 @@ final class Group {
     }
   }
 
-  Map<String, Long> pendingDeadlines() {
+  public Map<String, Long> pendingDeadlines() {
     return Map.copyOf(pendingDeadlines);
   }
 
-  int pendingCount() {
+  public int pendingCount() {
     return pendingDeadlines.size();
   }
 
   // ---- protocols
 
   /** Returns whether a joining member has a protocol in common with all current members. */
-  boolean accepts(String type, List<Protocol> offered) {
+  public boolean accepts(String type, List<Protocol> offered) {
     if (members.isEmpty()) {
       return !type.isEmpty() && !offered.isEmpty();
     }
@@ -247,7 +250,7 @@ final class Group {
             .anyMatch(p -> members.values().stream().allMatch(m -> m.supports(p.name())));
   }
 
-  void adoptType(String type) {
+  public void adoptType(String type) {
     protocolType = type;
   }
 
@@ -255,7 +258,7 @@ final class Group {
    * Returns the protocol with the most votes among those that all members support. A tie goes to
    * the protocol that received its first vote earliest.
    */
-  String selectProtocol() {
+  public String selectProtocol() {
     Set<String> candidates = new LinkedHashSet<>();
     members.values().stream().findFirst().ifPresent(m -> candidates.addAll(m.protocolNames()));
     members.values().forEach(m -> candidates.removeIf(name -> !m.supports(name)));
@@ -304,16 +307,16 @@ final class Group {
 
   // ---- phases
 
-  void enter(GroupPhase next) {
+  public void enter(GroupPhase next) {
     groupPhase = next;
   }
 
-  void startGeneration() {
+  public void startGeneration() {
     generation++;
     protocol = Optional.of(selectProtocol());
   }
 
-  void removePendingSync(String memberId) {
+  public void removePendingSync(String memberId) {
     switch (groupPhase) {
       case GroupPhase.Completing c ->
           groupPhase = new GroupPhase.Completing(c.endsMs(), without(c.pendingSync(), memberId));
@@ -336,7 +339,7 @@ final class Group {
    * Returns the record of a stable group with these assignments. A member without an entry gets an
    * empty assignment.
    */
-  GroupRecord.GroupStored toStableRecord(Map<String, Blob> assignments, long wallMs) {
+  public GroupRecord.GroupStored toStableRecord(Map<String, Blob> assignments, long wallMs) {
     String chosen = protocol.orElse("");
     var stored = new ArrayList<GroupRecord.StoredMember>();
     members
@@ -347,7 +350,7 @@ final class Group {
   }
 
   /** Returns the record of a group without members. */
-  GroupRecord.GroupStored toEmptyRecord(long wallMs) {
+  public GroupRecord.GroupStored toEmptyRecord(long wallMs) {
     return new GroupRecord.GroupStored(
         id, protocolType, generation + 1, Optional.empty(), Optional.empty(), wallMs, List.of());
   }
@@ -427,27 +430,27 @@ final class Group {
     return offsets;
   }
 
-  String protocolType() {
+  public String protocolType() {
     return protocolType;
   }
 
-  int generation() {
+  public int generation() {
     return generation;
   }
 
-  Optional<String> protocol() {
+  public Optional<String> protocol() {
     return protocol;
   }
 
-  String leader() {
+  public String leader() {
     return leader.orElse("");
   }
 
-  GroupPhase phase() {
+  public GroupPhase phase() {
     return groupPhase;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return groupPhase instanceof GroupPhase.Empty
         && consumer.map(ConsumerGroup::isEmpty).orElse(true);
   }

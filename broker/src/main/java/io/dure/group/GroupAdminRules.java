@@ -1,6 +1,8 @@
 package io.dure.group;
 
 import io.dure.codec.Blob;
+import io.dure.group.classic.GroupPhase;
+import io.dure.group.classic.Member;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.wire.WireError;
 import java.util.ArrayList;

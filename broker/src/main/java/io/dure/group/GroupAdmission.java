@@ -1,6 +1,7 @@
 package io.dure.group;
 
 import io.dure.coordinator.ProducerRef;
+import io.dure.group.classic.Member;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.HeartbeatRequest;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * Checks that the shard has enough memory for a request before the request changes any state. A
  * request that uses no additional memory is always admitted. Every rejection is counted.
  */
-final class GroupAdmission {
+public final class GroupAdmission {
   /** The error message for responses that carry one. */
   static final String NO_MEMORY =
       "The group coordinator has reached its memory limit. Delete unused groups, or"
@@ -50,7 +51,7 @@ final class GroupAdmission {
    *
    * @param newId the ID that a new member would be assigned
    */
-  boolean admitJoin(GroupCommand.Join join, String newId) {
+  public boolean admitJoin(GroupCommand.Join join, String newId) {
     MemberRef ref = join.member();
     String id = ref.memberId().isEmpty() ? newId : ref.memberId();
     long bytes =
@@ -75,7 +76,7 @@ final class GroupAdmission {
   }
 
   /** Admits the assignments sent by the leader of a classic group. */
-  boolean admitAssignments(Group group, GroupRecord.GroupStored record) {
+  public boolean admitAssignments(Group group, GroupRecord.GroupStored record) {
     long before = group.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
     long after = record.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
     return memory.admit(Growth.OPERATION, after - before);

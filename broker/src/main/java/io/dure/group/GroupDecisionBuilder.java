@@ -2,6 +2,8 @@ package io.dure.group;
 
 import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
+import io.dure.group.classic.GroupPhase;
+import io.dure.group.classic.Member;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.RecordSink;
@@ -9,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the records and replies of one {@link Decision}. */
-final class GroupDecisionBuilder {
+public final class GroupDecisionBuilder {
   private final GroupTable table;
   private final Moment at;
   private final List<GroupRecord> records = new ArrayList<>();
@@ -20,11 +22,11 @@ final class GroupDecisionBuilder {
     this.at = at;
   }
 
-  long nowMs() {
+  public long nowMs() {
     return at.nowMs();
   }
 
-  long wallMs() {
+  public long wallMs() {
     return at.wallMs();
   }
 
@@ -32,7 +34,7 @@ final class GroupDecisionBuilder {
    * Adds a record to the decision and applies it immediately, so that the rest of the decision sees
    * its effect.
    */
-  void store(GroupRecord record) {
+  public void store(GroupRecord record) {
     records.add(record);
     table.apply(record);
   }
@@ -62,22 +64,22 @@ final class GroupDecisionBuilder {
     };
   }
 
-  void reply(long ticket, GroupResponse response) {
+  public void reply(long ticket, GroupResponse response) {
     replies.add(new Decision.Reply<>(ticket, response));
   }
 
-  void enter(Group group, GroupPhase groupPhase, long endsMs) {
+  public void enter(Group group, GroupPhase groupPhase, long endsMs) {
     group.enter(groupPhase);
     table.arm(group, endsMs);
   }
 
   /** Sets the member's deadline for its next request to {@code withinMs} from now. */
-  void expect(Group group, Member member, long withinMs) {
+  public void expect(Group group, Member member, long withinMs) {
     member.setDeadline(at.nowMs() + withinMs);
     table.arm(group, member.deadlineMs());
   }
 
-  void expectPending(Group group, String memberId, long withinMs) {
+  public void expectPending(Group group, String memberId, long withinMs) {
     group.expectJoinOf(memberId, at.nowMs() + withinMs);
     table.arm(group, at.nowMs() + withinMs);
   }

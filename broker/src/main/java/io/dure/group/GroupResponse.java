@@ -37,7 +37,7 @@ public sealed interface GroupResponse {
       members = List.copyOf(members);
     }
 
-    static Joined rejected(WireError error, String memberId) {
+    public static Joined rejected(WireError error, String memberId) {
       return new Joined(
           error, memberId, -1, Optional.empty(), Optional.empty(), "", false, List.of());
     }
@@ -48,7 +48,7 @@ public sealed interface GroupResponse {
   record Synced(
       WireError error, Optional<String> protocolType, Optional<String> protocol, Blob assignment)
       implements GroupResponse {
-    static Synced rejected(WireError error) {
+    public static Synced rejected(WireError error) {
       return new Synced(error, Optional.empty(), Optional.empty(), Blob.EMPTY);
     }
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Estimates the heap usage of a group, its offsets and its classic members. */
-final class GroupSize {
+public final class GroupSize {
   private static final int GROUP_BYTES = 256;
 
   /** The size of a non-empty group's tables, phase and alarm. */
@@ -34,7 +34,7 @@ final class GroupSize {
   }
 
   /** Returns the size of a member, excluding its assignment. */
-  static long ofMember(
+  public static long ofMember(
       String id,
       Optional<String> instanceId,
       String clientId,

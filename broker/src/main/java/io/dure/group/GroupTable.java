@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The groups of a shard, each with the time of its next check. Confined to its shard. */
-final class GroupTable {
+public final class GroupTable {
   private record Alarm(long atMs, String groupId) {}
 
   private final Map<String, Group> groups = new TreeMap<>();
@@ -37,7 +37,7 @@ final class GroupTable {
     return shares;
   }
 
-  GroupAdmission admission() {
+  public GroupAdmission admission() {
     return new GroupAdmission(this, memory);
   }
 
@@ -51,12 +51,12 @@ final class GroupTable {
     find(groupId).ifPresent(group -> memory.add(group.recount()));
   }
 
-  Optional<Group> find(String groupId) {
+  public Optional<Group> find(String groupId) {
     return Optional.ofNullable(groups.get(groupId));
   }
 
   /** Returns the group, creating it without a record if it does not exist. */
-  Group getOrCreate(String groupId, long wallMs) {
+  public Group getOrCreate(String groupId, long wallMs) {
     return groups.computeIfAbsent(groupId, id -> new Group(id, wallMs));
   }
 
@@ -64,7 +64,7 @@ final class GroupTable {
    * Drops a group that has no state and no record, such as a group created for a join that was
    * rejected.
    */
-  void dropIfUnused(Group group) {
+  public void dropIfUnused(Group group) {
     if (group.isEmpty()
         && group.generation() == 0
         && group.consumer().isEmpty()
@@ -79,7 +79,7 @@ final class GroupTable {
   }
 
   /** Returns the number of groups of all types. */
-  int size() {
+  public int size() {
     return groups.size() + shares.size();
   }
 
@@ -150,11 +150,11 @@ final class GroupTable {
   }
 
   /** Schedules the group's next check for {@code atMs}, unless an earlier one is scheduled. */
-  void arm(Group group, long atMs) {
+  public void arm(Group group, long atMs) {
     arm(group.id(), atMs);
   }
 
-  void arm(String groupId, long atMs) {
+  public void arm(String groupId, long atMs) {
     Alarm current = alarmOf.get(groupId);
     if (atMs == Long.MAX_VALUE || (current != null && current.atMs() <= atMs)) {
       return;

@@ -1,5 +1,6 @@
 package io.dure.group;
 
+import io.dure.group.classic.GroupPhase;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Optional;

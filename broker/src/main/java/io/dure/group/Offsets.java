@@ -3,6 +3,8 @@ package io.dure.group;
 import io.dure.base.TopicId;
 import io.dure.codec.FieldWriter;
 import io.dure.coordinator.ProducerRef;
+import io.dure.group.classic.GroupPhase;
+import io.dure.group.classic.Member;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSize;

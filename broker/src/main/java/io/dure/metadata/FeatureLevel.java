@@ -1,6 +1,6 @@
 package io.dure.metadata;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.config.Feature;
 import io.dure.config.Scope;

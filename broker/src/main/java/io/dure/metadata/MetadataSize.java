@@ -1,8 +1,8 @@
 package io.dure.metadata;
 
 import io.dure.base.HeapSize;
-import io.dure.base.MirrorOptions;
 import io.dure.base.TopicId;
+import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.ScramCredential;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.dure.metadata;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorRecovery;
-import io.dure.base.MirrorSource;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
 import io.dure.security.Acl;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.dure.metadata;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorSource;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorSource;
 import java.util.Optional;
 import java.util.UUID;
 

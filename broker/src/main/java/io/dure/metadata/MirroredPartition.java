@@ -1,7 +1,7 @@
 package io.dure.metadata;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopyStop;
+import io.dure.model.CopySeal;
+import io.dure.model.CopyStop;
 import java.util.Optional;
 
 /**

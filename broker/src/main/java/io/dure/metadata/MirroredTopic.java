@@ -1,7 +1,7 @@
 package io.dure.metadata;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
+import io.dure.model.MirrorPhase;
 import java.util.UUID;
 
 /**

@@ -1,11 +1,11 @@
 package io.dure.metadata;
 
-import io.dure.base.CopySeal;
 import io.dure.base.PartitionId;
-import io.dure.base.ProgramName;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
+import io.dure.model.CopySeal;
 import io.dure.security.AclSet;
+import io.dure.text.ProgramName;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

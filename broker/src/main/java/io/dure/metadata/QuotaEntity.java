@@ -46,7 +46,7 @@ public record QuotaEntity(List<Part> parts) implements Comparable<QuotaEntity> {
       return Optional.empty();
     }
 
-    static Optional<Kind> find(int code) {
+    public static Optional<Kind> find(int code) {
       for (Kind kind : values()) {
         if (kind.code == code) {
           return Optional.of(kind);

@@ -1,7 +1,7 @@
 package io.dure.metadata;
 
-import io.dure.base.CopySeal;
-import io.dure.base.MirrorPhase;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.List;
 

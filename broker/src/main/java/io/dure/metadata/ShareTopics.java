@@ -1,6 +1,6 @@
 package io.dure.metadata;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.config.Setting;
 import io.dure.config.ShareGroupKeys;

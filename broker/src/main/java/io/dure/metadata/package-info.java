@@ -3,8 +3,8 @@
  *
  * <p>A {@link io.dure.metadata.MetadataRecord} is one change in the metadata log, and a {@link
  * io.dure.metadata.ClusterImage} is the state that results from all changes so far. Records are
- * serialized by {@link io.dure.metadata.MetadataCodec}, and whole images by {@link
- * io.dure.metadata.ImageSnapshot}. All types in this package are immutable.
+ * serialized by {@link io.dure.metadata.format.MetadataCodec}, and whole images by {@link
+ * io.dure.metadata.format.ImageSnapshot}. All types in this package are immutable.
  */
 @NullMarked
 package io.dure.metadata;

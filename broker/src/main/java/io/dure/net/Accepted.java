@@ -11,7 +11,7 @@ import java.util.List;
  * @param sockets the event loop that owns it
  * @param rates the rates against which the connection must still be counted if it is from a client
  */
-record Accepted(
+public record Accepted(
     SocketChannel socket,
     SocketLoop sockets,
     InboundConnections inbound,
@@ -22,11 +22,11 @@ record Accepted(
    * Returns the same socket without TLS, for use while {@code ssl.allow.plaintext} admits all
    * clients.
    */
-  Accepted inPlaintext() {
+  public Accepted inPlaintext() {
     return new Accepted(socket, sockets, inbound, security.plaintext(), slot, rates);
   }
 
-  InetSocketAddress remote() throws IOException {
+  public InetSocketAddress remote() throws IOException {
     return (InetSocketAddress) socket.getRemoteAddress();
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
+import io.dure.net.listener.IncomingHandshake;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * passed to the {@link RequestPipeline} until a broker sends a hello; after that, the connection
  * carries only that broker's messages. Confined to one event loop.
  */
-final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
+public final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   private final SocketLoop sockets;
@@ -89,7 +90,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private Optional<TrustWatch> trust = Optional.empty();
 
   /** Takes ownership of an accepted socket. Called on the event loop. */
-  static void adopt(Accepted accepted) throws IOException {
+  public static void adopt(Accepted accepted) throws IOException {
     new Connection(accepted, PlaintextTransportLayer::new);
   }
 
@@ -98,7 +99,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
    *
    * @param first bytes that have already been read; if empty, the transport may have buffered some
    */
-  static void adopt(
+  public static void adopt(
       Accepted accepted,
       Function<SelectionKey, TransportLayer> transport,
       Optional<ByteBuffer> first)
@@ -185,7 +186,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
                         + " add DEFAULT as the last rule"));
   }
 
-  SocketLoop sockets() {
+  public SocketLoop sockets() {
     return sockets;
   }
 
@@ -522,7 +523,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   // ---- closing
 
   /** Returns the time since the last traffic, in milliseconds. May be called on any thread. */
-  long idleMs() {
+  public long idleMs() {
     return inbound.nowMs() - lastTrafficMs;
   }
 

@@ -16,15 +16,15 @@ import java.util.SequencedSet;
  * frame shows which it is, and brokers are not counted against their address. The table has entries
  * only for addresses with open connections. Thread-safe.
  */
-final class ConnectionSlots {
+public final class ConnectionSlots {
   /** The part of the reserve that one address may use; its oldest connections make room. */
   static final int RESERVE_PER_ADDRESS = NetSettings.PEER_RESERVE / 2;
 
   /** A limit that a connection exceeds. */
-  record Excess(String setting, int limit) {}
+  public record Excess(String setting, int limit) {}
 
   /** The place of one connection in the counts. */
-  final class Slot {
+  public final class Slot {
     private final InetAddress address;
     private final Optional<Excess> excess;
     private final Runnable evict;
@@ -39,7 +39,7 @@ final class ConnectionSlots {
     }
 
     /** Returns the limit that was exceeded. If present, only a broker may use the connection. */
-    Optional<Excess> excess() {
+    public Optional<Excess> excess() {
       return excess;
     }
 
@@ -49,7 +49,7 @@ final class ConnectionSlots {
     }
 
     /** Frees the slot. Called once, when the connection is closed. */
-    void release() {
+    public void release() {
       remove(this);
     }
   }
@@ -68,11 +68,11 @@ final class ConnectionSlots {
     this.maxConnections = maxConnections;
   }
 
-  synchronized void setMaxConnections(int limit) {
+  public synchronized void setMaxConnections(int limit) {
     maxConnections = limit;
   }
 
-  synchronized void setMaxPerAddress(int limit, Map<InetAddress, Integer> byHost) {
+  public synchronized void setMaxPerAddress(int limit, Map<InetAddress, Integer> byHost) {
     maxPerAddress = limit;
     overrides = Map.copyOf(byHost);
   }
@@ -82,7 +82,7 @@ final class ConnectionSlots {
    *
    * @param evict makes the owner close the connection; must not block
    */
-  synchronized Slot acquire(InetAddress address, Runnable evict) {
+  public synchronized Slot acquire(InetAddress address, Runnable evict) {
     Usage usage =
         byAddress.computeIfAbsent(
             address, _ -> new Usage(new LinkedHashSet<>(2), new LinkedHashSet<>(0)));
@@ -115,7 +115,7 @@ final class ConnectionSlots {
   }
 
   /** Returns whether the reserve is exhausted, so that the newest connection cannot be kept. */
-  synchronized boolean isOverCapacity() {
+  public synchronized boolean isOverCapacity() {
     return open > capacity();
   }
 
@@ -124,7 +124,7 @@ final class ConnectionSlots {
   }
 
   /** Evicts all connections that are not known to be from brokers. */
-  void evictClients() {
+  public void evictClients() {
     List<Slot> clients = new ArrayList<>();
     synchronized (this) {
       for (Usage usage : byAddress.values()) {

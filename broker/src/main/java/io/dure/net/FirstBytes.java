@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * Distinguishes TLS from the Kafka protocol by the first bytes of a connection. A TLS handshake
  * starts with 0x16 0x03, which as the length prefix of a Kafka frame would exceed the maximum size.
  */
-final class FirstBytes {
+public final class FirstBytes {
   private static final int HANDSHAKE = 0x16;
   private static final int HANDSHAKE_VERSION = 0x1603;
 
@@ -15,12 +15,12 @@ final class FirstBytes {
   /**
    * Returns whether a connection that starts with these bytes uses TLS. Requires at least one byte.
    */
-  static boolean isTls(ByteBuffer first) {
+  public static boolean isTls(ByteBuffer first) {
     return first.get(first.position()) == HANDSHAKE;
   }
 
   /** Returns whether the bytes read as a Kafka frame length are the start of a TLS handshake. */
-  static boolean isTls(int frameLength) {
+  public static boolean isTls(int frameLength) {
     return frameLength >>> 16 == HANDSHAKE_VERSION;
   }
 }

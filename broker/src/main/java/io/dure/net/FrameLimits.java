@@ -6,4 +6,4 @@ package io.dure.net;
  * @param frameBytes the maximum frame size
  * @param memory the memory pool, shared with other connections
  */
-record FrameLimits(int frameBytes, RequestMemory memory) {}
+public record FrameLimits(int frameBytes, RequestMemory memory) {}

@@ -9,13 +9,13 @@ import java.util.function.IntPredicate;
  * first few bytes have arrived, so a client cannot tie up memory just by announcing a large frame.
  * Confined to an event loop.
  */
-final class FrameReader {
+public final class FrameReader {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
   /** The number of leading bytes of a large frame that are buffered before memory is acquired. */
   static final int HEAD_BYTES = 4 << 10;
 
-  enum Step {
+  public enum Step {
     /** All bytes were consumed, and the frame is not complete. */
     NEED_MORE,
     /** A frame is complete: see {@link #takeFrame}. */
@@ -34,7 +34,7 @@ final class FrameReader {
   private ByteBuffer frame = NONE;
 
   /** Creates a reader that does not wait for memory. */
-  FrameReader(FrameLimits limits) {
+  public FrameReader(FrameLimits limits) {
     this(limits, bytes -> limits.memory().tryAcquire(RequestMemory.Kind.ofFrame(bytes), bytes));
   }
 
@@ -42,12 +42,12 @@ final class FrameReader {
    * @param acquireMemory tries to acquire memory for a frame of the given length from the pool in
    *     {@code limits}
    */
-  FrameReader(FrameLimits limits, IntPredicate acquireMemory) {
+  public FrameReader(FrameLimits limits, IntPredicate acquireMemory) {
     this.limits = limits;
     this.acquireMemory = acquireMemory;
   }
 
-  Step next(ByteBuffer in) {
+  public Step next(ByteBuffer in) {
     while (headerBytes < 4) {
       if (!in.hasRemaining()) {
         return Step.NEED_MORE;
@@ -98,7 +98,7 @@ final class FrameReader {
   }
 
   /** Returns the complete frame. The caller must release its capacity to {@link RequestMemory}. */
-  ByteBuffer takeFrame() {
+  public ByteBuffer takeFrame() {
     ByteBuffer whole = frame.flip();
     frame = NONE;
     headerBytes = 0;

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
  * State shared by all incoming connections: limits, request memory, and the handlers for requests
  * and peer messages. Thread-safe.
  */
-final class InboundConnections {
+public final class InboundConnections {
   /** Receives messages from connections opened by peers. Called on the connection's event loop. */
-  interface PeerStreams {
+  public interface PeerStreams {
     /** Responds to a hello. After a Welcome, the connection carries only that peer's messages. */
     PeerHello.Response onHello(PeerHello hello, Connection connection);
 
@@ -59,7 +59,7 @@ final class InboundConnections {
   private volatile Optional<RequestSink> sink = Optional.empty();
   private final Set<Runnable> waitingForSink = new LinkedHashSet<>();
 
-  InboundConnections(
+  public InboundConnections(
       NetSettings settings,
       MemoryBudgets budgets,
       Clock clock,
@@ -84,15 +84,15 @@ final class InboundConnections {
     this.responseMemory = new ResponseMemory(budgets);
   }
 
-  NetSettings settings() {
+  public NetSettings settings() {
     return settings;
   }
 
-  ConnectionSlots slots() {
+  public ConnectionSlots slots() {
     return slots;
   }
 
-  long nowMs() {
+  public long nowMs() {
     return clock.nowMs();
   }
 
@@ -128,7 +128,7 @@ final class InboundConnections {
   }
 
   /** Counts and logs a connection that is closed because of a limit. Called on {@code sockets}. */
-  void onExcess(SocketLoop sockets, InetAddress client, ConnectionSlots.Excess excess) {
+  public void onExcess(SocketLoop sockets, InetAddress client, ConnectionSlots.Excess excess) {
     sockets.traffic().onRejected();
     excesses.overLimit(client, excess);
   }
@@ -137,7 +137,7 @@ final class InboundConnections {
    * Counts a new client connection against the rates. Returns its delay, or empty if it must be
    * closed. Called on {@code sockets}.
    */
-  OptionalLong delayMs(SocketLoop sockets, InetAddress client, List<ConnectionRate> rates) {
+  public OptionalLong delayMs(SocketLoop sockets, InetAddress client, List<ConnectionRate> rates) {
     var delay = ConnectionRate.Delay.acquire(rates, nowMs());
     if (delay.ms() > ConnectionRate.MAX_WAIT_MS) {
       onExcess(
@@ -157,11 +157,11 @@ final class InboundConnections {
     return peers;
   }
 
-  BrokerSecurity brokers() {
+  public BrokerSecurity brokers() {
     return brokers;
   }
 
-  RejectionLog rejections() {
+  public RejectionLog rejections() {
     return rejections;
   }
 
@@ -174,7 +174,7 @@ final class InboundConnections {
     return sink;
   }
 
-  void open(RequestSink requests) {
+  public void open(RequestSink requests) {
     List<Runnable> waiting;
     synchronized (waitingForSink) {
       sink = Optional.of(requests);

@@ -33,10 +33,10 @@ public record NetSettings(
   static final int PEER_RESERVE = 64;
 
   /** The time after which a reserved connection is closed if it has not sent a request or hello. */
-  static final long RESERVED_IDLE_MS = 2_000;
+  public static final long RESERVED_IDLE_MS = 2_000;
 
   /** The TLS handshake timeout. */
-  static final long HANDSHAKE_MS = 10_000;
+  public static final long HANDSHAKE_MS = 10_000;
 
   /** The time after which a connection is closed if its SASL authentication makes no progress. */
   static final long LOGIN_MS = 10_000;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * indefinitely, so logging is rate-limited per address and the number of addresses is limited.
  * Thread-safe.
  */
-final class RejectionLog {
+public final class RejectionLog {
   private static final Logger log = LoggerFactory.getLogger(RejectionLog.class);
   private static final long INTERVAL_MS = 600_000;
   private static final int MAX_ADDRESSES = 100;
@@ -27,7 +27,7 @@ final class RejectionLog {
   }
 
   /** Logs the reason, unless this address or too many other addresses were logged recently. */
-  void rejected(InetAddress source, String reason) {
+  public void rejected(InetAddress source, String reason) {
     if (tryAcquire(source, clock.nowMs())) {
       log.warn("rejecting connections from {}: {}", source.getHostAddress(), reason);
     }
@@ -44,7 +44,7 @@ final class RejectionLog {
   }
 
   /** Logs why a connection to another broker failed, with the same rate limit. */
-  void connectFailed(Endpoint to, String reason) {
+  public void connectFailed(Endpoint to, String reason) {
     if (tryAcquire(to, clock.nowMs())) {
       log.warn("cannot connect to the broker at {}: {}", to, reason);
     }

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * reserve that the others cannot use, and every kind may admit one request of any size. As a
  * result, no queue starves, and a request that exceeds the limit is processed alone.
  */
-final class RequestMemory {
+public final class RequestMemory {
   private static final int SMALL_BYTES = 64 << 10;
 
   /** Larger than the maximum request of a producer with default settings. */
@@ -83,7 +83,7 @@ final class RequestMemory {
   private volatile long usedBytes;
 
   /** Creates a pool that is not part of the broker's memory budget for requests. */
-  RequestMemory(long limitBytes) {
+  public RequestMemory(long limitBytes) {
     this(limitBytes, () -> Long.MAX_VALUE, _ -> {});
   }
 
@@ -92,7 +92,7 @@ final class RequestMemory {
    *     hold
    * @param onChange receives each change in the number of bytes used
    */
-  RequestMemory(long limitBytes, LongSupplier largestFrameBytes, LongConsumer onChange) {
+  public RequestMemory(long limitBytes, LongSupplier largestFrameBytes, LongConsumer onChange) {
     this.limitBytes = limitBytes;
     this.largestFrameBytes = largestFrameBytes;
     this.onChange = onChange;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.network.TransportLayer;
  * loop's direct buffer so that a single write sends many of them; large file ranges are transferred
  * without copying. Confined to that event loop.
  */
-final class SendQueue {
+public final class SendQueue {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   /**
@@ -44,13 +44,13 @@ final class SendQueue {
   /**
    * @param channel the channel whose {@link SocketLoop.Channel#flush} calls {@link #flush}
    */
-  SendQueue(SocketLoop sockets, SocketLoop.Channel channel) {
+  public SendQueue(SocketLoop sockets, SocketLoop.Channel channel) {
     this.sockets = sockets;
     this.channel = channel;
   }
 
   /** Queues a frame to be written at the start of the next event loop iteration. */
-  void add(ResponseFrame frame) {
+  public void add(ResponseFrame frame) {
     if (closeReason.isEmpty()) {
       frames.add(frame);
       heapBytes += heapBytes(frame);
@@ -80,12 +80,12 @@ final class SendQueue {
   }
 
   /** Returns whether all data has been written to the socket. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return frames.isEmpty() && !transportHasPending;
   }
 
   /** Drops all frames so that the queue can be reused for another socket. */
-  void clear() {
+  public void clear() {
     frames.clear();
     heapBytes = 0;
     retainedBytes = 0;
@@ -100,7 +100,7 @@ final class SendQueue {
   }
 
   /** Returns the number of heap bytes that have not been written. */
-  long heapBytes() {
+  public long heapBytes() {
     return heapBytes;
   }
 
@@ -116,7 +116,7 @@ final class SendQueue {
    * Writes as much as the socket accepts. If frames remain, arranges to be called again when the
    * socket is writable. Returns the number of bytes written.
    */
-  long flush(TransportLayer transport) throws IOException {
+  public long flush(TransportLayer transport) throws IOException {
     flushRequested = false;
     long written = writeTo(transport, sockets.writeBuffer());
     transportHasPending = transport.hasPendingWrites();

@@ -2,10 +2,10 @@ package io.dure.net;
 
 import io.dure.base.Check;
 import io.dure.base.CheckFailed;
-import io.dure.base.ErrorText;
 import io.dure.net.tls.TlsBuffers;
 import io.dure.runtime.loop.IoSource;
 import io.dure.runtime.loop.Loop;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -30,7 +30,7 @@ public final class SocketLoop implements IoSource {
   private static final long CHECK_INTERVAL_MS = 1_000;
 
   /** A socket and its handler. */
-  interface Channel {
+  public interface Channel {
     /**
      * Called when the socket is ready for an operation in its key's interest set. An exception
      * closes the socket.
@@ -76,12 +76,12 @@ public final class SocketLoop implements IoSource {
     return selector;
   }
 
-  Loop loop() {
+  public Loop loop() {
     return loop;
   }
 
   /** Returns the read buffer shared by all sockets of the loop. Valid until the next read. */
-  ByteBuffer readBuffer() {
+  public ByteBuffer readBuffer() {
     return readBuffer.clear();
   }
 
@@ -90,7 +90,7 @@ public final class SocketLoop implements IoSource {
   }
 
   /** Returns the buffers shared by all TLS connections of the loop. */
-  TlsBuffers tlsBuffers() {
+  public TlsBuffers tlsBuffers() {
     if (tlsBuffers.isEmpty()) {
       tlsBuffers = Optional.of(new TlsBuffers());
     }
@@ -106,14 +106,14 @@ public final class SocketLoop implements IoSource {
     return channels.size();
   }
 
-  SelectionKey register(SelectableChannel socket, int interest, Channel channel)
+  public SelectionKey register(SelectableChannel socket, int interest, Channel channel)
       throws IOException {
     SelectionKey key = socket.register(selector, interest, channel);
     channels.add(channel);
     return key;
   }
 
-  void unregister(Channel channel) {
+  public void unregister(Channel channel) {
     channels.remove(channel);
   }
 
@@ -154,7 +154,7 @@ public final class SocketLoop implements IoSource {
     }
   }
 
-  interface Io {
+  public interface Io {
     void run() throws IOException;
   }
 
@@ -162,7 +162,7 @@ public final class SocketLoop implements IoSource {
    * Calls a handler. An error closes only the handler's socket; a violated invariant terminates the
    * process.
    */
-  void call(Channel channel, Io io) {
+  public void call(Channel channel, Io io) {
     try {
       io.run();
     } catch (IOException | UncheckedIOException e) {

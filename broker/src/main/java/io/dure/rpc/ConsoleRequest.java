@@ -147,7 +147,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
     public record Response(List<PartitionPage> parts, Optional<String> decodeError) {}
 
     /**
-     * A record must meet all conditions; see {@link io.dure.base.RecordFilter}.
+     * A record must meet all conditions; see {@link io.dure.text.RecordFilter}.
      *
      * @param untilMs the end of the time range (exclusive), which starts at {@link From.Time}
      */

@@ -1,9 +1,9 @@
 package io.dure.rpc;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorRecovery;
-import io.dure.base.MirrorSource;
 import io.dure.codec.Id;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.dure.rpc;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorProblem;
-import io.dure.base.MirrorProblem.Condition;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorProblem;
+import io.dure.model.MirrorProblem.Condition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

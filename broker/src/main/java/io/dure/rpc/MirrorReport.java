@@ -1,10 +1,10 @@
 package io.dure.rpc;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
 import io.dure.base.NodeId;
+import io.dure.model.CopySeal;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
 import java.util.List;
 import java.util.Optional;
 

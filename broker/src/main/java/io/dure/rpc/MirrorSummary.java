@@ -1,7 +1,7 @@
 package io.dure.rpc;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;

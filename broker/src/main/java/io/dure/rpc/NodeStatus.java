@@ -1,10 +1,10 @@
 package io.dure.rpc;
 
-import io.dure.base.QueueProblem;
-import io.dure.base.QuotaWait;
 import io.dure.codec.Tag;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
+import io.dure.model.QueueProblem;
+import io.dure.text.QuotaWait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

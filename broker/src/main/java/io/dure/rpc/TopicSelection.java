@@ -1,7 +1,7 @@
 package io.dure.rpc;
 
-import io.dure.base.LinearPattern;
-import io.dure.base.SimilarName;
+import io.dure.text.LinearPattern;
+import io.dure.text.SimilarName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.dure.server;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
+import io.dure.text.JsonWriter;
 import java.io.PrintStream;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.pattern.RootCauseFirstThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
-import io.dure.base.PrintableText;
+import io.dure.text.PrintableText;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

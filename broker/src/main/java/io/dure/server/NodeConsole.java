@@ -11,7 +11,7 @@ import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.metadata.ClusterImage;
-import io.dure.net.PeerLinks;
+import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;

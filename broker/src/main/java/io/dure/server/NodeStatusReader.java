@@ -1,8 +1,8 @@
 package io.dure.server;
 
 import io.dure.base.Clock;
-import io.dure.base.QueueProblem;
 import io.dure.broker.ApiHandlers;
+import io.dure.model.QueueProblem;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;

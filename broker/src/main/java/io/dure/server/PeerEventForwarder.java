@@ -3,7 +3,7 @@ package io.dure.server;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
-import io.dure.net.PeerEvents;
+import io.dure.net.peer.PeerEvents;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.peer.PeerMessage;

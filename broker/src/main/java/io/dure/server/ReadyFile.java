@@ -1,10 +1,10 @@
 package io.dure.server;
 
-import io.dure.base.ErrorText;
 import io.dure.config.TlsKeys;
 import io.dure.net.tls.TlsSettings;
 import io.dure.server.config.Config;
 import io.dure.server.config.EnvironmentSettings;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

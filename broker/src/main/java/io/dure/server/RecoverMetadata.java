@@ -1,6 +1,6 @@
 package io.dure.server;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;

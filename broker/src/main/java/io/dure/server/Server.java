@@ -18,7 +18,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.mirror.link.SourceLinks;
 import io.dure.net.NetSettings;
-import io.dure.net.PeerLinks;
+import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;

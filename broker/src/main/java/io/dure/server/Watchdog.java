@@ -1,9 +1,9 @@
 package io.dure.server;
 
-import io.dure.base.ErrorText;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.stall.Withdrawal;
+import io.dure.text.ErrorText;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;

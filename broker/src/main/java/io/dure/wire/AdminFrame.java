@@ -1,10 +1,10 @@
 package io.dure.wire;
 
-import io.dure.base.ErrorText;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
+import io.dure.text.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,6 +1,6 @@
 package io.dure.wire;
 
-import io.dure.base.ErrorText;
+import io.dure.text.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

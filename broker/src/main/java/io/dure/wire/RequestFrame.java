@@ -1,7 +1,7 @@
 package io.dure.wire;
 
-import io.dure.base.ErrorText;
 import io.dure.codec.FieldReader;
+import io.dure.text.ErrorText;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;

@@ -2,13 +2,13 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.topic.DeleteRecordsHandler;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.model.MirrorPhase;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;

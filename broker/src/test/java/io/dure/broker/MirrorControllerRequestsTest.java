@@ -2,13 +2,13 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.TestCluster;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
-import io.dure.base.MirrorPhase;
 import io.dure.base.NodeId;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
@@ -16,6 +15,7 @@ import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
+import io.dure.model.MirrorPhase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

@@ -2,8 +2,6 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.config.BalanceKeys;
@@ -17,6 +15,8 @@ import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataSize;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;

@@ -2,7 +2,6 @@ package io.dure.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.QuotaWait;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
@@ -10,6 +9,7 @@ import io.dure.doctor.Observations.Disk;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Quorum;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.text.QuotaWait;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -15,8 +15,8 @@ import static io.dure.rpc.SampleMirrors.topic;
 import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SyncStatus;

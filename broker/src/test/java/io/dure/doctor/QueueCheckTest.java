@@ -2,7 +2,7 @@ package io.dure.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.QueueProblem;
+import io.dure.model.QueueProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

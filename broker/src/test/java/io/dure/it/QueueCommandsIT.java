@@ -2,8 +2,8 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.ShellWord;
 import io.dure.it.DureProcess.Result;
+import io.dure.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;

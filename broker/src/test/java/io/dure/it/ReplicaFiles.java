@@ -3,7 +3,7 @@ package io.dure.it;
 import io.dure.base.PartitionId;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
-import io.dure.runtime.storage.ReplicaStates;
+import io.dure.runtime.states.ReplicaStates;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;

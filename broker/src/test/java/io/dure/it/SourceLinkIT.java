@@ -3,10 +3,10 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.dure.base.MirrorSource;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceLinks;
 import io.dure.mirror.link.SourceSettings;
+import io.dure.model.MirrorSource;
 import io.dure.net.login.TokenIssuer;
 import io.dure.net.tls.CertificateAuthority;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.ShellWord;
 import io.dure.test.FreePorts;
+import io.dure.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.dure.log.format.BatchBuilder;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.settings.DirectSettings;
-import io.dure.runtime.storage.TailCache;
+import io.dure.runtime.tail.TailCache;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;

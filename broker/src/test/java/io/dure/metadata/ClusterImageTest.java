@@ -11,6 +11,8 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.config.Feature;
+import io.dure.metadata.format.ImageSnapshot;
+import io.dure.metadata.format.MetadataFormatException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import static io.dure.rpc.SampleMirrors.topic;
 import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorPhase;
+import io.dure.model.MirrorPhase;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.dure.base.Json;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -2,12 +2,12 @@ package io.dure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorImage;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.metadata.TestSnapshots;
 import io.dure.runtime.storage.FileDisk;

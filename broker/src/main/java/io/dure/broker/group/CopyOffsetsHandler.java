@@ -1,6 +1,5 @@
 package io.dure.broker.group;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
@@ -9,6 +8,7 @@ import io.dure.group.OffsetKey;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;

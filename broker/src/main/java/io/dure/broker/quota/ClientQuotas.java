@@ -1,12 +1,12 @@
 package io.dure.broker.quota;
 
 import io.dure.base.Clock;
-import io.dure.base.QuotaWait;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage;
 import io.dure.runtime.loop.Loop;
+import io.dure.text.QuotaWait;
 import io.dure.wire.ConnectionSignals;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dure.broker.quota;
 
-import io.dure.base.QuotaWait;
 import io.dure.metadata.QuotaEntity;
+import io.dure.text.QuotaWait;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

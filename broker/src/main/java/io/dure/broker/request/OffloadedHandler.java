@@ -1,6 +1,6 @@
 package io.dure.broker.request;
 
-import io.dure.base.ErrorText;
+import io.dure.text.ErrorText;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;

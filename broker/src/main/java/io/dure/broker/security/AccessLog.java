@@ -1,9 +1,9 @@
 package io.dure.broker.security;
 
-import io.dure.base.PrintableText;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import io.dure.security.ResourceType;
+import io.dure.text.PrintableText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dure.broker.telemetry;
 
-import io.dure.base.LinearPattern;
 import io.dure.config.ClientMetricsKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
+import io.dure.text.LinearPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.dure.cli.client;
 
 import io.dure.admin.Grant;
-import io.dure.base.PrintableText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.text.PrintableText;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

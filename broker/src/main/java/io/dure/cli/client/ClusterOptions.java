@@ -1,12 +1,12 @@
 package io.dure.cli.client;
 
-import io.dure.base.Json;
-import io.dure.base.ShellWord;
 import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Milliseconds;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.ConfigException;
+import io.dure.text.Json;
+import io.dure.text.ShellWord;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import java.util.ArrayList;
 import java.util.Collection;

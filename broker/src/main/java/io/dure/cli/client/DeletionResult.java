@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.cli.terminal.CommandException;
 import java.util.ArrayList;

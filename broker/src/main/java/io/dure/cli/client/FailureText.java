@@ -1,9 +1,9 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.PrintableText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.PrintableText;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;

@@ -2,8 +2,8 @@ package io.dure.cli.client;
 
 import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
-import io.dure.base.TimeExpression;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.TimeExpression;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.SimilarName;
 import io.dure.cli.terminal.CommandException;
 import io.dure.config.ConfigException;
 import io.dure.config.file.SettingsFile;
+import io.dure.text.SimilarName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

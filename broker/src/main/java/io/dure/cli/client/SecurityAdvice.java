@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
-import io.dure.base.SimilarName;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.SimilarName;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
+import io.dure.text.SimilarName;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

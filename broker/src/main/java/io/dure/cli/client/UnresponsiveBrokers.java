@@ -1,6 +1,6 @@
 package io.dure.cli.client;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.RawMetadata.Member;
 import io.dure.cli.terminal.CommandException;

@@ -1,8 +1,7 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;

@@ -1,9 +1,8 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.Bytes;
@@ -15,6 +14,7 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Load;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

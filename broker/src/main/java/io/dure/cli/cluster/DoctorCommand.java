@@ -1,8 +1,7 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.Parallel;
@@ -18,6 +17,7 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

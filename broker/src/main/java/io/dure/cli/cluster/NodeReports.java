@@ -1,10 +1,10 @@
 package io.dure.cli.cluster;
 
-import io.dure.base.MirrorProblem;
 import io.dure.base.NodeId;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.terminal.CommandException;
+import io.dure.model.MirrorProblem;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;

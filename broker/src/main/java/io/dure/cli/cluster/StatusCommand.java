@@ -1,9 +1,8 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.Plural;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.doctor.BrokenLink;
 import io.dure.rpc.NodeStatus;
+import io.dure.text.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

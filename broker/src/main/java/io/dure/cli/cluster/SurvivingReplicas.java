@@ -1,6 +1,6 @@
 package io.dure.cli.cluster;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterView.Partition;
 import io.dure.cli.client.Parallel;

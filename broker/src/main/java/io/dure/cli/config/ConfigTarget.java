@@ -1,6 +1,6 @@
 package io.dure.cli.config;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;

@@ -1,8 +1,8 @@
 package io.dure.cli.config;
 
-import io.dure.base.Units;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.Units;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.dure.cli.demo;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.text.Json;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;

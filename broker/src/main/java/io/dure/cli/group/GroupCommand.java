@@ -1,10 +1,8 @@
 package io.dure.cli.group;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.OptionalDetails;
@@ -16,6 +14,8 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dure.cli.group;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;

@@ -1,11 +1,10 @@
 package io.dure.cli.group;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.Position;
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
@@ -19,6 +18,7 @@ import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

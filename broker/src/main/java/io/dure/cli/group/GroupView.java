@@ -1,12 +1,12 @@
 package io.dure.cli.group;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.SimilarName;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

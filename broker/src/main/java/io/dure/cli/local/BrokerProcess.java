@@ -1,8 +1,8 @@
 package io.dure.cli.local;
 
-import io.dure.base.ShellWord;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.PrivateFiles;
+import io.dure.text.ShellWord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package io.dure.cli.local;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.ShellWord;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
+import io.dure.text.ShellWord;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.dure.cli.local;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;

@@ -1,12 +1,12 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.ProgramName;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
+import io.dure.text.ProgramName;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 

@@ -1,14 +1,14 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.CopySeal;
-import io.dure.base.Units;
 import io.dure.cli.terminal.Plural;
+import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Units;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

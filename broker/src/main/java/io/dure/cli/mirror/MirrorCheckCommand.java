@@ -1,11 +1,7 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
-import io.dure.base.ProgramName;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
@@ -13,8 +9,12 @@ import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.SourceReport;
+import io.dure.text.Json;
+import io.dure.text.ProgramName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;

@@ -1,10 +1,10 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.MirrorPhase;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorState;

@@ -1,9 +1,9 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.MirrorOptions;
 import io.dure.base.NodeId;
+import io.dure.model.MirrorOptions;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorSummary;

@@ -1,14 +1,14 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
-import io.dure.base.MirrorPhase;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorRecovery;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
+import io.dure.model.MirrorRecovery;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.Changed;
 import io.dure.rpc.MirrorReport;

@@ -1,7 +1,5 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.Json;
-import io.dure.base.ProgramName;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.FailureText;
@@ -9,6 +7,8 @@ import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
+import io.dure.text.Json;
+import io.dure.text.ProgramName;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,13 +1,13 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.ProgramName;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.MirrorAdminRequest;
+import io.dure.text.ProgramName;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;

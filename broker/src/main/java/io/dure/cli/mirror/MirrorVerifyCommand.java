@@ -1,8 +1,7 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.Verification;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,6 +1,6 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.Units;
+import io.dure.text.Units;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorOptions;
+import io.dure.model.MirrorOptions;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,10 +1,10 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorSource;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterSelection;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.MirrorSource;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,17 +1,17 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.CopySeal;
-import io.dure.base.Units;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorPhase;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Units;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

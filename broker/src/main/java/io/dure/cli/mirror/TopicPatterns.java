@@ -1,7 +1,7 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorPhase;
 import io.dure.cli.terminal.CommandException;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.TopicSelection;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.cli.mirror;
 
-import io.dure.base.MirrorPhase;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorReport;
 import java.util.List;

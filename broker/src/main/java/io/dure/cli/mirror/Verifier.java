@@ -1,6 +1,6 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.Bytes;

@@ -1,9 +1,8 @@
 package io.dure.cli.profile;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions.Format;
 import io.dure.cli.client.Profiles;
 import io.dure.cli.client.UserFiles;
@@ -11,6 +10,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
-import io.dure.base.TimeExpression;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.rpc.AdminRequest;
+import io.dure.text.TimeExpression;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashMap;

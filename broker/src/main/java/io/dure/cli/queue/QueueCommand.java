@@ -1,8 +1,7 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DeletionResult;
 import io.dure.cli.client.RequiredAccess;
@@ -12,6 +11,7 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

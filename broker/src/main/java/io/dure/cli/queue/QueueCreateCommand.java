@@ -1,12 +1,9 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
-import io.dure.base.Json;
-import io.dure.base.ShellWord;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.Positions;
@@ -15,6 +12,9 @@ import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.text.Json;
+import io.dure.text.ShellWord;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

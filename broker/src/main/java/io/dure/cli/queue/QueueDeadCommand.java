@@ -1,15 +1,15 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.text.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

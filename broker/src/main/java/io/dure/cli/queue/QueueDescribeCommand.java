@@ -1,10 +1,8 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.QueueTotals;
-import io.dure.base.Json;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -17,6 +15,8 @@ import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

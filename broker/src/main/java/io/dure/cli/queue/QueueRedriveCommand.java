@@ -1,10 +1,9 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
@@ -14,6 +13,7 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.AdminRequest;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

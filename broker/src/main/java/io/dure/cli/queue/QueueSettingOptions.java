@@ -1,11 +1,11 @@
 package io.dure.cli.queue;
 
 import io.dure.admin.Position;
-import io.dure.base.Units;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.SettingText;
+import io.dure.text.Units;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

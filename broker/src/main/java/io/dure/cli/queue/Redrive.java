@@ -1,6 +1,6 @@
 package io.dure.cli.queue;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;

@@ -1,15 +1,15 @@
 package io.dure.cli.records;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.RecordFilter;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.RecordFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

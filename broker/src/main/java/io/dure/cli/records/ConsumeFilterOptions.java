@@ -1,9 +1,9 @@
 package io.dure.cli.records;
 
-import io.dure.base.RecordFilter;
 import io.dure.cli.terminal.CommandException;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.RecordFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

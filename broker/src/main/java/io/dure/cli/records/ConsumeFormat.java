@@ -2,9 +2,9 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.PrintableText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.PrintableText;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.dure.cli.records;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.SimilarName;
-import io.dure.base.TimeExpression;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.SimilarName;
+import io.dure.text.TimeExpression;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.dure.cli.records;
 
-import io.dure.base.RecordFilter;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.RecordFilter;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.dure.cli.records;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

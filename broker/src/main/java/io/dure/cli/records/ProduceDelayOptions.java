@@ -2,9 +2,9 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.TimeExpression;
-import io.dure.base.Units;
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.TimeExpression;
+import io.dure.text.Units;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;

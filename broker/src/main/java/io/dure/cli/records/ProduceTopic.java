@@ -1,6 +1,6 @@
 package io.dure.cli.records;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.Topics;

@@ -1,15 +1,15 @@
 package io.dure.cli.records;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.text.Units;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dure.cli.records;
 
-import io.dure.base.JsonWriter;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,15 +1,15 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.AclChange;
-import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.security.Acl;
 import io.dure.security.Authorizer;
+import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,10 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.AclFields;
 import io.dure.admin.AclQuery;
-import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -14,6 +13,7 @@ import io.dure.security.AclSet;
 import io.dure.security.Decision;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

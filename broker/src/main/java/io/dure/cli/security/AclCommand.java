@@ -1,14 +1,14 @@
 package io.dure.cli.security;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;

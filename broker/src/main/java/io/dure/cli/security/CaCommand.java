@@ -1,10 +1,9 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
@@ -15,6 +14,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.pki.ClientTrust;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.Authorities;
+import io.dure.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,8 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
-import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -13,6 +11,8 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.Acl;
+import io.dure.text.Json;
+import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

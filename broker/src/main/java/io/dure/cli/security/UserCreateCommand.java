@@ -1,10 +1,9 @@
 package io.dure.cli.security;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Grant;
-import io.dure.base.ShellWord;
 import io.dure.cli.client.AclSyntax;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.CommandException;
@@ -12,6 +11,7 @@ import io.dure.pki.ClientLogin;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import io.dure.security.SaslText;
+import io.dure.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dure.cli.terminal;
 
-import io.dure.base.ShellWord;
+import io.dure.text.ShellWord;
 
 /** Quotes names for use in commands that are suggested to the user. */
 public final class CommandWords {

@@ -1,6 +1,6 @@
 package io.dure.cli.terminal;
 
-import io.dure.base.Units;
+import io.dure.text.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

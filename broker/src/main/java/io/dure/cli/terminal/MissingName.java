@@ -1,6 +1,6 @@
 package io.dure.cli.terminal;
 
-import io.dure.base.SimilarName;
+import io.dure.text.SimilarName;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dure.cli.terminal;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import java.util.concurrent.Callable;
 

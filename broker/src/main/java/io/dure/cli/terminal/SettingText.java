@@ -1,7 +1,7 @@
 package io.dure.cli.terminal;
 
-import io.dure.base.SimilarName;
-import io.dure.base.Units;
+import io.dure.text.SimilarName;
+import io.dure.text.Units;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dure.cli.terminal;
 
-import io.dure.base.PrintableText;
+import io.dure.text.PrintableText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

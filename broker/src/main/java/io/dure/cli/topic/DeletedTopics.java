@@ -1,6 +1,6 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;

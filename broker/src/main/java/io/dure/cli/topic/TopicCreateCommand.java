@@ -1,9 +1,8 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.FailureText;
@@ -17,6 +16,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

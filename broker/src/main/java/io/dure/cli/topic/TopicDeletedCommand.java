@@ -1,6 +1,6 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.TerminalOutput;

@@ -1,9 +1,7 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.Json.object;
+import static io.dure.text.Json.object;
 
-import io.dure.base.Json;
-import io.dure.base.Units;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
@@ -14,6 +12,8 @@ import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
+import io.dure.text.Units;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.TopicId;
 import io.dure.cli.client.ClusterOptions;

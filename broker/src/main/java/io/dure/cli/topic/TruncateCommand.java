@@ -1,11 +1,10 @@
 package io.dure.cli.topic;
 
-import static io.dure.base.Json.object;
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
-import io.dure.base.Json;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.Positions;
@@ -20,6 +19,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.dure.console.access;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Grant;
 import io.dure.admin.Grant.Use;

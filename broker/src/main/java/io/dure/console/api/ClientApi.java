@@ -1,11 +1,11 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Clients;
+import io.dure.text.JsonWriter;
 import java.util.TreeMap;
 
 /**

@@ -1,7 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.base.Identity;
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
@@ -23,6 +22,7 @@ import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collection;

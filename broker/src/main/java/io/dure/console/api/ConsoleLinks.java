@@ -1,7 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.base.Endpoint;
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.http.HttpGateway;
 import io.dure.console.http.Query;
@@ -10,6 +9,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest.Link;
+import io.dure.text.JsonWriter;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;

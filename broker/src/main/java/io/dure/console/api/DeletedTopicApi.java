@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -9,6 +8,7 @@ import io.dure.console.node.DeletedTopicAdmin;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,7 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.admin.AclFields;
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.access.AclCommands;
 import io.dure.console.access.DenialAdvice;
@@ -15,6 +14,7 @@ import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Denials;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,8 @@
 package io.dure.console.api;
 
 import io.dure.base.Endpoint;
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.base.QuotaWait;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.Events;
@@ -24,6 +22,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
+import io.dure.text.JsonWriter;
+import io.dure.text.QuotaWait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,8 +2,6 @@ package io.dure.console.api;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;
-import io.dure.base.JsonWriter;
-import io.dure.base.JsonWriter.Inline;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -16,6 +14,8 @@ import io.dure.console.node.TopicStatistics;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterClient.Group;
 import io.dure.console.node.LagMonitor.TopicLag;
 import io.dure.console.node.NodeView;
+import io.dure.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

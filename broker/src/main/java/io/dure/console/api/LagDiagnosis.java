@@ -1,8 +1,8 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.node.GroupLag.Lag;
 import io.dure.console.node.LagHistory.Point;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;

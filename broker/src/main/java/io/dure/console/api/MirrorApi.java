@@ -1,8 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.CopySeal;
-import io.dure.base.JsonWriter;
-import io.dure.base.MirrorPhase;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
@@ -10,11 +7,14 @@ import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.MirrorCheck;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.JsonWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -9,6 +8,7 @@ import io.dure.console.node.PeerConsoles;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.AdminRequest.ListTopicProducers;
 import io.dure.rpc.TopicProducer;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 

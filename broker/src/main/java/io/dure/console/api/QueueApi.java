@@ -1,7 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.admin.QueueTotals;
-import io.dure.base.JsonWriter;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.LagDiagnosis.Kind;
 import io.dure.console.http.Query;
@@ -15,6 +14,7 @@ import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.ShareStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

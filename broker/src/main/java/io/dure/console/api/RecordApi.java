@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -22,6 +21,7 @@ import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.RecordContent;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;

@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.access.ConsoleQuotas;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
@@ -13,6 +12,7 @@ import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,7 @@
 package io.dure.console.api;
 
 import io.dure.admin.Position.Resolved;
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.base.Units;
 import io.dure.console.access.ConsoleQuotas;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
@@ -16,6 +14,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.access.ConsoleQuotas;
 import io.dure.console.access.UserPermissions;
@@ -17,6 +16,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.TopicId;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -11,6 +10,7 @@ import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.TopicStatistics;
 import io.dure.console.node.TopicStatistics.Totals;
 import io.dure.metadata.TopicImage;
+import io.dure.text.JsonWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

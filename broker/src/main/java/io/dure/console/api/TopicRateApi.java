@@ -1,12 +1,12 @@
 package io.dure.console.api;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicAdmin;
 import io.dure.console.node.TopicStatistics;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 

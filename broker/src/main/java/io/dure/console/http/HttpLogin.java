@@ -2,12 +2,12 @@ package io.dure.console.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
-import io.dure.base.JsonWriter;
 import io.dure.console.login.Accounts;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.PasswordLogin;
 import io.dure.console.login.PasswordLogin.Outcome;
 import io.dure.console.login.Sessions;
+import io.dure.text.JsonWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,6 @@
 package io.dure.console.http;
 
-import io.dure.base.JsonWriter;
+import io.dure.text.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.dure.console.http;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.dure.console.node;
 
-import io.dure.base.JsonWriter;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

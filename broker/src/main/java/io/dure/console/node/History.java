@@ -1,6 +1,6 @@
 package io.dure.console.node;
 
-import io.dure.base.JsonWriter;
+import io.dure.text.JsonWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.dure.console.node;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Rendered;
 import io.dure.rpc.TypedRequest;
+import io.dure.text.JsonWriter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package io.dure.console.node;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.Latencies;
+import io.dure.text.JsonWriter;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dure.console.records;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.rpc.PartitionPage.Found;
@@ -8,6 +7,7 @@ import io.dure.schema.SchemaDecoder.Decoded;
 import io.dure.schema.SchemaDecoder.Plain;
 import io.dure.schema.SchemaDecoder.Result;
 import io.dure.schema.SchemaDecoder.Undecodable;
+import io.dure.text.JsonWriter;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;

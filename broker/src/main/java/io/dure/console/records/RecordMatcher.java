@@ -1,10 +1,10 @@
 package io.dure.console.records;
 
-import io.dure.base.RecordFilter;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
+import io.dure.text.RecordFilter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dure.console.records;
 
-import io.dure.base.RecordFilter;
 import io.dure.console.http.Query;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
@@ -10,6 +9,7 @@ import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage.Range;
+import io.dure.text.RecordFilter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

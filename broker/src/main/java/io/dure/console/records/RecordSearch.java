@@ -1,6 +1,5 @@
 package io.dure.console.records;
 
-import io.dure.base.JsonWriter;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.records.LocalRecordReader.Entry;
@@ -19,6 +18,7 @@ import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RecordContent;
+import io.dure.text.JsonWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,6 @@ package io.dure.console.security;
 
 import io.dure.admin.AclChange;
 import io.dure.admin.AclFields;
-import io.dure.base.JsonWriter;
-import io.dure.base.JsonWriter.Inline;
 import io.dure.console.access.AclCommands;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -15,6 +13,8 @@ import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
+import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Optional;
 

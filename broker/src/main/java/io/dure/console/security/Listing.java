@@ -1,8 +1,8 @@
 package io.dure.console.security;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
+import io.dure.text.JsonWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

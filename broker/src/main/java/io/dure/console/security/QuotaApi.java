@@ -1,6 +1,5 @@
 package io.dure.console.security;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.console.http.Response;
@@ -8,6 +7,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.SecurityClient;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage.Quotas;
+import io.dure.text.JsonWriter;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.List;

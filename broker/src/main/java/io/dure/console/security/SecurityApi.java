@@ -1,6 +1,5 @@
 package io.dure.console.security;
 
-import io.dure.base.JsonWriter;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Page;
 import io.dure.console.http.Response;
@@ -8,6 +7,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.SecurityClient;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.JsonWriter;
 import java.util.Map;
 
 /**

@@ -1,7 +1,6 @@
 package io.dure.console.security;
 
 import io.dure.admin.Grant;
-import io.dure.base.JsonWriter;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.console.http.Response;
@@ -12,6 +11,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.security.Acl;
 import io.dure.security.SaslText;
 import io.dure.security.ScramMechanism;
+import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Set;
 

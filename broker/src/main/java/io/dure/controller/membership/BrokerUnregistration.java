@@ -1,6 +1,6 @@
 package io.dure.controller.membership;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;

@@ -1,6 +1,5 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
 import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
@@ -16,6 +15,7 @@ import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
+import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.ProgramName;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.topic.TopicDeletions;
@@ -12,6 +10,8 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.ProducerIdRange;
+import io.dure.model.MirrorOptions;
+import io.dure.text.ProgramName;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

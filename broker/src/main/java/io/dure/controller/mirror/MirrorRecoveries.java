@@ -1,7 +1,5 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.CopyStop;
-import io.dure.base.ProgramName;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.topic.TopicDeletions;
@@ -12,6 +10,8 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
+import io.dure.model.CopyStop;
+import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

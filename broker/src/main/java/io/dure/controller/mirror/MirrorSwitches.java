@@ -1,7 +1,5 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.CopySeal;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.CommandResult;
@@ -14,6 +12,8 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

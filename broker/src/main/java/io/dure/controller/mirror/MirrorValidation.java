@@ -1,9 +1,9 @@
 package io.dure.controller.mirror;
 
-import io.dure.base.LinearPattern;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.controller.state.TopicNames;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
+import io.dure.text.LinearPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -41,7 +41,7 @@ public final class PartitionSet {
     }
 
     /** Adds the partitions from {@code from} to {@code end} (exclusive). */
-    Builder addRange(TopicId topic, int from, int end) {
+    public Builder addRange(TopicId topic, int from, int end) {
       if (from < end) {
         topics.computeIfAbsent(topic, _ -> new BitSet()).set(from, end);
       }

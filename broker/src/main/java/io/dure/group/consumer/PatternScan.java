@@ -1,9 +1,9 @@
 package io.dure.group.consumer;
 
 import io.dure.base.Identity;
-import io.dure.base.LinearPattern;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.text.LinearPattern;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.dure.group.consumer;
 
 import io.dure.base.TopicId;
+import io.dure.group.assignor.Assignor;
+import io.dure.group.assignor.UniformAssignor;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.base.LinearPattern;
+import io.dure.text.LinearPattern;
 import java.util.Optional;
 
 /** Validates a topic pattern, which uses RE2 syntax as in Kafka. */

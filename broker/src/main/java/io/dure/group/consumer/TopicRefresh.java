@@ -1,6 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.base.LinearPattern;
+import io.dure.text.LinearPattern;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,7 +1,5 @@
 package io.dure.mirror.admin;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorRecovery;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Denial;
@@ -11,6 +9,8 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorRecovery;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
 import io.dure.rpc.MirrorAdminRequest.DeleteMirror;

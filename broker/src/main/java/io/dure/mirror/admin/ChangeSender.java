@@ -1,6 +1,5 @@
 package io.dure.mirror.admin;
 
-import io.dure.base.ProgramName;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
@@ -10,6 +9,7 @@ import io.dure.metadata.MirrorChange;
 import io.dure.rpc.MirrorAdminRequest.Changed;
 import io.dure.rpc.MirrorRequest;
 import io.dure.runtime.loop.Loop;
+import io.dure.text.ProgramName;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 package io.dure.mirror.admin;
 
-import io.dure.base.MirrorOptions;
 import io.dure.base.NodeId;
-import io.dure.base.SimilarName;
 import io.dure.broker.admin.MirrorRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Cluster;
@@ -16,6 +14,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.MirrorServices;
+import io.dure.model.MirrorOptions;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
@@ -31,6 +30,7 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.Verification;
 import io.dure.runtime.loop.Loop;
+import io.dure.text.SimilarName;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.dure.mirror.admin;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
@@ -10,6 +9,7 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.rpc.MirrorReport;

@@ -1,11 +1,11 @@
 package io.dure.mirror.admin;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.broker.request.Denial;
 import io.dure.mirror.check.SourceCheck;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.SourceReport;
 import io.dure.wire.WireError;
 import java.util.function.BiConsumer;

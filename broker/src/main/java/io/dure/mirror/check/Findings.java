@@ -1,8 +1,8 @@
 package io.dure.mirror.check;
 
-import io.dure.base.PrintableText;
 import io.dure.mirror.source.SourceErrors;
 import io.dure.rpc.SourceReport;
+import io.dure.text.PrintableText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.dure.mirror.check;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MirrorOptions;
 import io.dure.metadata.ClusterImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
@@ -10,6 +9,7 @@ import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.mirror.source.SourceRequests;
+import io.dure.model.MirrorOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

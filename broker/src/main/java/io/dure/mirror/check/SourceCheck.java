@@ -1,7 +1,5 @@
 package io.dure.mirror.check;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.broker.request.Ids;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
@@ -10,6 +8,8 @@ import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourceRequests;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.SourceReport;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.CopySeal;
-import io.dure.base.ProgramName;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
+import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.PartitionId;
-import io.dure.base.Units;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

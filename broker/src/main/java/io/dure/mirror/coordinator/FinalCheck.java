@@ -1,10 +1,10 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.CopySeal;
 import io.dure.base.Endpoint;
 import io.dure.base.PartitionId;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopySeal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.CopySeal;
 import io.dure.base.PartitionId;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
@@ -9,6 +8,7 @@ import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopySeal;
 import io.dure.rpc.SyncStatus;
 import java.util.ArrayList;
 import java.util.Comparator;

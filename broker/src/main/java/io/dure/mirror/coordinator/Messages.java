@@ -1,9 +1,9 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.PrintableText;
-import io.dure.base.ProgramName;
 import io.dure.metadata.MirrorImage;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.PrintableText;
+import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.CopySeal;
-import io.dure.base.MirrorPhase;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.SourceMetadata;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.SyncStatus;
 import java.util.ArrayList;
 import java.util.List;

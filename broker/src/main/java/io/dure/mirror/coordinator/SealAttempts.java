@@ -1,8 +1,8 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.MirrorPhase;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorTiming;
+import io.dure.model.MirrorPhase;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.CopyStop;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopyStop;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dure.mirror.copy;
 
-import io.dure.base.CopyStop;
 import io.dure.mirror.core.Fetched;
 import io.dure.mirror.source.SourceMetadata;
+import io.dure.model.CopyStop;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.dure.mirror.copy;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.metadata.MirrorChange.PartitionUpdate;
 import io.dure.metadata.MirroredPartition;
@@ -10,6 +8,8 @@ import io.dure.mirror.core.CopyStep;
 import io.dure.mirror.core.Fetched;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.dure.mirror.core;
 
-import io.dure.base.CopySeal.OpenTransaction;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.TxnMarker;
+import io.dure.model.CopySeal.OpenTransaction;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.dure.mirror.core;
 
-import io.dure.base.CopySeal;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.CopySeal;
 import java.util.List;
 
 /** The offsets and open transactions of a leader's log, assuming that its appends succeed. */

@@ -1,8 +1,8 @@
 package io.dure.mirror.core;
 
-import io.dure.base.LinearPattern;
-import io.dure.base.MirrorOptions;
-import io.dure.base.PrintableText;
+import io.dure.model.MirrorOptions;
+import io.dure.text.LinearPattern;
+import io.dure.text.PrintableText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

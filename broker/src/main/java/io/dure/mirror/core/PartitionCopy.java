@@ -1,10 +1,10 @@
 package io.dure.mirror.core;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopySeal.OpenTransaction;
-import io.dure.base.CopyStop;
-import io.dure.base.CopyStop.Cause;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.CopySeal;
+import io.dure.model.CopySeal.OpenTransaction;
+import io.dure.model.CopyStop;
+import io.dure.model.CopyStop.Cause;
 import java.util.List;
 import java.util.Optional;
 

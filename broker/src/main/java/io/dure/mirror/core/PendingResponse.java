@@ -1,11 +1,11 @@
 package io.dure.mirror.core;
 
-import io.dure.base.CopyStop;
-import io.dure.base.CopyStop.Cause;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredPartition.SourceEpochs;
+import io.dure.model.CopyStop;
+import io.dure.model.CopyStop.Cause;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

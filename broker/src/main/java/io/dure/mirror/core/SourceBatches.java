@@ -1,8 +1,8 @@
 package io.dure.mirror.core;
 
-import io.dure.base.CopyStop;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
+import io.dure.model.CopyStop;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.dure.mirror.link;
 
-import io.dure.base.ErrorText;
+import io.dure.text.ErrorText;
 import io.dure.wire.RequestFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;

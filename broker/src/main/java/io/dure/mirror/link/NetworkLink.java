@@ -1,8 +1,8 @@
 package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
-import io.dure.base.ErrorText;
-import io.dure.base.MirrorSource;
+import io.dure.model.MirrorSource;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
-import io.dure.base.PrintableText;
+import io.dure.text.PrintableText;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

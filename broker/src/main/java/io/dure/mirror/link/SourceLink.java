@@ -1,7 +1,7 @@
 package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MirrorSource;
+import io.dure.model.MirrorSource;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

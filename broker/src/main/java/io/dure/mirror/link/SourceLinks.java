@@ -1,6 +1,6 @@
 package io.dure.mirror.link;
 
-import io.dure.base.MirrorSource;
+import io.dure.model.MirrorSource;
 import java.util.Optional;
 
 /** Opens links to source clusters over the network. Thread-safe. */

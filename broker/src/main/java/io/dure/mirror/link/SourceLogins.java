@@ -1,7 +1,7 @@
 package io.dure.mirror.link;
 
-import io.dure.base.PrintableText;
 import io.dure.client.JaasEntry;
+import io.dure.text.PrintableText;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

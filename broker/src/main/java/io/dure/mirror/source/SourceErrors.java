@@ -1,7 +1,7 @@
 package io.dure.mirror.source;
 
-import io.dure.base.PrintableText;
 import io.dure.mirror.link.SourceResult;
+import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
 
 /** Describes the errors in a source's responses. */

@@ -1,11 +1,11 @@
 package io.dure.mirror.source;
 
-import io.dure.base.MirrorSource;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirrorsImage;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceSettings;
+import io.dure.model.MirrorSource;
 import io.dure.runtime.loop.Loop;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.dure.mirror.verify;
 
-import io.dure.base.CopySeal;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.config.TopicKeys;
@@ -11,6 +10,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.mirror.core.LogComparison;
 import io.dure.mirror.source.MirrorServices;
+import io.dure.model.CopySeal;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;

@@ -5,8 +5,8 @@ import io.dure.durability.DirectLimits;
 import io.dure.durability.JournalLimits;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.storage.ReplicaStates;
-import io.dure.runtime.storage.TailCache;
+import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.tail.TailCache;
 
 /** The state shared by the {@link DurabilityHost}s of one event loop. */
 public record DurabilityContext(

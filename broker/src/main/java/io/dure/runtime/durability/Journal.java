@@ -7,7 +7,7 @@ import io.dure.runtime.durability.JournalGroup.Entry;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.settings.JournalSettings;
-import io.dure.runtime.storage.UnreadableFileRewrite;
+import io.dure.runtime.states.UnreadableFileRewrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

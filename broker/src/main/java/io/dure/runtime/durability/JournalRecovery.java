@@ -4,7 +4,7 @@ import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.runtime.durability.JournalGroup.Entry;
-import io.dure.runtime.storage.UnreadableFileRewrite;
+import io.dure.runtime.states.UnreadableFileRewrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -13,10 +13,10 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.NewDirectories;
-import io.dure.runtime.storage.ReplicaStates;
 
 /**
  * The resources shared by the hosts of one event loop: the loop, the disk and the channels to other

@@ -1,6 +1,6 @@
 package io.dure.runtime.host;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.Clock;
 import io.dure.base.NodeId;

@@ -2,7 +2,7 @@ package io.dure.runtime.loop;
 
 import io.dure.base.Check;
 import io.dure.base.Clock;
-import io.dure.base.ErrorText;
+import io.dure.text.ErrorText;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.format.MetadataCodec;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 

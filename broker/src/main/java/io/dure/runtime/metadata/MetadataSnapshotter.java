@@ -2,7 +2,7 @@ package io.dure.runtime.metadata;
 
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ImageSnapshot;
+import io.dure.metadata.format.ImageSnapshot;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.GroupCommitLog;

@@ -4,9 +4,9 @@ import io.dure.base.Disk;
 import io.dure.base.PartitionId;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.loop.FlushQueue;
+import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.PartitionDirectories;
-import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayDirectories;
 import java.util.concurrent.Executor;
 

@@ -6,7 +6,7 @@ import io.dure.runtime.partition.read.EpochChecks;
 import io.dure.runtime.partition.repair.CopyPreparation;
 import io.dure.runtime.partition.repair.RepairRequests;
 import io.dure.runtime.peer.RequestHandlers;
-import io.dure.runtime.storage.ReplicaStates;
+import io.dure.runtime.states.ReplicaStates;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;

@@ -9,7 +9,7 @@ import java.util.Optional;
  * A file in the root of the data directory that is replaced in full and then appended to. All
  * methods block; not thread-safe.
  */
-final class AppendFile {
+public final class AppendFile {
   /** The number of zero bytes preallocated at a time, which makes flushes about twice as fast. */
   private static final int FILL_BYTES = 64 << 10;
 
@@ -19,13 +19,13 @@ final class AppendFile {
   private int end;
   private int filledTo;
 
-  AppendFile(Disk disk, String name) {
+  public AppendFile(Disk disk, String name) {
     this.disk = disk;
     this.name = name;
   }
 
   /** Returns the entire content of a file, or an empty buffer if it does not exist. */
-  static ByteBuffer contents(Disk disk, String name) {
+  public static ByteBuffer contents(Disk disk, String name) {
     if (!disk.exists(name)) {
       return ByteBuffer.allocate(0);
     }
@@ -37,14 +37,14 @@ final class AppendFile {
   }
 
   /** Returns the position of the next append. */
-  int end() {
+  public int end() {
     return end;
   }
 
   /**
    * Replaces the file atomically. The change is durable once the caller has flushed the directory.
    */
-  void replace(ByteBuffer bytes) {
+  public void replace(ByteBuffer bytes) {
     String next = name + ".next";
     if (disk.exists(next)) {
       disk.delete(next);
@@ -63,7 +63,7 @@ final class AppendFile {
   }
 
   /** Appends without flushing, and returns the file to flush. */
-  DiskFile append(ByteBuffer bytes) {
+  public DiskFile append(ByteBuffer bytes) {
     DiskFile open = file.orElseThrow();
     int newEnd = end + bytes.remaining();
     if (newEnd > filledTo) {
@@ -75,7 +75,7 @@ final class AppendFile {
     return open;
   }
 
-  void close() {
+  public void close() {
     file.ifPresent(DiskFile::close);
     file = Optional.empty();
   }

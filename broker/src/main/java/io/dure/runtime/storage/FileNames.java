@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * default file system of macOS is not, so the topics {@code Orders} and {@code orders} would
  * overwrite each other's partitions there.
  */
-enum FileNames {
+public enum FileNames {
   UNCHANGED,
 
   /**
@@ -29,8 +29,11 @@ enum FileNames {
   /** An empty file that selects {@link #CASE_SUFFIX}, even if the directory is moved elsewhere. */
   static final String MARKER = ".case-suffix";
 
+  /** The name of the file that stores the state of all replicas. */
+  public static final String STATE_FILE = "replica-states";
+
   /** A directory that a broker has used contains at least one of these entries. */
-  private static final List<String> USED = List.of(StateFile.NAME, "__cluster_metadata-0");
+  private static final List<String> USED = List.of(STATE_FILE, "__cluster_metadata-0");
 
   private static final int MAX_NAME_LENGTH = 255;
   private static final int BITS_PER_DIGIT = 5;

@@ -5,6 +5,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
 import io.dure.base.TopicId;
+import io.dure.runtime.states.ReplicaStates;
 import java.util.List;
 import java.util.Optional;
 

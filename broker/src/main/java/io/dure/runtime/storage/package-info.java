@@ -1,7 +1,4 @@
-/**
- * The data directory: files, free space, partition directories, and the {@code replica-states}
- * file.
- */
+/** The data directory: files, free space and partition directories. */
 @NullMarked
 package io.dure.runtime.storage;
 

@@ -1,11 +1,11 @@
 package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
-import io.dure.base.ErrorText;
 import io.dure.base.NodeId;
 import io.dure.config.ConfigException;
 import io.dure.config.Feature;
 import io.dure.net.BrokerSecurity;
+import io.dure.text.ErrorText;
 import io.dure.wire.PeerHello;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
 import io.dure.net.BrokerSecurity;
-import io.dure.net.PeerRejections;
 import io.dure.net.login.OutgoingLogin;
+import io.dure.net.peer.PeerRejections;
 import io.dure.net.tls.Tls;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;

@@ -1,9 +1,9 @@
 package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
-import io.dure.base.ErrorText;
 import io.dure.net.BrokerSecurity;
 import io.dure.server.config.VoterConfig.Voter;
+import io.dure.text.ErrorText;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
 import java.util.function.Supplier;

@@ -1,12 +1,12 @@
 package io.dure.server.config;
 
-import io.dure.base.Units;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.file.SettingsFile;
+import io.dure.text.Units;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dure.server.config;
 
-import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.file.SettingsFile;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

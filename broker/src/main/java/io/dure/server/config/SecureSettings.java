@@ -1,8 +1,7 @@
 package io.dure.server.config;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SaslKeys;
@@ -12,6 +11,7 @@ import io.dure.pki.AdminFiles;
 import io.dure.pki.ClusterCa;
 import io.dure.pki.JoinToken;
 import io.dure.pki.SecurityDirectory;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

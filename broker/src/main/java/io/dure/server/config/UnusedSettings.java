@@ -1,12 +1,12 @@
 package io.dure.server.config;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.SimilarName;
 import io.dure.config.ConfigException;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.server.directory;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.ShellWord;
+import io.dure.text.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.dure.config.NetworkKeys;
 import io.dure.config.Setting;
 import io.dure.metadata.ConfigsImage;
 import io.dure.net.ConnectionRate;
-import io.dure.net.Listener;
+import io.dure.net.listener.Listener;
 import io.dure.server.config.Config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

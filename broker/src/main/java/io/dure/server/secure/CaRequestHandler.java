@@ -1,6 +1,5 @@
 package io.dure.server.secure;
 
-import io.dure.base.ErrorText;
 import io.dure.pki.TrustedCas;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.Authorities.Rejected;
@@ -8,6 +7,7 @@ import io.dure.rpc.PeerRequest.Authorities.Response;
 import io.dure.rpc.PeerRequest.Authorities.Trusted;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.secure.NodeSecurity.CertificateReloader;
+import io.dure.text.ErrorText;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.Optional;

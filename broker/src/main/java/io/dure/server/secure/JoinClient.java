@@ -1,13 +1,13 @@
 package io.dure.server.secure;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.Endpoint;
-import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.pki.FingerprintTrust;
 import io.dure.pki.JoinToken;
 import io.dure.pki.TrustedCas;
+import io.dure.text.ErrorText;
 import io.dure.wire.JoinRequest;
 import java.io.DataInputStream;
 import java.io.IOException;

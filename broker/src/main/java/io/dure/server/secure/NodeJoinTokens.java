@@ -1,6 +1,6 @@
 package io.dure.server.secure;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.broker.request.AdminRejection;
 import io.dure.broker.request.Cluster;

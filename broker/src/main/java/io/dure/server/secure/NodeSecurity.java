@@ -1,10 +1,9 @@
 package io.dure.server.secure;
 
-import static io.dure.base.ProgramName.DURE;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
-import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.JoinToken;
@@ -12,6 +11,7 @@ import io.dure.pki.PendingToken;
 import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityDirectory;
 import io.dure.pki.TrustedCas;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

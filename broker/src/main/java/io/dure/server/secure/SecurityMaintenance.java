@@ -1,7 +1,7 @@
 package io.dure.server.secure;
 
-import io.dure.base.ErrorText;
 import io.dure.config.ConfigException;
+import io.dure.text.ErrorText;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;

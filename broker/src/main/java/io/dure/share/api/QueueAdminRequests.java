@@ -1,7 +1,6 @@
 package io.dure.share.api;
 
 import io.dure.base.PartitionId;
-import io.dure.base.PrintableText;
 import io.dure.broker.admin.QueueRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Access;
@@ -17,6 +16,7 @@ import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;

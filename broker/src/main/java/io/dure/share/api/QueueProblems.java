@@ -1,7 +1,7 @@
 package io.dure.share.api;
 
-import io.dure.base.QueueProblem;
 import io.dure.broker.request.CompletionCounter;
+import io.dure.model.QueueProblem;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;

@@ -2,7 +2,6 @@ package io.dure.share.api;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.base.PrintableText;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
@@ -21,6 +20,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.host.DeadLetterResumer;
+import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,9 +2,6 @@ package io.dure.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorRecovery;
-import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
@@ -14,6 +11,9 @@ import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;

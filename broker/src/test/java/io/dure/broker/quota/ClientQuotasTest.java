@@ -2,12 +2,12 @@ package io.dure.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.QuotaWait;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.Allowance;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotaEntity.Kind;
+import io.dure.text.QuotaWait;
 import io.dure.wire.ConnectionSignals;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.Position;
-import io.dure.base.Json;
 import io.dure.cli.client.Positions;
+import io.dure.text.Json;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;

@@ -7,10 +7,10 @@ import static io.dure.cli.mirror.Reports.topic;
 import static io.dure.cli.mirror.Reports.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopySeal;
-import io.dure.base.Json;
-import io.dure.base.MirrorPhase;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
+import io.dure.text.Json;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

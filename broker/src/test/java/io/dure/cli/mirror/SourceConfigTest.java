@@ -3,8 +3,8 @@ package io.dure.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.base.MirrorSource;
 import io.dure.mirror.link.SourceSettings;
+import io.dure.model.MirrorSource;
 import io.dure.pki.TestCertificates;
 import java.io.IOException;
 import java.io.OutputStream;

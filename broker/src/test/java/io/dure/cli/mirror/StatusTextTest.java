@@ -10,12 +10,12 @@ import static io.dure.cli.mirror.Reports.topic;
 import static io.dure.cli.mirror.Reports.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.Json;
-import io.dure.base.MirrorPhase;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Json;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

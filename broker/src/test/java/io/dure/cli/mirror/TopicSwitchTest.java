@@ -1,15 +1,15 @@
 package io.dure.cli.mirror;
 
-import static io.dure.base.MirrorPhase.CATCHING_UP;
-import static io.dure.base.MirrorPhase.FAILED_OVER;
-import static io.dure.base.MirrorPhase.FAILING_OVER;
-import static io.dure.base.MirrorPhase.FOLLOWING;
-import static io.dure.base.MirrorPhase.PROMOTED;
-import static io.dure.base.MirrorPhase.SEALING;
+import static io.dure.model.MirrorPhase.CATCHING_UP;
+import static io.dure.model.MirrorPhase.FAILED_OVER;
+import static io.dure.model.MirrorPhase.FAILING_OVER;
+import static io.dure.model.MirrorPhase.FOLLOWING;
+import static io.dure.model.MirrorPhase.PROMOTED;
+import static io.dure.model.MirrorPhase.SEALING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.base.MirrorPhase;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest.Changed;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorReport;

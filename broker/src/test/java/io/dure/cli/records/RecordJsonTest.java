@@ -2,8 +2,8 @@ package io.dure.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.PrintableText;
 import io.dure.schema.SchemaDecoder;
+import io.dure.text.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

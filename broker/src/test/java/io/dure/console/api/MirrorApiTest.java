@@ -11,13 +11,13 @@ import static io.dure.rpc.SampleMirrors.topic;
 import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorPhase;
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
 import io.dure.console.login.Permissions;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

@@ -3,13 +3,13 @@ package io.dure.controller.mirror;
 import static io.dure.controller.mirror.TestMirror.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
 import io.dure.controller.TestCluster;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.MirrorPhase;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

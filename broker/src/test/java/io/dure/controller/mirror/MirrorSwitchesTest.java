@@ -1,21 +1,21 @@
 package io.dure.controller.mirror;
 
-import static io.dure.base.MirrorPhase.CATCHING_UP;
-import static io.dure.base.MirrorPhase.FAILED_OVER;
-import static io.dure.base.MirrorPhase.FAILING_OVER;
-import static io.dure.base.MirrorPhase.FOLLOWING;
-import static io.dure.base.MirrorPhase.PROMOTED;
-import static io.dure.base.MirrorPhase.SEALING;
 import static io.dure.controller.mirror.TestMirror.ID;
+import static io.dure.model.MirrorPhase.CATCHING_UP;
+import static io.dure.model.MirrorPhase.FAILED_OVER;
+import static io.dure.model.MirrorPhase.FAILING_OVER;
+import static io.dure.model.MirrorPhase.FOLLOWING;
+import static io.dure.model.MirrorPhase.PROMOTED;
+import static io.dure.model.MirrorPhase.SEALING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.controller.TestCluster;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.RecoveredMirrors;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,14 +3,14 @@ package io.dure.controller.mirror;
 import static io.dure.metadata.MirroredPartition.INITIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorRecovery;
 import io.dure.base.PartitionId;
 import io.dure.controller.TestCluster;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.TopicImage;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.metadata.ImageSnapshot;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.format.ImageSnapshot;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 

@@ -2,11 +2,6 @@ package io.dure.mirror.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorRecovery;
-import io.dure.base.MirrorSource;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -32,6 +27,11 @@ import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Sources;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;

@@ -2,7 +2,6 @@ package io.dure.mirror.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
@@ -14,6 +13,7 @@ import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
+import io.dure.model.MirrorOptions;
 import io.dure.rpc.SourceReport;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;

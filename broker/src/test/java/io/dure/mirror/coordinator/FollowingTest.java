@@ -2,13 +2,12 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorOptions;
-import io.dure.base.PrintableText;
 import io.dure.group.StoredOffset;
 import io.dure.metadata.MirrorChange;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorOptions;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
 import io.dure.rpc.TypedRequest;
@@ -17,6 +16,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.text.PrintableText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

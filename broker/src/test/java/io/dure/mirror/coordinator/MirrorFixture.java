@@ -2,12 +2,7 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopyStop;
 import io.dure.base.Endpoint;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorSource;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -38,6 +33,11 @@ import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopySeal;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;

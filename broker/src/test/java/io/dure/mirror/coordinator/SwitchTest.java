@@ -2,8 +2,6 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
@@ -11,6 +9,8 @@ import io.dure.metadata.MirrorChange;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
 import io.dure.rpc.TypedRequest;

@@ -2,7 +2,7 @@ package io.dure.mirror.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
+import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;

@@ -2,7 +2,7 @@ package io.dure.mirror.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
+import io.dure.model.MirrorOptions;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;

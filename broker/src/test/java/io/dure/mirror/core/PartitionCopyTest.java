@@ -7,12 +7,12 @@ import static io.dure.mirror.core.Batches.marker;
 import static io.dure.mirror.core.Batches.transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopySeal.OpenTransaction;
-import io.dure.base.CopyStop;
-import io.dure.base.CopyStop.Cause;
 import io.dure.log.format.EmptyBatch;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.CopySeal;
+import io.dure.model.CopySeal.OpenTransaction;
+import io.dure.model.CopyStop;
+import io.dure.model.CopyStop.Cause;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.dure.mirror.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MirrorSource;
+import io.dure.model.MirrorSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MirrorSource;
 import io.dure.broker.FakeLoop;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceLink.Channel;
 import io.dure.mirror.link.SourceResult;
+import io.dure.model.MirrorSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

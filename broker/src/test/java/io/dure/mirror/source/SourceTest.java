@@ -2,13 +2,13 @@ package io.dure.mirror.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorSource;
 import io.dure.broker.FakeLoop;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceResult;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
 import io.dure.security.Acl;
 import io.dure.wire.WireError;

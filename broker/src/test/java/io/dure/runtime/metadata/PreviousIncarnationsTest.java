@@ -9,7 +9,7 @@ import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.loop.ManualFlushes;
-import io.dure.runtime.storage.ReplicaStates;
+import io.dure.runtime.states.ReplicaStates;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.util.List;

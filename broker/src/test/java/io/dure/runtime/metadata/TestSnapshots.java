@@ -2,7 +2,7 @@ package io.dure.runtime.metadata;
 
 import io.dure.base.Disk;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ImageSnapshot;
+import io.dure.metadata.format.ImageSnapshot;
 import io.dure.runtime.storage.PartitionDirectories;
 
 /** Gives a data directory the metadata that a test needs. */

@@ -2,6 +2,7 @@ package io.dure.runtime.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.runtime.states.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,12 +5,12 @@ import static io.dure.share.api.QueueFixture.onTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
-import io.dure.base.QueueProblem;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.admin.QueueRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.FakeAccess;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
+import io.dure.model.QueueProblem;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.AdminRequest.RedriveRecords;
 import io.dure.rpc.QueueReport;

@@ -1,11 +1,11 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.CopySeal;
 import io.dure.base.DiskException;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import io.dure.runtime.partition.NodeProbe;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
@@ -9,6 +8,7 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.MirrorPhase;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
 import io.dure.sim.Trace;

@@ -1,9 +1,9 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.MirrorPhase;
 import io.dure.broker.request.Ids;
 import io.dure.broker.topic.DeleteRecordsHandler;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
+import io.dure.model.MirrorPhase;
 import io.dure.sim.SimRng;
 import io.dure.sim.node.FaultyCluster;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.dure.sim.mirror;
 
 import io.dure.base.Check;
-import io.dure.base.CopySeal;
 import io.dure.base.DiskException;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.model.CopySeal;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;

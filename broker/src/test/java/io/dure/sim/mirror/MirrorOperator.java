@@ -1,13 +1,13 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.CopyStop;
-import io.dure.base.MirrorOptions;
-import io.dure.base.MirrorPhase;
-import io.dure.base.MirrorRecovery;
-import io.dure.base.MirrorSource;
 import io.dure.base.TopicId;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorRequest;
 import io.dure.sim.SimRng;
 import io.dure.sim.Trace;

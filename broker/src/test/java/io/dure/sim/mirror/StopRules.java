@@ -1,6 +1,6 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.CopyStop;
+import io.dure.model.CopyStop;
 
 /** A partition stops only for a cause that has occurred on the source. */
 final class StopRules {

@@ -1,11 +1,11 @@
 package io.dure.sim.mirror;
 
-import io.dure.base.CopySeal;
-import io.dure.base.MirrorPhase;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorImage;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

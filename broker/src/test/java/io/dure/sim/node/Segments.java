@@ -1,7 +1,7 @@
 package io.dure.sim.node;
 
-import io.dure.metadata.ImageSnapshot;
-import io.dure.metadata.MetadataFormatException;
+import io.dure.metadata.format.ImageSnapshot;
+import io.dure.metadata.format.MetadataFormatException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.dure.runtime.partition.api;
 
-import io.dure.base.CopySeal;
 import io.dure.base.PartitionId;
+import io.dure.model.CopySeal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.dure.runtime.partition.append;
 
-import io.dure.base.CopySeal;
 import io.dure.base.DiskException;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
+import io.dure.model.CopySeal;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.replica.ReplicaHost;

@@ -1,7 +1,6 @@
 package io.dure.runtime.partition.append;
 
 import io.dure.base.DiskException;
-import io.dure.base.MirrorPhase;
 import io.dure.base.TopicId;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
@@ -11,6 +10,7 @@ import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
+import io.dure.model.MirrorPhase;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;

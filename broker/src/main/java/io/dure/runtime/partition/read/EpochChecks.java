@@ -9,7 +9,7 @@ import io.dure.rpc.PeerRequest.AdoptedEpochs;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
-import io.dure.runtime.storage.ReplicaStates;
+import io.dure.runtime.states.ReplicaStates;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,0 +1,49 @@
+package io.dure.model;
+
+import io.dure.text.ProgramName;
+
+/**
+ * The reason why a mirrored partition has stopped copying. It remains stopped until an operator
+ * resumes the mirror.
+ *
+ * @param offset the first offset that is missing from the copy or differs from the source
+ * @param detail a description for operators, without the remedy
+ */
+public record CopyStop(Cause cause, long offset, String detail) {
+  /** The kinds of conditions that stop a partition. */
+  public enum Cause {
+    /** The source no longer has records that were copied. */
+    SOURCE_TRUNCATED,
+    /** The source's topic was deleted and created again. */
+    TOPIC_RECREATED,
+    /** The source deleted records before they were copied. */
+    RECORDS_DELETED,
+    /** The source may have removed tombstones or transaction markers before they were copied. */
+    COMPACTION_MISSED,
+    /** The source sent a batch that is corrupt or cannot be stored. */
+    INVALID_BATCH,
+    /** The source sent messages in format 0 or 1. */
+    OLD_FORMAT
+  }
+
+  /** Returns the operator's options, as a sentence. The names must be valid in a shell. */
+  public String remedy(String mirror, String topic) {
+    String resume = "%s mirror resume %s".formatted(ProgramName.DURE, mirror);
+    String recopy = "%s --recopy --topics %s".formatted(resume, topic);
+    String recopyOrKeep =
+        "To copy the topic again, run: %s. To keep the copy and make it writable, run: %s mirror failover %s --topics %s"
+            .formatted(recopy, ProgramName.DURE, mirror, topic);
+    return switch (cause) {
+      case SOURCE_TRUNCATED, TOPIC_RECREATED -> recopyOrKeep;
+      case RECORDS_DELETED ->
+          "To continue at the source's first record, run: %s --skip-deleted --topics %s"
+              .formatted(resume, topic);
+      case COMPACTION_MISSED -> "Increase delete.retention.ms on the source, then run: " + recopy;
+      case INVALID_BATCH ->
+          "Repair the source's replica or move its leadership, then run: " + resume;
+      case OLD_FORMAT ->
+          "Delete these records on the source, then run: %s --skip-deleted --topics %s"
+              .formatted(resume, topic);
+    };
+  }
+}

@@ -1,0 +1,31 @@
+package io.dure.model;
+
+import io.dure.text.LinearPattern;
+import java.util.List;
+
+/**
+ * The resources that a mirror copies, and its rate limit. Patterns are regular expressions that
+ * must match the whole name ({@link LinearPattern}).
+ *
+ * @param topics the patterns of the topics to copy; all topics if empty
+ * @param excludedTopics the patterns of the topics that are never copied
+ * @param groups the patterns of the groups whose offsets are copied; all groups if empty
+ * @param bytesPerSecond the maximum rate at which each broker fetches from the source
+ */
+public record MirrorOptions(
+    List<String> topics,
+    List<String> excludedTopics,
+    List<String> groups,
+    boolean copyAcls,
+    long bytesPerSecond) {
+  public static final long DEFAULT_BYTES_PER_SECOND = 100L << 20;
+
+  public static final MirrorOptions DEFAULTS =
+      new MirrorOptions(List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND);
+
+  public MirrorOptions {
+    topics = List.copyOf(topics);
+    excludedTopics = List.copyOf(excludedTopics);
+    groups = List.copyOf(groups);
+  }
+}

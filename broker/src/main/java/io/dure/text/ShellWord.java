@@ -1,0 +1,34 @@
+package io.dure.text;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/** Quotes text for a command that a user copies into a shell. */
+public final class ShellWord {
+  private ShellWord() {}
+
+  /**
+   * Returns the text as a single word that the shell passes on unchanged. The result has no control
+   * characters: text that contains them is written as {@code $'...'}, which bash and zsh support.
+   */
+  public static String quote(String text) {
+    if (text.matches("[\\w.,:/@%+-][\\w.,:/@%+=-]*")) {
+      return text;
+    }
+    if (PrintableText.isPrintable(text)) {
+      return "'" + text.replace("'", "'\\''") + "'";
+    }
+    var word = new StringBuilder("$'");
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      // An escaped quote would end the word in a shell that does not support this form.
+      if (c == '\'' || c == '\\' || PrintableText.isControl(c)) {
+        byte[] bytes = String.valueOf(c).getBytes(StandardCharsets.UTF_8);
+        word.append(HexFormat.of().withPrefix("\\x").formatHex(bytes));
+      } else {
+        word.append(c);
+      }
+    }
+    return word.append('\'').toString();
+  }
+}

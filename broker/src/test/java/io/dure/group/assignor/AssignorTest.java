@@ -1,0 +1,230 @@
+package io.dure.group.assignor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.TopicId;
+import io.dure.group.consumer.PartitionSet;
+import io.dure.sim.SimRng;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the uniform and range assignors. */
+class AssignorTest {
+  private final Assignor uniform = new UniformAssignor();
+  private final Assignor range = new RangeAssignor();
+  private final Map<TopicId, Assignor.Topic> topics = new LinkedHashMap<>();
+
+  private TopicId topic(String name, int partitions) {
+    return topic(name, Collections.nCopies(partitions, Set.of()));
+  }
+
+  private TopicId topic(String name, List<Set<String>> racks) {
+    var id = new TopicId(new UUID(1, topics.size() + 1));
+    topics.put(id, new Assignor.Topic(id, name, racks));
+    return id;
+  }
+
+  private static Assignor.MemberSpec member(String id, Set<TopicId> topics) {
+    return member(id, topics, PartitionSet.NONE);
+  }
+
+  private static Assignor.MemberSpec member(String id, Set<TopicId> topics, PartitionSet before) {
+    return new Assignor.MemberSpec(id, Optional.empty(), Optional.empty(), topics, before);
+  }
+
+  private static List<Assignor.MemberSpec> withAssignment(
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+    return members.stream()
+        .map(r ->
+            new Assignor.MemberSpec(
+                r.memberId(),
+                r.instanceId(),
+                r.rack(),
+                r.topics(),
+                assignment.getOrDefault(r.memberId(), PartitionSet.NONE)))
+        .toList();
+  }
+
+  private static List<Integer> sizes(Map<String, PartitionSet> assignment) {
+    return assignment.values().stream().map(PartitionSet::size).sorted().toList();
+  }
+
+  private void assertComplete(
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+    var all = PartitionSet.NONE;
+    for (Assignor.MemberSpec r : members) {
+      PartitionSet its = assignment.getOrDefault(r.memberId(), PartitionSet.NONE);
+      assertThat(r.topics()).containsAll(its.topics());
+      assertThat(all.overlaps(its)).as("partition assigned twice").isFalse();
+      all = all.plus(its);
+    }
+    for (Assignor.Topic t : topics.values()) {
+      boolean read = members.stream().anyMatch(r -> r.topics().contains(t.id()));
+      assertThat(all.partitionsOf(t.id())).hasSize(read ? t.partitions() : 0);
+    }
+  }
+
+  @Test
+  void uniformAssignsEvenly() {
+    Set<TopicId> both = Set.of(topic("a", 5), topic("b", 6));
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", both), member("y", both), member("z", both));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertComplete(members, assignment);
+    assertThat(sizes(assignment)).containsExactly(3, 4, 4);
+  }
+
+  @Test
+  void uniformMovesPartitionsOnlyToNewMember() {
+    Set<TopicId> one = Set.of(topic("a", 12));
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", one), member("y", one), member("z", one));
+    Map<String, PartitionSet> before = uniform.assign(members, topics);
+    var more = new ArrayList<>(withAssignment(members, before));
+    more.add(member("w", one));
+    Map<String, PartitionSet> after = uniform.assign(more, topics);
+    assertThat(sizes(after)).containsExactly(3, 3, 3, 3);
+    before.forEach((member, had) ->
+        assertThat(had.containsAll(after.getOrDefault(member, PartitionSet.NONE)))
+            .as(member + " receives no new partitions")
+            .isTrue());
+  }
+
+  @Test
+  void uniformIsStableWithoutChanges() {
+    Set<TopicId> both = Set.of(topic("a", 7), topic("b", 4));
+    List<Assignor.MemberSpec> members =
+        List.of(member("x", both), member("y", both), member("z", both));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertThat(uniform.assign(withAssignment(members, assignment), topics)).isEqualTo(assignment);
+  }
+
+  @Test
+  void uniformPrefersMembersInSameRack() {
+    TopicId id = topic("a", List.of(Set.of("r1"), Set.of("r2"), Set.of("r1"), Set.of("r2")));
+    List<Assignor.MemberSpec> members =
+        List.of(
+            new Assignor.MemberSpec(
+                "x", Optional.empty(), Optional.of("r2"), Set.of(id), PartitionSet.NONE),
+            new Assignor.MemberSpec(
+                "y", Optional.empty(), Optional.of("r1"), Set.of(id), PartitionSet.NONE));
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    assertThat(assignment).containsEntry("x", PartitionSet.of(id, 1, 3));
+    assertThat(assignment).containsEntry("y", PartitionSet.of(id, 0, 2));
+  }
+
+  @Test
+  void rangeCoPartitionsTopicsOfEqualSize() {
+    TopicId a = topic("a", 5);
+    TopicId b = topic("b", 5);
+    List<Assignor.MemberSpec> members =
+        List.of(member("y", Set.of(a, b)), member("x", Set.of(a, b)));
+    Map<String, PartitionSet> assignment = range.assign(members, topics);
+    assertComplete(members, assignment);
+    PartitionSet x = assignment.getOrDefault("x", PartitionSet.NONE);
+    assertThat(x.partitionsOf(a)).containsExactly(0, 1, 2).isEqualTo(x.partitionsOf(b));
+  }
+
+  @Test
+  void randomSubscriptionsAreAssignedCompletelyAndFairly() {
+    for (long seed = 0; seed < 300; seed++) {
+      var rng = new SimRng(seed);
+      topics.clear();
+      var ids = new ArrayList<TopicId>();
+      for (int t = 0; t < 1 + rng.below(6); t++) {
+        ids.add(topic("t" + t, 1 + rng.below(12)));
+      }
+      List<Assignor.MemberSpec> members = new ArrayList<>();
+      Map<String, PartitionSet> assignment = new HashMap<>();
+      for (int round = 0; round < 6; round++) {
+        members = new ArrayList<>(withAssignment(members, assignment));
+        if (!members.isEmpty() && rng.chance(400)) {
+          members.remove(rng.below(members.size()));
+        }
+        var reads = new TreeSet<Integer>();
+        for (int t = 0; t < ids.size(); t++) {
+          if (rng.chance(500)) {
+            reads.add(t);
+          }
+        }
+        var its = new LinkedHashSet<TopicId>();
+        reads.forEach(t -> its.add(ids.get(t)));
+        members.add(member("m" + seed + "-" + round, its));
+        assignment = uniform.assign(members, topics);
+        assertComplete(members, assignment);
+        assertFair(members, assignment);
+        assertComplete(members, range.assign(members, topics));
+      }
+    }
+  }
+
+  private void assertFair(List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+    for (Assignor.Topic topic : topics.values()) {
+      List<Assignor.MemberSpec> its =
+          members.stream().filter(r -> r.topics().contains(topic.id())).toList();
+      for (Assignor.MemberSpec owner : its) {
+        PartitionSet has = assignment.getOrDefault(owner.memberId(), PartitionSet.NONE);
+        for (Assignor.MemberSpec other : its) {
+          int otherSize = assignment.getOrDefault(other.memberId(), PartitionSet.NONE).size();
+          assertThat(has.partitionsOf(topic.id()).isEmpty() || has.size() - otherSize < 2)
+              .as(
+                  "%s has %d partitions and %s has %d",
+                  owner.memberId(), has.size(), other.memberId(), otherSize)
+              .isTrue();
+        }
+      }
+    }
+  }
+
+  /** Assignment runs on the event loop, so it must be fast. The limits allow for a busy machine. */
+  @Test
+  void assigningTenThousandPartitionsToThousandMembersIsFast() {
+    var all = new LinkedHashSet<TopicId>();
+    for (int t = 0; t < 10; t++) {
+      all.add(topic("t" + t, 1_000));
+    }
+    List<Assignor.MemberSpec> members = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      members.add(member("m" + i, all));
+    }
+    var mixed = new ArrayList<Assignor.MemberSpec>();
+    List<TopicId> ids = List.copyOf(all);
+    for (int i = 0; i < 1_000; i++) {
+      mixed.add(
+          member(
+              "m" + i,
+              Stream.of(i % 10, (i + 1 + i % 7) % 10).map(ids::get).collect(Collectors.toSet())));
+    }
+    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    long best = Long.MAX_VALUE;
+    long bestMixed = Long.MAX_VALUE;
+    for (int round = 0; round < 10; round++) {
+      long startNs = System.nanoTime();
+      uniform.assign(withAssignment(members, assignment).subList(round, 1_000), topics);
+      best = Math.min(best, System.nanoTime() - startNs);
+    }
+    Map<String, PartitionSet> mixedAssignment = uniform.assign(mixed, topics);
+    for (int round = 0; round < 3; round++) {
+      long startNs = System.nanoTime();
+      mixedAssignment =
+          uniform.assign(withAssignment(mixed, mixedAssignment).subList(round, 1_000), topics);
+      bestMixed = Math.min(bestMixed, System.nanoTime() - startNs);
+    }
+    System.out.println(
+        "homogeneous " + best / 1000 + " us, heterogeneous " + bestMixed / 1000 + " us");
+    assertThat(best / 1_000_000).isLessThan(200);
+    assertThat(bestMixed / 1_000_000).isLessThan(1_000);
+  }
+}

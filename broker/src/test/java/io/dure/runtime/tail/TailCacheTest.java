@@ -1,0 +1,279 @@
+package io.dure.runtime.tail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.dure.base.Disk;
+import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
+import io.dure.base.StoredFile;
+import io.dure.durability.DirectLimits;
+import io.dure.log.format.LogFixture;
+import io.dure.log.segment.DirectTail;
+import io.dure.log.segment.Segment;
+import io.dure.log.settings.LogSettings;
+import io.dure.runtime.loop.AsyncWrites;
+import io.dure.runtime.loop.FlushQueue;
+import io.dure.runtime.settings.DirectSettings;
+import io.dure.runtime.storage.FileDisk;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimRng;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TailCacheTest {
+  private static final int CHUNK = 1_024;
+  private static final FlushQueue IMMEDIATE =
+      (work, owner, done) -> {
+        work.run();
+        owner.execute(done);
+      };
+
+  private final SimDisk disk = new SimDisk(new SimRng(1));
+  private final TailCache cache = cache(disk, CHUNK, 8);
+
+  private static TailCache cache(Disk disk, int chunkBytes, int chunks) {
+    var settings = new DirectSettings(0, chunkBytes, 4 * chunkBytes, new DirectLimits(1, 1));
+    return new TailCache(disk, settings, (long) chunks * chunkBytes, IMMEDIATE, AsyncWrites.NONE);
+  }
+
+  /** Returns bytes that depend on their position in the file and are never zero. */
+  private static ByteBuffer content(long from, long to) {
+    ByteBuffer bytes = ByteBuffer.allocate((int) (to - from));
+    for (long at = from; at < to; at++) {
+      bytes.put((byte) (1 + (at % 251)));
+    }
+    return bytes.flip();
+  }
+
+  private DirectTail begin(String name, int existingBytes) {
+    DiskFile file = disk.open(name);
+    file.write(0, content(0, existingBytes));
+    disk.flushDirectory("");
+    return cache.begin(file, existingBytes).orElseThrow();
+  }
+
+  private static void append(DirectTail tail, long from, long to) {
+    assertThat(tail.append(from, content(from, to))).isTrue();
+  }
+
+  private static ByteBuffer read(DiskFile file, long from, long to) {
+    ByteBuffer bytes = ByteBuffer.allocate((int) (to - from));
+    assertThat(file.read(from, bytes)).isEqualTo(bytes.capacity());
+    return bytes.flip();
+  }
+
+  private static ByteBuffer sent(DiskFile file, long from, long to) {
+    var out = new ByteArrayOutputStream();
+    for (long at = from; at < to; ) {
+      at += file.transferTo(at, to - at, Channels.newChannel(out));
+    }
+    return ByteBuffer.wrap(out.toByteArray());
+  }
+
+  private static void assertHoldsOnly(ByteBuffer file, int bytes) {
+    assertThat(file.slice(0, bytes)).isEqualTo(content(0, bytes));
+    int rest = file.limit() - bytes;
+    assertThat(file.slice(bytes, rest)).isEqualTo(ByteBuffer.allocate(rest));
+  }
+
+  @Test
+  void appendsReachTheFileWithTheFlushAndAreReadableBefore() {
+    DirectTail tail = begin("a", 700);
+    append(tail, 700, 3_000);
+    assertThat(disk.contents("a")).hasSize(700);
+    assertThat(tail.size()).isEqualTo(3_000);
+    assertThat(read(tail, 100, 3_000)).isEqualTo(content(100, 3_000));
+    assertThat(sent(tail, 100, 2_900)).isEqualTo(content(100, 2_900));
+
+    tail.flush();
+    assertHoldsOnly(disk.durableFile("a").orElseThrow(), 3_000);
+  }
+
+  @Test
+  void appendsCountAsUnwrittenUntilTheyAreFlushedMovedOrDiscarded() {
+    DirectTail first = begin("a", 700);
+    DirectTail second = begin("b", 0);
+    append(first, 700, 1_000);
+    append(second, 0, 50);
+    assertThat(cache.unwrittenBytes()).isEqualTo(350);
+    first.flush();
+    assertThat(cache.unwrittenBytes()).isEqualTo(50);
+    append(first, 1_000, 1_020);
+    first.stop();
+    assertThat(cache.unwrittenBytes()).isEqualTo(50);
+    disk.failWrites("b");
+    second.close();
+    assertThat(cache.unwrittenBytes()).isZero();
+  }
+
+  @Test
+  void onlyReadersOfEvictedDirectWritesCountAsLagging() {
+    disk.cacheOnlyReads();
+    LogSettings settings = LogSettings.DEFAULT;
+    disk.createDirectory("log");
+    Segment segment = Segment.empty(disk, "log", 0);
+    for (int offset = 0; offset < 100; offset++) {
+      if (offset == 10) {
+        segment.beginDirect(cache);
+      }
+      segment.append(LogFixture.batch(1, 1_000, 0).putLong(0, offset), settings);
+      segment.file().flush();
+    }
+
+    assertThat(segment.isDirect()).isTrue();
+    assertThat(segment.uncached(9, 4_000, settings).orElseThrow().recent()).isFalse();
+    assertThat(segment.uncached(50, 4_000, settings).orElseThrow().recent()).isTrue();
+  }
+
+  @Test
+  void lastBlockIsPaddedWithZerosAlthoughItsMemoryIsReused() {
+    DirectTail tail = begin("a", 0);
+    for (int end = 0; end < 30_000; end += 333) {
+      append(tail, end, end + 333);
+      tail.flush();
+      assertHoldsOnly(disk.durableFile("a").orElseThrow(), end + 333);
+    }
+  }
+
+  @Test
+  void newestBytesAreReadFromMemoryAndOlderOnesFromTheFile() {
+    DirectTail tail = begin("a", 0);
+    for (int end = 0; end < 20_000; end += 2_000) {
+      append(tail, end, end + 2_000);
+      tail.flush();
+    }
+    disk.cacheOnlyReads();
+    assertThat(read(tail, 15_000, 20_000)).isEqualTo(content(15_000, 20_000));
+    assertThat(disk.bytesRead("a").isEmpty()).isTrue();
+    assertThat(tail.isCached(15_000, 5_000)).isTrue();
+    assertThat(tail.isCached(10_000, 10_000)).isFalse();
+    assertThat(sent(tail, 0, 20_000)).isEqualTo(content(0, 20_000));
+  }
+
+  @Test
+  void unwrittenBytesAreNeverEvicted() {
+    DirectTail full = begin("a", 0);
+    DirectTail other = begin("b", 0);
+    append(full, 0, 5 * CHUNK);
+    assertThat(other.append(0, content(0, 2 * CHUNK))).isFalse();
+    assertThat(read(full, 0, 5 * CHUNK)).isEqualTo(content(0, 5 * CHUNK));
+
+    full.flush();
+    append(other, 0, 2 * CHUNK);
+  }
+
+  @Test
+  void cacheLimitsTheNumberOfLogsAndReusesTheMemoryOfStoppedOnes() {
+    for (int i = 0; i < 20; i++) {
+      DirectTail first = begin("a" + i, 0);
+      DirectTail second = begin("b" + i, 0);
+      assertThat(cache.hasRoom()).isFalse();
+      append(first, 0, 5 * CHUNK);
+      first.stop();
+      second.close();
+    }
+    assertThat(cache.logs()).isZero();
+  }
+
+  @Test
+  void stopMovesUnwrittenBytesToThePageCache() {
+    DirectTail tail = begin("a", 10);
+    append(tail, 10, 2_000);
+    tail.stop();
+    assertThat(tail.append(2_000, content(2_000, 2_001))).isFalse();
+    disk.crashProcess();
+    assertThat(ByteBuffer.wrap(disk.contents("a"))).isEqualTo(content(0, 2_000));
+  }
+
+  @Test
+  void overwrittenBytesAreNotRestoredFromMemory() {
+    DirectTail tail = begin("a", 100);
+    append(tail, 100, 200);
+    tail.write(50, ByteBuffer.allocate(1));
+    tail.flush();
+    ByteBuffer expected = content(0, 200).put(50, (byte) 0);
+    assertThat(disk.durableFile("a")).contains(expected);
+    assertThat(read(tail, 0, 200)).isEqualTo(expected);
+  }
+
+  @Test
+  void failedWriteKeepsTheAppendsReadableUntilTheFileIsClosed() {
+    DirectTail tail = begin("a", 0);
+    append(tail, 0, 2_000);
+    disk.failWrites("a");
+    assertThatThrownBy(tail::flush).isInstanceOf(DiskException.class);
+    assertThatThrownBy(tail::stop).isInstanceOf(DiskException.class);
+    assertThat(read(tail, 0, 2_000)).isEqualTo(content(0, 2_000));
+    tail.close();
+    assertThat(cache.logs()).isZero();
+  }
+
+  /** The simulator has one thread and no page cache, so this test uses real ones. */
+  @Test
+  void concurrentAppendsFlushesAndReadsAgreeOnARealDisk(@TempDir Path directory) throws Exception {
+    int total = 12 << 20;
+    ByteBuffer all = content(0, total);
+    try (FileDisk real = FileDisk.open(directory);
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        DiskFile file = real.open("a")) {
+      assumeTrue(real.directBlockBytes().isPresent(), "the file system supports direct I/O");
+      TailCache small = cache(real, 64 << 10, 8);
+      var current = new AtomicReference<>(small.begin(file, 0).orElseThrow());
+      var end = new AtomicInteger();
+      var done = new AtomicBoolean();
+      Future<?> flusher =
+          threads.submit(() -> {
+            while (!done.get()) {
+              current.get().flush();
+            }
+          });
+      Future<?> reader =
+          threads.submit(() -> {
+            for (var random = new Random(1); !done.get(); ) {
+              int to = end.get();
+              int from = Math.max(0, to - random.nextInt(1 << 20));
+              assertThat(read(current.get(), from, to)).isEqualTo(all.slice(from, to - from));
+            }
+          });
+      try {
+        for (var random = new Random(2); end.get() < total; ) {
+          int at = end.get();
+          ByteBuffer next = all.slice(at, Math.min(total - at, random.nextInt(20_000)));
+          if (current.get().append(at, next)) {
+            end.addAndGet(next.remaining());
+          } else if (random.nextInt(4) > 0) {
+            current.get().flush();
+          } else {
+            current.get().stop();
+            current.set(small.begin(file, at).orElseThrow());
+          }
+        }
+      } finally {
+        done.set(true);
+      }
+      flusher.get();
+      reader.get();
+      current.get().flush();
+      assertThat(read(file, 0, total)).as("through the page cache").isEqualTo(all);
+      try (StoredFile stored = real.openStored("a").orElseThrow()) {
+        ByteBuffer onDevice = ByteBuffer.allocate((int) file.size());
+        stored.read(0, onDevice);
+        assertHoldsOnly(onDevice.flip(), total);
+      }
+      current.get().stop();
+    }
+  }
+}
