@@ -29,6 +29,15 @@ processor() {
   esac
 }
 
+# add_commit JAR: stores the commit that dure --version prints.
+add_commit() {
+  local work
+  work="$(mktemp -d)"
+  source_commit > "$work/dure.commit"
+  "$JDK/bin/jar" --update --no-compress --date "$BUILD_TIMESTAMP" --file "$1" -C "$work" dure.commit
+  rm -rf "$work"
+}
+
 # make_program DIRECTORY
 make_program() {
   local to="$1" jar
@@ -42,6 +51,7 @@ make_program() {
   fi
   say 'packing Dure and its libraries'
   repack "$ROOT/target/app/dure.jar" "$to/app/dure.jar"
+  add_commit "$to/app/dure.jar"
   for jar in "$ROOT"/target/app/lib/*.jar; do
     has_licence "${jar##*/}" || die "packaging/licences/third-party.txt does not list ${jar##*/}"
     repack "$jar" "$to/app/lib/${jar##*/}"

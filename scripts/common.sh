@@ -93,6 +93,18 @@ read_utf8() {
   esac
 }
 
+# Prints the commit of the sources, with -modified if tracked files differ from it, or "unknown" without Git. A source
+# tree inside another repository must not report that repository's commit.
+source_commit() {
+  local commit
+  if [[ -e "$ROOT/.git" ]] && commit="$(git -C "$ROOT" rev-parse --short=8 HEAD 2> /dev/null)"; then
+    git -C "$ROOT" diff --quiet HEAD -- || commit+=-modified
+  else
+    commit=unknown
+  fi
+  printf '%s\n' "$commit"
+}
+
 find_maven() {
   command -v mvn > /dev/null || die "Building Dure requires Maven 3.8.6 or newer, but mvn is not on the PATH.
 On Debian or Ubuntu: apt-get install maven"

@@ -37,7 +37,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "dure",
     mixinStandardHelpOptions = true,
-    version = "dure 0.1.0",
+    versionProvider = VersionCommand.class,
     description = "A Kafka-compatible broker cluster.")
 public final class DureCommand {
   /** The commands, in the order in which the help lists them. */
