@@ -11,7 +11,8 @@ import java.util.Optional;
  * The condition {@code PATH=VALUE} on a JSON document. The path consists of member names and array
  * indexes, such as {@code items.0.sku} or {@code items[0].sku}; without an index, any element of an
  * array may match. Strings are compared without their quotes, and numbers by value. The document is
- * scanned once, up to the first match, and no tree is built.
+ * scanned once, up to the first match, and no tree is built. Jackson's parser is not used, because
+ * it is slower, and throws an exception for each record that is not JSON.
  */
 final class JsonField {
   private static final int MAX_DEPTH = 200;

@@ -1,5 +1,6 @@
 package io.dure.text;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -62,6 +63,27 @@ class RecordFilterTest {
   void malformedAndDeepDocumentsDoNotMatch() {
     assertThat(List.of("", "a=1", "{\"a\"", "{\"a\":\"1", "{\"a\":\"\\", "[".repeat(100_000)))
         .noneMatch(document -> field("a=1", document));
+  }
+
+  @Test
+  void fieldIsFoundBesideUnusualContent() {
+    assertThat(
+            List.of(
+                "{\"x\":\"tab\there\",\"a\":1}",
+                "{\"x\":\"\\q\",\"a\":1}",
+                "{\"x\":NaN,\"y\":007,\"a\":1}",
+                "{\"x\":" + "9".repeat(5_000) + ",\"a\":1.0e0}",
+                "{\"" + "n".repeat(100_000) + "\":0,\"a\":1}",
+                "{\"a\":2,\"\\u0061\":\"1\"}",
+                "[[{\"a\":[0,1]}]]",
+                "{\"a\":1,\"cut\":\"of",
+                "{\"a\":1"))
+        .allMatch(document -> field("a=1", document));
+    byte[] latin1 = "{\"x\":\"é\",\"é\":0,\"a\":1}".getBytes(ISO_8859_1);
+    assertThat(
+            new RecordFilter(Optional.empty(), List.of(), List.of("a=1"), "")
+                .matches(null, latin1, List.of()))
+        .isTrue();
   }
 
   @Test
