@@ -143,9 +143,9 @@ public final class JsonWriter {
     return this;
   }
 
-  /** Adds a value that is already JSON. */
+  /** Adds a value that is already JSON, without line breaks or tabs between its tokens. */
   public JsonWriter raw(String name, String json) {
-    name(name).literal(json);
+    name(name).literal(PrintableText.escape(json));
     return this;
   }
 
@@ -212,30 +212,15 @@ public final class JsonWriter {
     out.append('"');
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (exact ? PrintableText.isControl(c) : breaksScript(text, i)) {
-            out.append("\\u").append(HexFormat.of().toHexDigits(c));
-          } else {
-            out.append(c);
-          }
-        }
+      if (c == '"' || c == '\\') {
+        out.append('\\').append(c);
+      } else if (Character.isSurrogate(c) && !isPaired(text, i)) {
+        out.append("\\u").append(HexFormat.of().toHexDigits(c));
+      } else {
+        PrintableText.append(out, c);
       }
     }
     out.append('"');
-  }
-
-  private static boolean breaksScript(String text, int i) {
-    char c = text.charAt(i);
-    return c < ' '
-        || c == 0x2028
-        || c == 0x2029
-        || (Character.isSurrogate(c) && !isPaired(text, i));
   }
 
   private static boolean isPaired(String text, int i) {

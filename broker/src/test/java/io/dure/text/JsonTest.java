@@ -62,6 +62,15 @@ class JsonTest {
   }
 
   @Test
+  void commandsAndPagesEscapeTheSameCharacters() {
+    String text = "\u0085\u2028\u2066\ud800😀";
+    String escaped = "\"\\u0085\\u2028\\u2066\\ud800😀\"";
+
+    assertThat(Json.write(text)).isEqualTo(escaped);
+    assertThat(new JsonWriter().item(text)).hasToString(escaped);
+  }
+
+  @Test
   void emptyCollectionsAreWellFormed() {
     assertThat(Json.write(List.of())).isEqualTo("[]");
     assertThat(Json.write(Map.of())).isEqualTo("{}");

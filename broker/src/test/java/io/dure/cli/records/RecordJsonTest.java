@@ -56,8 +56,21 @@ class RecordJsonTest {
     }
   }
 
+  @Test
+  void terminalControlsAreEscapedInRawAndDecodedData() {
+    String text = "\u009b2J\u202e\u007f";
+    var record = new ConsumerRecord<>("t", 0, 0L, utf8(text), utf8(text));
+    record.headers().add(text, utf8(text));
+    var decoded = new SchemaDecoder.Decoded(1, "JSON", "{\"" + text + "\":\"\\\\" + text + "\"}");
+
+    String json = RecordJson.of(new ConsumedRecord(record, decoded, decoded));
+
+    assertThat(PrintableText.isPrintable(json)).as(PrintableText.escape(json)).isTrue();
+    assertThat(json).contains("\"valueDecoded\":" + PrintableText.escape(decoded.text()));
+  }
+
   private static String json(ConsumerRecord<byte[], byte[]> record) {
-    return PrintableText.escape(RecordJson.of(ConsumedRecord.decode(record, SchemaDecoder.NONE)));
+    return RecordJson.of(ConsumedRecord.decode(record, SchemaDecoder.NONE));
   }
 
   private static byte[] utf8(String text) {
