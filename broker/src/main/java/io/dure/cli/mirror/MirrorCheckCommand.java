@@ -132,7 +132,7 @@ final class MirrorCheckCommand implements Callable<Integer> {
                 Style.BAD, Plural.count(blocking, "finding") + " would block the migration."));
   }
 
-  private static Map<String, Object> asMap(SourceReport report, boolean ok) {
+  static Map<String, Object> asMap(SourceReport report, boolean ok) {
     return object(
         "ok", ok,
         "clusterId", report.clusterId(),

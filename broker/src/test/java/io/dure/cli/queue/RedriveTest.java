@@ -1,9 +1,11 @@
 package io.dure.cli.queue;
 
+import static io.dure.base.JsonAssertions.assertJson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.Position;
+import io.dure.base.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,12 @@ class RedriveTest {
 
     assertThat(batches.stream().flatMap(List::stream)).containsExactly(2L, 3L, 4L, 6L, 7L, 8L);
     assertThat(redrive.deleted()).isEqualTo(5);
+    assertJson(
+        Json.write(redrive.asMaps()),
+        """
+        [{'topic':'deleted','partition':0,'records':1,'redriven':0,'pending':0,'deleted':1},
+         {'topic':'orders','partition':0,'records':10,'redriven':6,'pending':0,'deleted':4}]
+        """);
   }
 
   @Test

@@ -1,0 +1,72 @@
+package io.dure.it;
+
+import static io.dure.base.JsonAssertions.assertJson;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that write JSON from records keep their released fields. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JsonOutputIT {
+  @SuppressWarnings("NullAway.Init")
+  private ClusterFork cluster;
+
+  @BeforeAll
+  void startOneBroker(@TempDir Path directory) throws Exception {
+    cluster = ClusterFork.start(1, directory);
+    json("topic create t -p 1");
+    DureProcess.run(cluster.bootstrap(), "a\nb\nc\n", "produce", "t");
+  }
+
+  @AfterAll
+  void stopCluster() {
+    cluster.close();
+  }
+
+  private String json(String command) throws Exception {
+    return DureProcess.run(cluster.bootstrap(), "", (command + " -o json").split(" ", -1)).out();
+  }
+
+  @Test
+  void groupCommands() throws Exception {
+    assertJson(
+        json("group reset g --create --topic t --to latest"),
+        """
+        {'group':'g','dryRun':false,'members':0,'partitions':[
+         {'topic':'t','partition':0,'offset':3,'previous':null,'skipped':null,'repeated':null}]}
+        """);
+    assertJson(
+        json("group describe g"),
+        """
+        [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'timeLagMs':0,'partitions':[
+         {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'member':null,'client':null,
+          'host':null,'timeLagMs':0}]}]
+        """);
+  }
+
+  @Test
+  void queueCommands() throws Exception {
+    json("queue create q --topic t");
+
+    assertJson(
+        json("queue reset q --to 1 --yes"),
+        """
+        {'group':'q','dryRun':false,'partitions':[
+         {'topic':'t','partition':0,'offset':1,'previous':0,'lag':2,'previousLag':3}]}
+        """);
+  }
+
+  @Test
+  void truncation() throws Exception {
+    assertJson(
+        json("topic truncate t --to 2 --dry-run"),
+        """
+        {'name':'t','dryRun':true,'deleted':2,'partitions':[
+         {'partition':0,'previous':0,'start':2,'end':3,'deleted':2}]}
+        """);
+  }
+}
