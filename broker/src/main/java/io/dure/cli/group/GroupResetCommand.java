@@ -13,7 +13,6 @@ import io.dure.cli.group.GroupOffsets.Plan;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.MissingName;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -49,26 +48,9 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Parameters(paramLabel = "GROUP", description = "Consumer group ID.")
   String group = "";
 
-  @Option(
-      names = "--topic",
-      paramLabel = "NAME",
-      split = ",",
-      description = "Topics to reset (default: those for which the group has committed offsets).")
-  List<String> topics = List.of();
+  @Mixin ResetOptions options = new ResetOptions();
 
-  @Option(
-      names = "--partition",
-      paramLabel = "N",
-      split = ",",
-      description = "Comma-separated partitions to reset (default: all).")
-  List<Integer> partitions = List.of();
-
-  @Option(
-      names = "--to",
-      paramLabel = "POSITION",
-      description =
-          "New position: earliest, latest, an offset, or a time (-1h, 2026-01-31,"
-              + " 2026-01-31T08:00:00Z).")
+  @Option(names = "--to", paramLabel = "POSITION", description = ResetOptions.POSITION)
   Optional<String> to = Optional.empty();
 
   @Option(
@@ -76,19 +58,12 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       description = "Return to the offsets before the last reset that you ran on this machine.")
   boolean undo;
 
-  @Option(names = "--dry-run", description = "Show the old and new offsets without committing.")
-  boolean dryRun;
-
   @Option(names = "--create", description = "Create the group if it does not exist.")
   boolean create;
 
   @Override
   public RequiredAccess requiredAccess() {
-    var grants = new ArrayList<String>();
-    for (String topic : topics.isEmpty() ? List.of("TOPIC") : topics) {
-      grants.add(
-          RequiredAccess.grant("--read", topic) + " " + RequiredAccess.grant("--group", group));
-    }
+    var grants = new ArrayList<>(options.grants(group));
     if (undo) {
       grants.add(RequiredAccess.grant("delete group", group));
     }
@@ -102,7 +77,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     try (Admin admin = cluster.majorityAdmin()) {
       Optional<ConsumerGroupDescription> existing = describe(admin);
       int members = existing.map(found -> found.members().size()).orElse(0);
-      if (members > 0 && !dryRun) {
+      if (members > 0 && !options.dryRun) {
         throw new CommandException("offsets were not reset: " + GroupOffsets.activeMembers(group));
       }
       var history =
@@ -124,7 +99,11 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   }
 
   private void checkOptions() {
-    if (undo && (to.isPresent() || !topics.isEmpty() || !partitions.isEmpty() || create)) {
+    if (undo
+        && (to.isPresent()
+            || !options.topics.isEmpty()
+            || !options.partitions.isEmpty()
+            || create)) {
       throw usageError("--undo cannot be combined with --to, --topic, --partition or --create");
     }
     if (!undo && to.isEmpty()) {
@@ -140,27 +119,19 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   private void reset(
       Admin admin, GroupOffsets offsets, Position position, boolean exists, int members)
       throws ExecutionException, InterruptedException, IOException {
-    if (topics.isEmpty() && !exists && !create) {
+    if (options.topics.isEmpty() && !exists && !create) {
       throw GroupView.missing(admin, group);
     }
-    topics = topics.isEmpty() ? offsets.topics() : topics.stream().distinct().toList();
-    if (topics.isEmpty()) {
-      throw new CommandException(
-          "group " + group + " has no committed offsets; specify a topic with --topic");
-    }
-    if (topics.size() > 1 && (!partitions.isEmpty() || position instanceof Position.Exactly)) {
-      throw new CommandException(
-          "%s applies to a single topic; select one of the %s with --topic"
-              .formatted(
-                  partitions.isEmpty() ? "an offset" : "--partition",
-                  Plural.list("topic", topics)));
-    }
-    Plan plan = offsets.planReset(topics, partitions, position);
+    options.select(
+        options.topics.isEmpty() ? offsets.topics() : options.topics,
+        position,
+        "group " + group + " has no committed offsets");
+    Plan plan = offsets.planReset(options.topics, options.partitions, position);
     if (!exists && !create) {
       confirmCreation(admin);
     }
-    boolean canUndo = !dryRun && offsets.reset(plan);
-    show(plan, members, (dryRun ? "would reset" : "reset") + " the offsets of " + group);
+    boolean canUndo = !options.dryRun && offsets.reset(plan);
+    show(plan, members, (options.dryRun ? "would reset" : "reset") + " the offsets of " + group);
     if (canUndo && !cluster.json()) {
       TerminalOutput.standard()
           .line(
@@ -179,19 +150,19 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
                     ("no reset of group %s to undo%nOnly the last %s group reset that you ran on this"
                             + " machine can be undone, and only once.")
                         .formatted(group, DURE)));
-    topics = last.changes().stream().map(it -> it.partition().topic()).distinct().toList();
+    options.topics = last.changes().stream().map(it -> it.partition().topic()).distinct().toList();
     Plan plan = offsets.planUndo(last);
     if (plan.resets().isEmpty()) {
       throw new CommandException("the reset cannot be undone because its topics were deleted");
     }
-    if (!dryRun) {
+    if (!options.dryRun) {
       offsets.undo(plan);
     }
     show(
         plan,
         members,
         "%s the offsets that %s had before the reset at %s"
-            .formatted(dryRun ? "would restore" : "restored", group, last.time()));
+            .formatted(options.dryRun ? "would restore" : "restored", group, last.time()));
   }
 
   private Optional<ConsumerGroupDescription> describe(Admin admin)
@@ -211,7 +182,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   private void confirmCreation(Admin admin)
       throws ExecutionException, InterruptedException, IOException {
     MissingName missing = MissingName.among("group", group, GroupView.names(admin));
-    if (!dryRun && StandardStreams.isInteractive()) {
+    if (!options.dryRun && StandardStreams.isInteractive()) {
       missing.confirm();
     } else {
       missing.warn("The reset creates " + group + ". Add --create if that is intended.");
@@ -228,10 +199,18 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     if (cluster.json()) {
       output.line(
           Json.write(
-              object("group", group, "dryRun", dryRun, "partitions", rows, "members", members)));
+              object(
+                  "group",
+                  group,
+                  "dryRun",
+                  options.dryRun,
+                  "partitions",
+                  rows,
+                  "members",
+                  members)));
       return;
     }
-    output.line(dryRun ? heading + " (dry run)" : heading);
+    output.line(options.dryRun ? heading + " (dry run)" : heading);
     output.table(
         List.of("PARTITION", "OFFSET", "PREVIOUS", "SKIPPED", "REPEATED"),
         rows.stream().map(Row::cells).toList());

@@ -9,9 +9,9 @@ import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
+import io.dure.cli.group.ResetOptions;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -44,40 +45,21 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Parameters(paramLabel = "GROUP", description = QueueCommand.GROUP)
   String group = "";
 
-  @Option(
-      names = "--topic",
-      paramLabel = "NAME",
-      split = ",",
-      description = "Topics to reset (default: those in which the queue has start offsets).")
-  List<String> topics = List.of();
-
-  @Option(
-      names = "--partition",
-      paramLabel = "N",
-      split = ",",
-      description = "Comma-separated partitions to reset (default: all).")
-  List<Integer> partitions = List.of();
+  @Mixin ResetOptions options = new ResetOptions();
 
   @Option(
       names = "--to",
       required = true,
       paramLabel = "POSITION",
-      description = "New position: earliest, latest, an offset, or a time (-1h, 2026-01-31).")
+      description = ResetOptions.POSITION)
   String to = "";
 
   @Option(names = "--yes", description = "Confirm the reset, which cannot be undone.")
   boolean yes;
 
-  @Option(names = "--dry-run", description = "Show the old and new start offsets.")
-  boolean dryRun;
-
   @Override
   public RequiredAccess requiredAccess() {
-    String inGroup = " " + RequiredAccess.grant("--group", group);
-    return new RequiredAccess(
-        cluster,
-        (topics.isEmpty() ? List.of("TOPIC") : topics)
-            .stream().map(topic -> RequiredAccess.grant("--read", topic) + inGroup).toList());
+    return new RequiredAccess(cluster, options.grants(group));
   }
 
   @Override
@@ -87,17 +69,17 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
       boolean isActive = !ShareGroups.describe(admin, group).members().isEmpty();
       Map<TopicPartition, SharePartitionOffsetInfo> previous = ShareGroups.offsets(admin, group);
       List<Position.Resolved<TopicPartition>> plan = plan(admin, position, previous.keySet());
-      boolean resets = yes && !dryRun;
-      if (resets ? !ShareGroups.start(admin, group, plan) : (isActive && !dryRun)) {
+      boolean resets = yes && !options.dryRun;
+      if (resets ? !ShareGroups.start(admin, group, plan) : (isActive && !options.dryRun)) {
         throw new CommandException("the queue was not reset: " + activeMembers());
       }
       show(plan, previous, resets);
-      if (!yes && !dryRun) {
+      if (!yes && !options.dryRun) {
         throw new CommandException(
             "the queue was not reset; add --yes to confirm. Every record from the new start is"
                 + " delivered, even if it was completed, and every earlier record is skipped.");
       }
-      if (dryRun && isActive) {
+      if (options.dryRun && isActive) {
         TerminalOutput.standardError()
             .line("warning: the reset would be rejected: " + activeMembers());
       }
@@ -113,31 +95,20 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
   private List<Position.Resolved<TopicPartition>> plan(
       Admin admin, Position position, Set<TopicPartition> started)
       throws ExecutionException, InterruptedException {
-    topics =
-        (topics.isEmpty() ? started.stream().map(TopicPartition::topic) : topics.stream())
-            .distinct()
-            .sorted()
-            .toList();
-    if (topics.isEmpty()) {
-      throw new CommandException(
-          "queue " + group + " has no start offsets; specify a topic with --topic");
-    }
-    if (topics.size() > 1 && (!partitions.isEmpty() || position instanceof Position.Exactly)) {
-      throw new CommandException(
-          "%s applies to a single topic; select one of the %s with --topic"
-              .formatted(
-                  partitions.isEmpty() ? "an offset" : "--partition",
-                  Plural.list("topic", topics)));
-    }
+    Stream<String> names =
+        options.topics.isEmpty()
+            ? started.stream().map(TopicPartition::topic)
+            : options.topics.stream();
+    options.select(names.sorted().toList(), position, "queue " + group + " has no start offsets");
     var plan = new ArrayList<Position.Resolved<TopicPartition>>();
-    for (String topic : topics) {
+    for (String topic : options.topics) {
       plan.addAll(
           Positions.resolve(
-              admin, position, Topics.partitions(Topics.describe(admin, topic), partitions)));
+              admin,
+              position,
+              Topics.partitions(Topics.describe(admin, topic), options.partitions)));
     }
-    for (Position.Resolved<TopicPartition> each : plan) {
-      Positions.requireInRange(each);
-    }
+    plan.forEach(Positions::requireInRange);
     return plan;
   }
 
