@@ -1,7 +1,9 @@
 package io.dure.doctor;
 
+import static io.dure.base.JsonAssertions.assertJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Json;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
@@ -318,6 +320,13 @@ class CheckupTest {
     assertThat(FindingTexts.KOREAN.description(onlyFinding()))
         .contains("2, 3", "12초째")
         .doesNotContain("{");
+  }
+
+  @Test
+  void linkKeepsTheFieldsThatStatusPrints() {
+    assertJson(
+        Json.write(new BrokenLink(1, 3, false, 5_000)),
+        "{'from':1,'to':3,'bothWays':false,'silentMs':5000}");
   }
 
   @Test

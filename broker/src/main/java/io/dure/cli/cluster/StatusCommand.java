@@ -6,9 +6,9 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.Plural;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.doctor.BrokenLink;
 import io.dure.rpc.NodeStatus;
 import io.dure.text.Json;
@@ -74,7 +74,7 @@ public final class StatusCommand implements Callable<Integer> {
       BrokerModes modes = BrokerModes.read(admin, SETTINGS_MS);
       if (cluster.json()) {
         Map<String, Object> json = view.asMap(shown);
-        json.put("brokenLinks", links.stream().map(StatusCommand::asMap).toList());
+        json.put("brokenLinks", links);
         json.put("drained", modes.drained());
         json.put("decommissioned", modes.decommissioned());
         TerminalOutput.standard().line(Json.write(json));
@@ -92,14 +92,6 @@ public final class StatusCommand implements Callable<Integer> {
       // Abort requests to unresponsive brokers. Otherwise close() would wait for them.
       admin.close(Duration.ZERO);
     }
-  }
-
-  private static Map<String, Object> asMap(BrokenLink link) {
-    return object(
-        "from", link.from(),
-        "to", link.to(),
-        "bothWays", link.bothWays(),
-        "silentMs", link.silentMs());
   }
 
   private void print(

@@ -9,9 +9,9 @@ import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.Plural;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -63,22 +63,7 @@ public final class GroupCommand {
         List<GroupView> groups = GroupView.read(admin, GroupView.names(admin));
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
-          terminalOutput.line(
-              Json.write(
-                  groups.stream()
-                      .map(g ->
-                          object(
-                              "id",
-                              g.id(),
-                              "state",
-                              g.state(),
-                              "type",
-                              g.type(),
-                              "members",
-                              g.members(),
-                              "lag",
-                              GroupView.boxed(g.lag())))
-                      .toList()));
+          terminalOutput.line(Json.write(groups.stream().map(GroupView::summary).toList()));
         } else if (groups.isEmpty()) {
           terminalOutput.line(
               "no consumer groups; a group is created when a consumer with a group.id connects");
@@ -139,7 +124,8 @@ public final class GroupCommand {
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           terminalOutput.line(
-              Json.write(groups.stream().map(it -> it.asMap(TimeLags.read(cluster, it))).toList()));
+              Json.write(
+                  groups.stream().map(it -> it.details(TimeLags.read(cluster, it))).toList()));
           return 0;
         }
         for (GroupView group : groups) {

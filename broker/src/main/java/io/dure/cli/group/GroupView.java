@@ -3,6 +3,7 @@ package io.dure.cli.group;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.base.JsonWriter.Inline;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
@@ -204,22 +205,18 @@ record GroupView(
     return ends;
   }
 
-  Map<String, Object> asMap(TimeLags timeLags) {
-    return object(
-        "id",
-        id,
-        "state",
-        state,
-        "type",
-        type,
-        "members",
-        members,
-        "lag",
-        boxed(lag()),
-        "partitions",
-        partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList(),
-        "timeLagMs",
-        timeLags.max(this));
+  /** The JSON fields that {@code list} and {@code describe} have in common. */
+  record Summary(String id, String state, String type, int members, OptionalLong lag) {}
+
+  record Details(@Inline Summary summary, List<?> partitions, Optional<Long> timeLagMs) {}
+
+  Summary summary() {
+    return new Summary(id, state, type, members, lag());
+  }
+
+  Details details(TimeLags timeLags) {
+    var partitions = partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList();
+    return new Details(summary(), partitions, timeLags.max(this));
   }
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {
@@ -229,11 +226,11 @@ record GroupView(
         "partition",
         share.partition().partition(),
         "committed",
-        boxed(share.committed()),
+        share.committed(),
         "end",
-        boxed(share.end()),
+        share.end(),
         "lag",
-        boxed(share.lag()),
+        share.lag(),
         "member",
         share.reader().map(Member::memberId),
         "client",
@@ -242,9 +239,5 @@ record GroupView(
         share.reader().map(Member::host),
         "timeLagMs",
         timeLags.of(share.partition()));
-  }
-
-  static Optional<Long> boxed(OptionalLong value) {
-    return value.isPresent() ? Optional.of(value.getAsLong()) : Optional.empty();
   }
 }

@@ -212,13 +212,6 @@ record FailoverLoss(
         "lostOffsets", partition.lost(),
         "completeAt", partition.completeAt(),
         "abortedTransactions", partition.aborted(),
-        "transactions",
-            partition.transactions().stream()
-                .map(it ->
-                    object(
-                        "producerId", it.producerId(),
-                        "producerEpoch", it.producerEpoch(),
-                        "firstOffset", it.firstOffset()))
-                .toList());
+        "transactions", partition.transactions());
   }
 }

@@ -2,13 +2,14 @@ package io.dure.cli.mirror;
 
 import static io.dure.text.Json.object;
 
+import io.dure.base.JsonWriter.Inline;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
@@ -17,7 +18,6 @@ import io.dure.text.Json;
 import io.dure.text.ProgramName;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -54,7 +54,7 @@ final class MirrorCheckCommand implements Callable<Integer> {
                 from, selection.options(MirrorOptions.DEFAULT_BYTES_PER_SECOND)));
     long blocking = report.findings().stream().filter(SourceReport.Finding::blocking).count();
     if (cluster.json()) {
-      output.line(Json.write(asMap(report, blocking == 0)));
+      output.line(Json.write(new Result(blocking == 0, report)));
     } else {
       showContents(from, report);
       showFindings(report, blocking);
@@ -132,30 +132,6 @@ final class MirrorCheckCommand implements Callable<Integer> {
                 Style.BAD, Plural.count(blocking, "finding") + " would block the migration."));
   }
 
-  static Map<String, Object> asMap(SourceReport report, boolean ok) {
-    return object(
-        "ok", ok,
-        "clusterId", report.clusterId(),
-        "version", report.version(),
-        "brokers", report.brokers(),
-        "groups", report.groups(),
-        "acls", report.acls(),
-        "users", report.users(),
-        "topics", report.topics().stream().map(MirrorCheckCommand::asMap).toList(),
-        "findings", report.findings().stream().map(MirrorCheckCommand::asMap).toList());
-  }
-
-  private static Map<String, Object> asMap(SourceReport.Topic topic) {
-    return object(
-        "name", topic.name(),
-        "partitions", topic.partitions(),
-        "offsets", topic.offsets(),
-        "sizeBytes", topic.sizeBytes(),
-        "compacted", topic.compacted());
-  }
-
-  private static Map<String, Object> asMap(SourceReport.Finding finding) {
-    return object(
-        "blocking", finding.blocking(), "message", finding.message(), "remedy", finding.remedy());
-  }
+  /** The JSON output. */
+  record Result(boolean ok, @Inline SourceReport report) {}
 }

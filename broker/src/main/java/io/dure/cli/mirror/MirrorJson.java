@@ -36,7 +36,7 @@ final class MirrorJson {
             "groups", sync.map(SyncStatus::groups),
             "offsetsAgeMs", sync.flatMap(SyncStatus::offsetsAgeMs),
             "acls", sync.map(SyncStatus::acls),
-            "grown", sync.stream().flatMap(it -> it.grown().stream()).map(MirrorJson::of).toList(),
+            "grown", sync.map(SyncStatus::grown).orElse(List.of()),
             "options",
                 object(
                     "topics", options.topics(),
@@ -89,13 +89,5 @@ final class MirrorJson {
         "contactAgeMs", summary.contactAgeMs(),
         "bytesPerSecond", summary.bytesPerSecond(),
         "copiedBytes", summary.copiedBytes());
-  }
-
-  private static Map<String, Object> of(SyncStatus.Growth growth) {
-    return object(
-        "topic", growth.topic(),
-        "partition", growth.partition(),
-        "copiedEnd", growth.copiedEnd(),
-        "sourceEnd", growth.sourceEnd());
   }
 }

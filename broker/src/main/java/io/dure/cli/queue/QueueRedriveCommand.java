@@ -253,7 +253,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
                   "redrivenEarlier",
                   earlier,
                   "partitions",
-                  redrive.asMaps())));
+                  redrive.rows())));
       return;
     }
     output.line(

@@ -116,41 +116,36 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
       List<Position.Resolved<TopicPartition>> plan,
       Map<TopicPartition, SharePartitionOffsetInfo> previous,
       boolean isDone) {
-    var maps = new ArrayList<Map<String, Object>>();
-    var rows = new ArrayList<List<Cell>>();
+    record Row(
+        String topic,
+        int partition,
+        long offset,
+        Optional<Long> previous,
+        long lag,
+        Optional<Long> previousLag) {
+      List<Cell> cells() {
+        var name = new Cell(topic + "-" + partition, Style.NAME);
+        return List.of(
+            name, Cell.of(offset), Cell.of(previous), Cell.of(lag), Cell.of(previousLag));
+      }
+    }
+    var rows = new ArrayList<Row>();
     for (Position.Resolved<TopicPartition> each : plan) {
-      Optional<SharePartitionOffsetInfo> before =
-          Optional.ofNullable(previous.get(each.partition()));
+      TopicPartition at = each.partition();
+      Optional<SharePartitionOffsetInfo> before = Optional.ofNullable(previous.get(at));
       Optional<Long> start = before.map(SharePartitionOffsetInfo::startOffset);
       Optional<Long> lag = before.flatMap(SharePartitionOffsetInfo::lag);
-      maps.add(
-          object(
-              "topic",
-              each.partition().topic(),
-              "partition",
-              each.partition().partition(),
-              "offset",
-              each.offset(),
-              "previous",
-              start,
-              "lag",
-              each.end() - each.offset(),
-              "previousLag",
-              lag));
-      rows.add(
-          List.of(
-              new Cell(each.partition().toString(), Style.NAME),
-              Cell.of(each.offset()),
-              Cell.of(start.map(String::valueOf).orElse("-")),
-              Cell.of(each.end() - each.offset()),
-              Cell.of(lag.map(String::valueOf).orElse("-"))));
+      long offset = each.offset();
+      rows.add(new Row(at.topic(), at.partition(), offset, start, each.end() - offset, lag));
     }
     TerminalOutput output = TerminalOutput.standard();
     if (cluster.json()) {
-      output.line(Json.write(object("group", group, "dryRun", !isDone, "partitions", maps)));
+      output.line(Json.write(object("group", group, "dryRun", !isDone, "partitions", rows)));
       return;
     }
     output.line((isDone ? "reset queue " : "would reset queue ") + group);
-    output.table(List.of("PARTITION", "START", "PREVIOUS", "LAG", "PREVIOUS LAG"), rows);
+    output.table(
+        List.of("PARTITION", "START", "PREVIOUS", "LAG", "PREVIOUS LAG"),
+        rows.stream().map(Row::cells).toList());
   }
 }

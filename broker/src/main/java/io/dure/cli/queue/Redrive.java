@@ -4,9 +4,9 @@ import static io.dure.text.Json.object;
 
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.ShareRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,24 +129,16 @@ final class Redrive {
     return parts.values().stream().mapToLong(count).sum();
   }
 
-  List<Map<String, Object>> asMaps() {
-    var maps = new ArrayList<Map<String, Object>>();
-    parts.forEach((partition, part) ->
-        maps.add(
-            object(
-                "topic",
-                partition.topic(),
-                "partition",
-                partition.partition(),
-                "records",
-                part.records(),
-                "redriven",
-                part.redriven,
-                "pending",
-                part.pending,
-                "deleted",
-                part.deleted)));
-    return maps;
+  record Row(
+      String topic, int partition, long records, long redriven, long pending, long deleted) {}
+
+  List<Row> rows() {
+    var rows = new ArrayList<Row>();
+    parts.forEach((at, it) ->
+        rows.add(
+            new Row(
+                at.topic(), at.partition(), it.records(), it.redriven, it.pending, it.deleted)));
+    return rows;
   }
 
   void printTable(TerminalOutput output) {

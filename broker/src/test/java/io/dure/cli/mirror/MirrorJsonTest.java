@@ -57,7 +57,7 @@ class MirrorJsonTest {
             "id", "4.1", 3, List.of(topic), 4, Optional.empty(), List.of("ann"), List.of(finding));
 
     assertJson(
-        Json.write(MirrorCheckCommand.asMap(report, false)),
+        Json.write(new MirrorCheckCommand.Result(false, report)),
         """
         {'ok':false,'clusterId':'id','version':'4.1','brokers':3,'groups':4,'acls':null,'users':['ann'],
          'topics':[{'name':'a','partitions':2,'offsets':30,'sizeBytes':null,'compacted':true}],

@@ -54,7 +54,7 @@ class RedriveTest {
     assertThat(batches.stream().flatMap(List::stream)).containsExactly(2L, 3L, 4L, 6L, 7L, 8L);
     assertThat(redrive.deleted()).isEqualTo(5);
     assertJson(
-        Json.write(redrive.asMaps()),
+        Json.write(redrive.rows()),
         """
         [{'topic':'deleted','partition':0,'records':1,'redriven':0,'pending':0,'deleted':1},
          {'topic':'orders','partition':0,'records':10,'redriven':6,'pending':0,'deleted':4}]
