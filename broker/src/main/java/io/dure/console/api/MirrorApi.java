@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import io.dure.base.NodeId;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
@@ -40,7 +41,21 @@ record MirrorApi(NodeView nodeView) {
     Optional<CopySeal> failoverSeal() {
       return partition.seal().filter(_ -> topic.phase() == MirrorPhase.FAILED_OVER);
     }
+
+    Stream<Aborted> aborted() {
+      return failoverSeal().stream()
+          .flatMap(seal -> seal.transactions().stream())
+          .map(it ->
+              new Aborted(
+                  topic.name(),
+                  partition.index(),
+                  Long.toString(it.producerId()),
+                  it.firstOffset()));
+    }
   }
+
+  /** The producer ID is text, because it can exceed the precision of JavaScript's numbers. */
+  private record Aborted(String topic, int partition, String producerId, long firstOffset) {}
 
   Response list() {
     List<MirrorReport> mirrors = reports(Optional.empty());
@@ -119,75 +134,43 @@ record MirrorApi(NodeView nodeView) {
     return json;
   }
 
-  private static void writeSummary(JsonWriter json, MirrorSummary summary) {
-    json.put("state", summary.state().name()).put("bytesPerSecond", summary.bytesPerSecond());
-    summary.reason().ifPresent(it -> json.put("reason", it));
-    put(json, "lag", summary.lag());
-    put(json, "behindMs", summary.behindMs());
-    put(json, "contactAgeMs", summary.contactAgeMs());
+  private static JsonWriter writeSummary(JsonWriter json, MirrorSummary summary) {
+    return json.put("state", summary.state())
+        .put("bytesPerSecond", summary.bytesPerSecond())
+        .put("reason", summary.reason())
+        .put("lag", summary.lag())
+        .put("behindMs", summary.behindMs())
+        .put("contactAgeMs", summary.contactAgeMs());
   }
 
   private static void writeSync(JsonWriter json, SyncStatus sync) {
-    json.put("groups", sync.groups()).put("acls", sync.acls());
-    put(json, "offsetsAgeMs", sync.offsetsAgeMs());
-    json.array("blockers", into -> sync.blockers().forEach(into::item));
-    json.array("problems", into -> sync.problems().forEach(into::item));
-    json.array(
-        "grown",
-        into ->
-            sync.grown()
-                .forEach(it ->
-                    into.begin()
-                        .put("topic", it.topic())
-                        .put("partition", it.partition())
-                        .put("end", it.copiedEnd())
-                        .put("sourceEnd", it.sourceEnd())
-                        .end()));
+    record Grown(String topic, int partition, long end, long sourceEnd) {}
+    var grown =
+        sync.grown().stream()
+            .map(it -> new Grown(it.topic(), it.partition(), it.copiedEnd(), it.sourceEnd()));
+    json.put("groups", sync.groups())
+        .put("acls", sync.acls())
+        .put("offsetsAgeMs", sync.offsetsAgeMs())
+        .put("blockers", sync.blockers())
+        .put("problems", sync.problems())
+        .put("grown", grown.toList());
   }
 
   private static void writeAborted(JsonWriter json, List<Row> rows) {
-    record Aborted(Row row, CopySeal.OpenTransaction transaction) {}
-    json.put(
-        "abortedTotal",
-        rows.stream()
-            .flatMap(it -> it.failoverSeal().stream())
-            .mapToLong(CopySeal::transactionCount)
-            .sum());
-    json.array(
-        "aborted",
-        into ->
-            rows.stream()
-                .flatMap(row ->
-                    row.failoverSeal().stream()
-                        .flatMap(seal -> seal.transactions().stream())
-                        .map(it -> new Aborted(row, it)))
-                .limit(MAX_TRANSACTIONS)
-                .forEach(it ->
-                    into.begin()
-                        .put("topic", it.row().topic().name())
-                        .put("partition", it.row().partition().index())
-                        // As text, because a producer ID can exceed the precision of JavaScript's
-                        // numbers.
-                        .put("producerId", String.valueOf(it.transaction().producerId()))
-                        .put("firstOffset", it.transaction().firstOffset())
-                        .end()));
+    Stream<CopySeal> seals = rows.stream().flatMap(it -> it.failoverSeal().stream());
+    json.put("abortedTotal", seals.mapToLong(CopySeal::transactionCount).sum())
+        .put("aborted", rows.stream().flatMap(Row::aborted).limit(MAX_TRANSACTIONS).toList());
   }
 
   private static void write(JsonWriter json, Row row) {
     Optional<CopyProgress> progress = row.partition().progress();
     Optional<CopySeal> seal = row.partition().seal();
     json.begin().put("topic", row.topic().name()).put("partition", row.partition().index());
-    row.partition().leader().ifPresent(it -> json.put("leader", it.value()));
-    writeSummary(json, row.summary());
-    put(json, "end", seal.map(CopySeal::end).or(() -> progress.map(CopyProgress::end)));
-    put(
-        json,
-        "sourceEnd",
-        progress.flatMap(CopyProgress::sourceEnd).or(() -> seal.flatMap(CopySeal::sourceEnd)));
-    json.end();
-  }
-
-  private static void put(JsonWriter json, String name, Optional<Long> value) {
-    value.ifPresent(it -> json.put(name, it));
+    writeSummary(json.put("leader", row.partition().leader().map(NodeId::value)), row.summary())
+        .put("end", seal.map(CopySeal::end).or(() -> progress.map(CopyProgress::end)))
+        .put(
+            "sourceEnd",
+            progress.flatMap(CopyProgress::sourceEnd).or(() -> seal.flatMap(CopySeal::sourceEnd)))
+        .end();
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.console.api;
 
+import static io.dure.base.JsonAssertions.assertJson;
 import static io.dure.rpc.SampleMirrors.HEALTHY;
 import static io.dure.rpc.SampleMirrors.TRUNCATED;
 import static io.dure.rpc.SampleMirrors.lagging;
@@ -19,10 +20,13 @@ import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SyncStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,43 @@ class MirrorApiTest {
             "dure_mirror_lag_seconds{mirror=\"old\"} 1.5",
             "dure_mirror_group_offsets_age_seconds{mirror=\"old\"} 4.0",
             "dure_mirror_source_unreachable{mirror=\"old\"} 0.0");
+  }
+
+  @Test
+  void mirrorKeepsItsFields() {
+    var grown = List.of(new SyncStatus.Growth("done", 0, 5, 6));
+    var sync =
+        new SyncStatus(
+            Optional.empty(),
+            Optional.empty(),
+            List.of("B."),
+            List.of("P."),
+            2,
+            Optional.of(4_000L),
+            1,
+            grown);
+    node.mirror =
+        mirror(
+            sync,
+            orders(lagging(0, 20, 1_500)),
+            topic("done", MirrorPhase.FAILED_OVER, sealed(0, 1)));
+
+    assertJson(
+        api.get("mirror", "mirror=old")
+            .substring(4)
+            .replaceFirst("\"findings\":.*,(\"abortedTotal)", "$1"),
+        """
+        {'name':'old', 'source':'127.0.0.1:1', 'topics':2, 'partitions':2, 'stopped':0,
+        'state':'COPYING', 'bytesPerSecond':50, 'lag':20, 'behindMs':1500, 'contactAgeMs':200,
+        'percent':81, 'sourceAhead':1, 'sourceClusterId':'source-id', 'rateLimit':104857600,
+        'sync':{'groups':2, 'acls':1, 'offsetsAgeMs':4000, 'blockers':['B.'], 'problems':['P.'],
+        'grown':[{'topic':'done', 'partition':0, 'end':5, 'sourceEnd':6}]}, 'abortedTotal':1,
+        'aborted':[{'topic':'done', 'partition':0, 'producerId':'7', 'firstOffset':95}],
+        'total':2, 'from':0, 'page':100, 'rows':[{'topic':'orders', 'partition':0, 'leader':1,
+        'state':'COPYING', 'bytesPerSecond':50, 'lag':20, 'behindMs':1500, 'contactAgeMs':200,
+        'end':100, 'sourceEnd':120},{'topic':'done', 'partition':0, 'leader':1,
+        'state':'FAILED_OVER', 'bytesPerSecond':0, 'end':100, 'sourceEnd':120}]}
+        """);
   }
 
   @Test
