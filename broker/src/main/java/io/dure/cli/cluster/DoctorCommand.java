@@ -251,10 +251,9 @@ public final class DoctorCommand implements Callable<Integer> {
       terminalOutput.line(
           Json.write(
               object(
-                  "steps",
-                  steps.stream().map(Step::asMap).toList(),
+                  "steps", steps.stream().map(Step::asMap).toList(),
                   "findings",
-                  sorted.stream().map(finding -> asMap(finding, findingTexts)).toList())));
+                      sorted.stream().map(finding -> asMap(finding, findingTexts)).toList())));
       return;
     }
     var rows = new ArrayList<List<Cell>>();
@@ -289,15 +288,10 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private static Map<String, Object> asMap(Finding finding, FindingTexts findingTexts) {
     return object(
-        "code",
-        finding.code().name(),
-        "severity",
-        finding.severity().name(),
-        "what",
-        findingTexts.description(finding),
-        "remedy",
-        findingTexts.remedy(finding),
-        "facts",
-        finding.facts());
+        "code", finding.code().name(),
+        "severity", finding.severity().name(),
+        "what", findingTexts.description(finding),
+        "remedy", findingTexts.remedy(finding),
+        "facts", finding.facts());
   }
 }

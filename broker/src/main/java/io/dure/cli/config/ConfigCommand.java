@@ -95,14 +95,10 @@ public final class ConfigCommand {
 
     private static Map<String, Object> documented(ConfigView view) {
       return object(
-          "key",
-          view.key(),
-          "default",
-          defaultValue(view),
-          "fixed",
-          view.isReadOnly(),
-          "text",
-          view.text());
+          "key", view.key(),
+          "default", defaultValue(view),
+          "fixed", view.isReadOnly(),
+          "text", view.text());
     }
 
     private static String defaultValue(ConfigView view) {

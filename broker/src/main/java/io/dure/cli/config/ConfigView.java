@@ -85,17 +85,11 @@ record ConfigView(
 
   Map<String, Object> asMap() {
     return object(
-        "key",
-        key,
-        "value",
-        value,
-        "source",
-        source.name(),
-        "otherwise",
-        fallback,
-        "fixed",
-        isReadOnly,
-        "text",
-        text);
+        "key", key,
+        "value", value,
+        "source", source.name(),
+        "otherwise", fallback,
+        "fixed", isReadOnly,
+        "text", text);
   }
 }

@@ -200,14 +200,10 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       output.line(
           Json.write(
               object(
-                  "group",
-                  group,
-                  "dryRun",
-                  options.dryRun,
-                  "partitions",
-                  rows,
-                  "members",
-                  members)));
+                  "group", group,
+                  "dryRun", options.dryRun,
+                  "partitions", rows,
+                  "members", members)));
       return;
     }
     output.line(options.dryRun ? heading + " (dry run)" : heading);

@@ -221,23 +221,14 @@ record GroupView(
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {
     return object(
-        "topic",
-        share.partition().topic(),
-        "partition",
-        share.partition().partition(),
-        "committed",
-        share.committed(),
-        "end",
-        share.end(),
-        "lag",
-        share.lag(),
-        "member",
-        share.reader().map(Member::memberId),
-        "client",
-        share.reader().map(Member::clientId),
-        "host",
-        share.reader().map(Member::host),
-        "timeLagMs",
-        timeLags.of(share.partition()));
+        "topic", share.partition().topic(),
+        "partition", share.partition().partition(),
+        "committed", share.committed(),
+        "end", share.end(),
+        "lag", share.lag(),
+        "member", share.reader().map(Member::memberId),
+        "client", share.reader().map(Member::clientId),
+        "host", share.reader().map(Member::host),
+        "timeLagMs", timeLags.of(share.partition()));
   }
 }

@@ -83,13 +83,10 @@ final class ClientFileOptions {
   /** Returns the information in {@link #advice} for JSON output. */
   static Map<String, Object> asMap(ClientFiles files, ClientLogin login, boolean isGenerated) {
     return object(
-        "properties",
-        files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
-        "environment",
-        files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
-        "kcat",
-        files.isEnabled() ? Optional.of(files.kcat()) : Optional.empty(),
+        "properties", files.isEnabled() ? Optional.of(files.properties()) : Optional.empty(),
+        "environment", files.isEnabled() ? Optional.of(files.environment()) : Optional.empty(),
+        "kcat", files.isEnabled() ? Optional.of(files.kcat()) : Optional.empty(),
         "password",
-        !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
+            !files.isEnabled() && isGenerated ? Optional.of(login.password()) : Optional.empty());
   }
 }

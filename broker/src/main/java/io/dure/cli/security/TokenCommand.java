@@ -86,14 +86,10 @@ public final class TokenCommand implements Callable<Integer> {
     JoinToken token = connects ? requestFromBroker() : create(directory());
     cluster.print(
         object(
-            "token",
-            token.text(),
-            "until",
-            token.expiry().toString(),
-            "id",
-            token.id(),
-            "maxUses",
-            uses),
+            "token", token.text(),
+            "until", token.expiry().toString(),
+            "id", token.id(),
+            "maxUses", uses),
         token.text());
     System.err.printf(
         "valid until %s, ID %s; start a new broker with --listen HOST:PORT --join HOST:PORT"

@@ -85,12 +85,9 @@ public final class UserCommand {
   private static Map<String, Object> asMap(
       String name, List<String> mechanisms, Optional<AclView> rules) {
     return object(
-        "name",
-        name,
-        "mechanisms",
-        mechanisms,
-        "rights",
-        rules.map(all -> all.forPrincipal(AclSyntax.USER_TYPE + name).json()));
+        "name", name,
+        "mechanisms", mechanisms,
+        "rights", rules.map(all -> all.forPrincipal(AclSyntax.USER_TYPE + name).json()));
   }
 
   @Command(

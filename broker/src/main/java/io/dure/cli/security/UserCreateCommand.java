@@ -101,12 +101,9 @@ final class UserCreateCommand implements Callable<Integer> {
       lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), example()));
       cluster.print(
           object(
-              "created",
-              name,
-              "rights",
-              AclView.of(requested).json(),
-              "client",
-              ClientFileOptions.asMap(files, login, password.isGenerated())),
+              "created", name,
+              "rights", AclView.of(requested).json(),
+              "client", ClientFileOptions.asMap(files, login, password.isGenerated())),
           String.join(System.lineSeparator(), lines));
       return 0;
     }

@@ -109,14 +109,10 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
           List<ClusterView.Partition> made = awaitPartitions(admin, name);
           json.add(
               object(
-                  "name",
-                  name,
-                  "created",
-                  created,
-                  "partitions",
-                  ClusterView.partitionMaps(made),
-                  "warnings",
-                  warnings));
+                  "name", name,
+                  "created", created,
+                  "partitions", ClusterView.partitionMaps(made),
+                  "warnings", warnings));
           if (!cluster.json()) {
             TerminalOutput.standard()
                 .line(
