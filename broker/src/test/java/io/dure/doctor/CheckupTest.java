@@ -3,7 +3,6 @@ package io.dure.doctor;
 import static io.dure.base.JsonAssertions.assertJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Json;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
@@ -11,6 +10,7 @@ import io.dure.doctor.Observations.Disk;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Quorum;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.text.Json;
 import io.dure.text.QuotaWait;
 import java.util.ArrayList;
 import java.util.HashMap;

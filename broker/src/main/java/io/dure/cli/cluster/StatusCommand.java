@@ -1,14 +1,13 @@
 package io.dure.cli.cluster;
 
-import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.doctor.BrokenLink;
 import io.dure.rpc.NodeStatus;
 import io.dure.text.Json;

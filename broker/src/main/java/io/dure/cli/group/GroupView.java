@@ -3,10 +3,10 @@ package io.dure.cli.group;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.base.JsonWriter.Inline;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.text.JsonWriter.Inline;
 import io.dure.text.SimilarName;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,20 +1,18 @@
 package io.dure.cli.mirror;
 
-import static io.dure.text.Json.object;
-
-import io.dure.base.JsonWriter.Inline;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.SourceReport;
 import io.dure.text.Json;
+import io.dure.text.JsonWriter.Inline;
 import io.dure.text.ProgramName;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,10 @@
 package io.dure.cli.queue;
 
-import static io.dure.text.Json.object;
-
 import io.dure.admin.Position;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.ShareRequest;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -8,12 +8,12 @@ import static io.dure.cli.mirror.Reports.stopped;
 import static io.dure.cli.mirror.Reports.sync;
 import static io.dure.cli.mirror.Reports.topic;
 
-import io.dure.base.CopySeal;
-import io.dure.base.CopyStop;
-import io.dure.base.Json;
-import io.dure.base.MirrorPhase;
+import io.dure.model.CopySeal;
+import io.dure.model.CopyStop;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.SyncStatus;
+import io.dure.text.Json;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

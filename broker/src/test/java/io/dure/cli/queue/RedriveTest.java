@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.Position;
-import io.dure.base.Json;
+import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
