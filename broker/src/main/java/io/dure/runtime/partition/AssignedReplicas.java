@@ -17,6 +17,7 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.settings.NodeSettings;
@@ -138,7 +139,7 @@ final class AssignedReplicas {
       deleteUnassignedDirectories(newer);
     } else if (Identity.same(older, ClusterImage.EMPTY)) {
       // A delayed registration request can register this process again.
-      hosts.values().forEach(host -> host.onRegistered(registered));
+      hosts.values().forEach(host -> new ReplicaInbox(host).onRegistered(registered));
     }
     if (Identity.same(older, ClusterImage.EMPTY)) {
       dropDeletedPartitions(newer);
@@ -251,8 +252,8 @@ final class AssignedReplicas {
     }
     hostOf(topic, partition, settings)
         .ifPresent(host -> {
-          host.onSettings(settings);
-          host.onImage(partition);
+          new ReplicaInbox(host).onSettings(settings);
+          new ReplicaInbox(host).onImage(partition);
           if (topic.isDeleted()) {
             host.clients().commitWatchers().wakeAll();
           }

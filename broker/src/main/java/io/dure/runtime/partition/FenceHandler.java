@@ -2,8 +2,9 @@ package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.replica.FenceRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.partition.replica.ReplicaHost.FenceRequest;
+import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ final class FenceHandler {
     for (PeerMessage.FenceOf each : partitions) {
       ReplicaHost host = assigned.open().get(each.partition());
       if (host != null) {
-        host.onFence(request, each.epoch());
+        new ReplicaInbox(host).onFence(request, each.epoch());
       } else if (assigned.failed().contains(each.partition())) {
         reject(request, each);
       } else {

@@ -17,7 +17,9 @@ import io.dure.runtime.partition.append.ProducerMemory;
 import io.dure.runtime.partition.read.EpochChecks;
 import io.dure.runtime.partition.repair.Compactor;
 import io.dure.runtime.partition.repair.Scrubber;
+import io.dure.runtime.partition.replica.FenceRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
@@ -165,7 +167,7 @@ public final class LoopReplicas {
     assigned.openQueue().tryOpenEarly(message.partition());
     ReplicaHost host = assigned.open().get(message.partition());
     if (host != null) {
-      host.inbox().onMessage(from, message.message());
+      new ReplicaInbox(host).onMessage(from, message.message());
     }
   }
 
@@ -181,7 +183,7 @@ public final class LoopReplicas {
   }
 
   public void onPeerConnected(NodeId peer) {
-    hosts().forEach(host -> host.onPeerConnected(peer));
+    hosts().forEach(host -> new ReplicaInbox(host).onPeerConnected(peer));
   }
 
   /**
@@ -244,7 +246,7 @@ public final class LoopReplicas {
     }
 
     @Override
-    public void onFenced(ReplicaHost.FenceRequest request, PeerMessage.FencedAt response) {
+    public void onFenced(FenceRequest request, PeerMessage.FencedAt response) {
       fences.respond(request, response);
     }
 

@@ -32,6 +32,7 @@ import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.inbox()
+            new ReplicaInbox(host)
                 .submitWrite(
                     batches.remaining(),
                     () ->
@@ -168,7 +169,7 @@ public final class PartitionRouter implements Partitions {
     onServedReplica(
         partition,
         (loop, host) ->
-            host.inbox()
+            new ReplicaInbox(host)
                 .submitWrite(
                     0,
                     () ->
@@ -195,7 +196,7 @@ public final class PartitionRouter implements Partitions {
     onReplica(
         partition,
         (loop, host) ->
-            host.inbox()
+            new ReplicaInbox(host)
                 .submitWrite(
                     0,
                     () ->
@@ -277,7 +278,7 @@ public final class PartitionRouter implements Partitions {
   }
 
   private static LogSummary holding(ReplicaHost host) {
-    EpochHistory history = host.history();
+    EpochHistory history = host.log().history();
     return new LogSummary(
         JoinedEpoch.last(host.replica().electionEpoch()),
         history.lastEpoch(),

@@ -1,6 +1,7 @@
 package io.dure.runtime.partition;
 
 import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaUpkeep;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,15 +74,15 @@ final class ReplicaTicker {
   /** Ticks all busy replicas now. */
   void tickAllBusy(long nowMs) {
     for (ReplicaHost host : List.copyOf(busy)) {
-      host.onTick(nowMs);
+      new ReplicaUpkeep(host).onTick(nowMs);
     }
   }
 
   /** Ticks a limited number of busy replicas and moves them to the end of the set for fairness. */
   private void tickSomeBusy(long nowMs) {
     for (ReplicaHost host : busy.stream().limit(BUSY_PER_TICK).toList()) {
-      host.onTick(nowMs);
-      if (busy.remove(host) && host.activity().isBusy(nowMs)) {
+      new ReplicaUpkeep(host).onTick(nowMs);
+      if (busy.remove(host) && new ReplicaUpkeep(host).isBusy(nowMs)) {
         busy.add(host);
       }
     }
@@ -104,11 +105,11 @@ final class ReplicaTicker {
     int releasesLeft = RELEASES_PER_TICK;
     for (; roundAt < until; roundAt++) {
       ReplicaHost host = round.get(roundAt);
-      boolean due = !stable || host.activity().isTickDue(nowMs);
+      boolean due = !stable || new ReplicaUpkeep(host).isTickDue(nowMs);
       if (due && !busy.contains(host) && !host.isClosed()) {
-        host.onTick(nowMs);
+        new ReplicaUpkeep(host).onTick(nowMs);
       }
-      if (releasesLeft > 0 && host.activity().releaseIdleResources(nowMs)) {
+      if (releasesLeft > 0 && new ReplicaUpkeep(host).releaseIdleResources(nowMs)) {
         releasesLeft--;
       }
     }

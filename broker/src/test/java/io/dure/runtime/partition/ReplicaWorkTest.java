@@ -8,8 +8,10 @@ import io.dure.log.format.TxnMarker;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.replica.CommitWatchers;
+import io.dure.runtime.partition.replica.FenceRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
-import io.dure.runtime.partition.replica.ReplicaHost.FenceRequest;
+import io.dure.runtime.partition.replica.ReplicaInbox;
+import io.dure.runtime.partition.replica.ReplicaUpkeep;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -70,7 +72,7 @@ class ReplicaWorkTest {
                 .producerAdmission())
         .appendMarker(marker, -1, nowMs + 100, Runnable::run, responses::add);
 
-    host.onTick(nowMs + IDLE_MS);
+    new ReplicaUpkeep(host).onTick(nowMs + IDLE_MS);
 
     assertThat(responses).singleElement().isInstanceOf(AppendOutcome.Rejected.class);
     List<TxnMarker> committed = new ArrayList<>();
@@ -89,8 +91,9 @@ class ReplicaWorkTest {
             && fenced.controllerEpoch() == controllerEpoch
             && responses.add(message));
 
-    host.onFence(new FenceRequest(requester, controllerEpoch), host.replica().epoch() + 1);
-    host.onTick(cluster.scheduler().nowMs() + IDLE_MS);
+    new ReplicaInbox(host)
+        .onFence(new FenceRequest(requester, controllerEpoch), host.replica().epoch() + 1);
+    new ReplicaUpkeep(host).onTick(cluster.scheduler().nowMs() + IDLE_MS);
     cluster.runForMs(100);
 
     assertThat(responses).hasSize(1);

@@ -68,7 +68,7 @@ public final class MirrorAppends {
   }
 
   private Optional<String> rejection(ByteBuffer batches) {
-    if (!host.isReadOnly()) {
+    if (!host.start().isReadOnly()) {
       return Optional.of("the topic is writable");
     }
     if (BatchFormat.baseOffset(batches, batches.position()) != host.log().endOffset()) {

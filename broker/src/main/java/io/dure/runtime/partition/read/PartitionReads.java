@@ -270,7 +270,7 @@ public final class PartitionReads {
       return outcome;
     } catch (DiskException e) {
       if (e.isCorrupt()) {
-        host.requestScrub(host.history().start());
+        host.requestScrub(host.log().history().start());
       }
       LOG.error("failed to look up an offset in partition {}: {}", host.id(), e.getMessage());
       return new LocateOutcome.Rejected(WireError.KAFKA_STORAGE_ERROR, Optional.empty());

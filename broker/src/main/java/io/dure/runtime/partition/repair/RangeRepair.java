@@ -58,7 +58,7 @@ final class RangeRepair {
 
   void begin() {
     if (host.log().repair().dropIfDeleted(damage)) {
-      host.onStartMoved(host.history().start());
+      host.onStartMoved(host.log().history().start());
     }
     boolean mayBeCompacted =
         damage.version() > 0 || host.log().settings().compactionSettings().enabled();

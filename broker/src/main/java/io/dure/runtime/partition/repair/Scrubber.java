@@ -93,7 +93,7 @@ public final class Scrubber {
     boolean inProgress =
         current
             .filter(now -> currentIsUrgent && now.host() == damaged)
-            .filter(now -> now.offset() <= offset || offset <= damaged.history().start())
+            .filter(now -> now.offset() <= offset || offset <= damaged.log().history().start())
             .isPresent();
     if (!inProgress && urgent.stream().noneMatch(each -> each.host() == damaged)) {
       urgent.add(new Position(damaged, offset));

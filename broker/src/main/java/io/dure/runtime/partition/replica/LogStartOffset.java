@@ -3,6 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.NodeId;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.peer.PeerMessage;
@@ -39,12 +40,6 @@ public final class LogStartOffset {
     void checkLeadership(Consumer<Boolean> done);
 
     void onStartMoved(long batchStart);
-
-    /** Returns whether the log is a mirror's copy, whose start follows the source instead. */
-    boolean isReadOnly();
-
-    /** Returns the offset at which the copy of a read-only topic begins, and otherwise 0. */
-    long copyOrigin();
   }
 
   /** The interval at which the offset is resent to followers that have not confirmed it. */
@@ -60,6 +55,7 @@ public final class LogStartOffset {
   private static final long NOTHING_EXPIRED_MS = Long.MIN_VALUE;
 
   private final Host host;
+  private final MetadataView metadata;
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
@@ -74,11 +70,27 @@ public final class LogStartOffset {
       long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {}
 
   LogStartOffset(
-      Host host, PartitionState partition, GroupCommitLog groupCommitLog, LoopContext context) {
+      Host host,
+      PartitionState partition,
+      GroupCommitLog groupCommitLog,
+      ReplicaServices services) {
     this.host = host;
-    this.context = context;
+    this.metadata = services.metadata();
+    this.context = services.context();
     this.groupCommitLog = groupCommitLog;
     this.partition = partition;
+  }
+
+  /** Returns whether the log is a mirror's copy, whose start follows the source instead. */
+  public boolean isReadOnly() {
+    return metadata.image().mirrors().isReadOnly(partition.image().id().topic());
+  }
+
+  /** Returns the offset at which the copy of a read-only topic begins, and otherwise 0. */
+  private long copyOrigin() {
+    return isReadOnly()
+        ? metadata.image().mirrors().partition(partition.image().id()).origin().orElse(0L)
+        : 0;
   }
 
   // ---- retention ----
@@ -119,7 +131,7 @@ public final class LogStartOffset {
       return;
     }
     nextCheckMs = nowMs + intervalMs;
-    if (groupCommitLog.log().settings().retention().isLimited() && !host.isReadOnly()) {
+    if (groupCommitLog.log().settings().retention().isLimited() && !isReadOnly()) {
       long wallMs = context.clock().wallMs();
       boolean plausible = context.clock().wallIsPlausible();
       moveTo(
@@ -336,7 +348,7 @@ public final class LogStartOffset {
 
   /** Hides the deleted records of a copy's first batch, which the previous leader may not have. */
   void onOpened() {
-    moveTo(Math.min(host.copyOrigin(), partition.highWatermark()));
+    moveTo(Math.min(copyOrigin(), partition.highWatermark()));
   }
 
   void onLeads() {

@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
+import io.dure.log.PartitionLog;
 import io.dure.metadata.PartitionImage;
 import io.dure.replication.Replica;
 import io.dure.replication.Role;
@@ -9,6 +10,7 @@ import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -31,6 +33,8 @@ public final class PartitionState implements PendingClientRequests.PartitionView
   private PartitionImage image;
   private int ledEpoch = NOT_LEADING;
   private boolean opened;
+  private int appointedEpoch = -1;
+  private List<NodeId> learners = List.of();
   private long highWatermark;
 
   PartitionState(PartitionImage image, boolean internal, LoopContext context, Replica replica) {
@@ -48,6 +52,21 @@ public final class PartitionState implements PendingClientRequests.PartitionView
 
   void onImage(PartitionImage newer) {
     image = newer;
+  }
+
+  /** Returns true if the replica has not yet received the appointment of the image's leader. */
+  boolean isNewEpoch(PartitionImage newer) {
+    return newer.epoch() > appointedEpoch;
+  }
+
+  void onAppointed(PartitionImage newer) {
+    appointedEpoch = newer.epoch();
+    learners = newer.learners();
+  }
+
+  /** Returns the learners of the latest appointment. */
+  List<NodeId> learners() {
+    return learners;
   }
 
   boolean isInternal() {
@@ -87,6 +106,14 @@ public final class PartitionState implements PendingClientRequests.PartitionView
   /** Returns the end offset (exclusive) of the records that this replica knows to be committed. */
   public long highWatermark() {
     return highWatermark;
+  }
+
+  /**
+   * Returns the last stable offset: the end (exclusive) of the records visible to READ_COMMITTED
+   * readers. It precedes the first transaction that is open or whose marker is not committed.
+   */
+  long lastStable(PartitionLog log) {
+    return Math.min(highWatermark, Math.max(log.startOffset(), log.firstUnstable()));
   }
 
   void onCommitted(long newHighWatermark) {

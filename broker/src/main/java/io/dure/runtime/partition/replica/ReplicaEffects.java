@@ -3,6 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.Assurance;
 import io.dure.base.PartitionId;
 import io.dure.durability.DurabilityEvent;
+import io.dure.log.format.TxnMarker;
 import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
@@ -11,9 +12,9 @@ import io.dure.replication.ReplicaState;
 import io.dure.replication.Role;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.replica.ReplicaHost.FenceRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Executes the effects returned by the core of one replica: appends to and truncates its log, sends
@@ -21,32 +22,63 @@ import java.util.Optional;
  * from the partition's event loop.
  */
 final class ReplicaEffects {
+  /** The replica's host. */
+  interface Host {
+    void on(ReplicaEvent event);
+
+    boolean isClosed();
+
+    void requestScrub(long offset);
+
+    void report(Notice notice);
+  }
+
+  /** A change that concerns other components of the event loop. */
+  sealed interface Notice {}
+
+  record Leads() implements Notice {}
+
+  record Opened(int epoch) implements Notice {}
+
+  record Resigned(int epoch) implements Notice {}
+
+  record Fenced(FenceRequest request, PeerMessage.FencedAt response) implements Notice {}
+
+  record MarkerCommitted(TxnMarker marker, long offset) implements Notice {}
+
   private final PartitionId id;
-  private final ReplicaHost host;
+  private final Host host;
+  private final ReplicaParts parts;
   private final LoopContext context;
-  private final ReplicaServices services;
-  private final ReplicaHost.Owner owner;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
-  private final LeaderStateReporter leaderState;
+  private final PendingClientRequests clients;
+  private final PendingMarkers markers;
+  private final Consumer<ReplicaEvent> next;
   private final FollowerSender followers;
   private Optional<FenceRequest> newestFence = Optional.empty();
   private boolean isPacingTickScheduled;
 
+  /**
+   * @param next queues an event ahead of all other pending events
+   */
   ReplicaEffects(
-      ReplicaHost host,
-      ReplicaServices services,
-      ReplicaHost.Owner owner,
-      LeaderStateReporter leaderState) {
-    this.id = host.id();
+      ReplicaParts parts,
+      PendingClientRequests clients,
+      PendingMarkers markers,
+      Consumer<ReplicaEvent> next,
+      Host host) {
+    this.partition = parts.partition();
+    this.id = partition.image().id();
     this.host = host;
-    this.context = services.context();
-    this.owner = owner;
-    this.services = services;
-    this.groupCommitLog = host.groupCommitLog();
-    this.partition = host.partition();
-    this.leaderState = leaderState;
-    this.followers = new FollowerSender(id, context, services, groupCommitLog, host::requestScrub);
+    this.parts = parts;
+    this.context = parts.services().context();
+    this.groupCommitLog = parts.groupCommitLog();
+    this.clients = clients;
+    this.markers = markers;
+    this.next = next;
+    this.followers =
+        new FollowerSender(id, context, parts.services(), groupCommitLog, host::requestScrub);
   }
 
   /** Records a fence request, whose sender receives the next fence response. */
@@ -63,7 +95,7 @@ final class ReplicaEffects {
       case ReplicaEffect.Reset e -> groupCommitLog.resetTo(e.start(), e.producers());
       case ReplicaEffect.Append e -> {
         groupCommitLog.append(e.records());
-        host.load().recordWrite(e.records().sizeBytes());
+        parts.load().recordWrite(e.records().sizeBytes());
       }
       case ReplicaEffect.Persist e -> persist(e.state());
       case ReplicaEffect.Send e -> {
@@ -74,26 +106,26 @@ final class ReplicaEffects {
         }
       }
       case ReplicaEffect.SendRecords e ->
-          host.onNext(followers.records(e, host.replica().history().end(), partition.image()));
+          next.accept(followers.records(e, parts.replica().history().end(), partition.image()));
       case ReplicaEffect.RespondToFence e ->
-          newestFence.ifPresent(request -> owner.onFenced(request, fenceResponse(e)));
+          newestFence.ifPresent(request -> host.report(new Fenced(request, fenceResponse(e))));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.BecameLeader e -> {
         partition.onLeads(e.epoch());
-        owner.onLeads(host);
+        host.report(new Leads());
         groupCommitLog.log().purgeGuard().onBecomeLeader();
-        host.start().onLeads();
+        parts.start().onLeads();
       }
       case ReplicaEffect.Opened e -> {
         partition.onOpened();
-        host.start().onOpened();
+        parts.start().onOpened();
         reportToController();
-        owner.onOpened(host, e.epoch());
-        host.clients().commitWatchers().wakeAll();
+        host.report(new Opened(e.epoch()));
+        clients.commitWatchers().wakeAll();
       }
       case ReplicaEffect.Resigned e -> onResigned(e.epoch());
       case ReplicaEffect.InSync e -> {
-        leaderState.keepingUp(e.replicas());
+        parts.leaderState().keepingUp(e.replicas());
         reportToController();
       }
     }
@@ -101,7 +133,7 @@ final class ReplicaEffects {
 
   /** Schedules an early tick for paced records, which would otherwise wait for the next append. */
   void tickIfPaced() {
-    if (!isPacingTickScheduled && host.replica().hasPacedRecords()) {
+    if (!isPacingTickScheduled && parts.replica().hasPacedRecords()) {
       isPacingTickScheduled = true;
       context.loop().schedule(Replica.PACING_MS, this::onPacingTick);
     }
@@ -113,7 +145,7 @@ final class ReplicaEffects {
   }
 
   private void persist(ReplicaState state) {
-    Runnable done = () -> host.onPersisted(state);
+    Runnable done = () -> onPersisted(state);
     if (state.joinedEpoch() == state.epoch()) {
       long held = groupCommitLog.durability().onJoining();
       context.states().persist(id, state, held, context.loop(), done);
@@ -124,10 +156,24 @@ final class ReplicaEffects {
     }
   }
 
+  private void onPersisted(ReplicaState state) {
+    boolean before = parts.replica().durable().isIncomplete();
+    groupCommitLog.log().onEpochAdopted(state.epoch());
+    host.on(new ReplicaEvent.Persisted(state));
+    parts.start().onFlushed();
+    if (!host.isClosed() && before && !parts.replica().durable().isIncomplete()) {
+      groupCommitLog.log().markComplete();
+      groupCommitLog.durability().on(new DurabilityEvent.Completed());
+      parts.completeness().becameComplete();
+    }
+  }
+
   private PeerMessage.FencedAt fenceResponse(ReplicaEffect.RespondToFence fenced) {
     Assurance assurance =
-        host.assurance()
-            .onFenceResponse(id, host.replica(), services.metadata(), context.clock().nowMs());
+        parts
+            .assurance()
+            .onFenceResponse(
+                id, parts.replica(), parts.services().metadata(), context.clock().nowMs());
     return new PeerMessage.FencedAt(
         id,
         fenced.epoch(),
@@ -139,32 +185,37 @@ final class ReplicaEffects {
 
   private void onCommitted(long highWatermark) {
     partition.onCommitted(highWatermark);
-    if (host.replica().role() instanceof Role.Leading(var leadership)) {
+    if (parts.replica().role() instanceof Role.Leading(var leadership)) {
       groupCommitLog.dropRecentRecords(Math.min(highWatermark, leadership.sentEnd()));
     }
     groupCommitLog.log().producers().committedTo(highWatermark);
     // Notify the partition's coordinator of a marker before responding to the node that sent it,
     // because that node may query the coordinator immediately.
-    host.pendingMarkers()
-        .committed(
-            highWatermark, (marker, offset) -> owner.onMarkerCommitted(host, marker, offset));
-    host.clients().committed(highWatermark, host.lastStable());
-    host.start().onCommitted();
+    markers.committed(
+        highWatermark, (marker, offset) -> host.report(new MarkerCommitted(marker, offset)));
+    clients.committed(highWatermark, partition.lastStable(groupCommitLog.log()));
+    parts.start().onCommitted();
   }
 
   /** Called when this replica no longer leads {@code epoch}. */
   void onResigned(int epoch) {
     partition.onResigned();
-    leaderState.resigned();
+    parts.leaderState().resigned();
     groupCommitLog.dropRecentRecords();
-    host.pendingMarkers().clear();
-    host.start().onResigned();
-    host.clients().resigned();
-    owner.onResigned(host, epoch);
+    markers.clear();
+    parts.start().onResigned();
+    clients.resigned();
+    host.report(new Resigned(epoch));
+  }
+
+  void resendReportIfDue(long nowMs) {
+    if (partition.leads() && parts.leaderState().pollResendDue(nowMs)) {
+      reportToController();
+    }
   }
 
   /** Reports to the controller any leader state that the committed image does not reflect yet. */
-  void reportToController() {
-    leaderState.report(partition.image(), partition.ledEpoch(), partition.isOpened());
+  private void reportToController() {
+    parts.leaderState().report(partition.image(), partition.ledEpoch(), partition.isOpened());
   }
 }

@@ -4,19 +4,13 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.durability.DurabilityEvent;
 import io.dure.log.PartitionLog;
-import io.dure.log.format.EpochHistory;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerTracker;
-import io.dure.log.settings.LogSettings;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.replication.Appointment;
 import io.dure.replication.Replica;
-import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
-import io.dure.replication.ReplicaState;
 import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.CompletenessReporter;
@@ -25,8 +19,6 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
 import io.dure.runtime.storage.StrayDirectories;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -78,9 +70,6 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     void reopen(PartitionId partition);
   }
 
-  /** The sender of a fence request. */
-  public record FenceRequest(NodeId controller, int controllerEpoch) {}
-
   private final PartitionId id;
   private final String topicName;
   private final LoopContext context;
@@ -93,7 +82,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   private final PartitionState partition;
   private final LeaderStateReporter leaderState;
   private final LogStartOffset start;
-  private final ReplicaActivity activity;
+  private final ReplicaActivity activity = new ReplicaActivity();
   private final ReplicaAssurance assurance;
   private final PartitionLoad load = new PartitionLoad();
 
@@ -101,10 +90,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   private Optional<ReplicaWork> work = Optional.empty();
 
   private final boolean beganEmpty;
-  private boolean stepping;
   private boolean closed;
-  private int appointedEpoch = -1;
-  private List<NodeId> learners = List.of();
 
   public ReplicaHost(
       PartitionImage image,
@@ -137,16 +123,33 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     this.partition = new PartitionState(image, topic.internal(), context, replica);
     this.leaderState = new LeaderStateReporter(id, services);
     this.assurance = new ReplicaAssurance(opened.verdict());
-    this.start = new LogStartOffset(this, partition, groupCommitLog, context);
-    this.activity = new ReplicaActivity(this, context);
+    this.start = new LogStartOffset(this, partition, groupCommitLog, services);
   }
 
-  private ReplicaWork work() {
+  ReplicaWork work() {
     if (work.isEmpty()) {
-      var effects = new ReplicaEffects(this, services, owner, leaderState);
-      work = Optional.of(ReplicaWork.of(this, services, effects));
+      var parts =
+          new ReplicaParts(
+              services,
+              replica,
+              groupCommitLog,
+              completeness,
+              partition,
+              leaderState,
+              start,
+              assurance,
+              load);
+      work = Optional.of(new ReplicaWork(parts, new EffectsHost()));
     }
     return work.get();
+  }
+
+  boolean hasWork() {
+    return work.isPresent();
+  }
+
+  void releaseWorkIfDone() {
+    work = work.filter(it -> !it.isDone());
   }
 
   /** Starts the replica. Must be called once, after the host is visible to other objects. */
@@ -179,8 +182,12 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return groupCommitLog.durability();
   }
 
-  public EpochHistory history() {
-    return groupCommitLog.log().history();
+  LogDirectory files() {
+    return files;
+  }
+
+  CompletenessReporter completeness() {
+    return completeness;
   }
 
   public Replica replica() {
@@ -204,11 +211,6 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   /** Returns the pending client requests. */
   public PendingClientRequests clients() {
     return work().clients();
-  }
-
-  /** Returns true if an append is waiting to be committed. */
-  boolean hasPendingAppends() {
-    return work.isPresent() && !clients().appends().isEmpty();
   }
 
   public LogStartOffset start() {
@@ -241,19 +243,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
 
   /** Returns true if this replica is a learner, which replicates the log but does not vote yet. */
   public boolean isLearner() {
-    return learners.contains(context.settings().self());
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return services.metadata().image().mirrors().isReadOnly(id.topic());
-  }
-
-  @Override
-  public long copyOrigin() {
-    return isReadOnly()
-        ? services.metadata().image().mirrors().partition(id).origin().orElse(0L)
-        : 0;
+    return partition.learners().contains(context.settings().self());
   }
 
   /** Returns true if the replica is closed or its disk has failed. */
@@ -269,13 +259,9 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     return replica.state().isIncomplete() ? Optional.of(completeness.reason()) : Optional.empty();
   }
 
-  /**
-   * Returns the last stable offset: the end (exclusive) of the records visible to READ_COMMITTED
-   * readers. It precedes the first transaction that is open or whose marker is not committed.
-   */
+  /** See {@link PartitionState#lastStable}. */
   public long lastStable() {
-    PartitionLog log = groupCommitLog.log();
-    return Math.min(partition.highWatermark(), Math.max(log.startOffset(), log.firstUnstable()));
+    return partition.lastStable(log());
   }
 
   /**
@@ -292,79 +278,11 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     owner.requestScrub(this, offset);
   }
 
-  /**
-   * Returns the entry point for writes and messages. The host does not retain it, to save memory.
-   */
-  public ReplicaInbox inbox() {
-    return new ReplicaInbox(this, files, completeness);
-  }
-
-  /** See {@link StuckLeader#acknowledged}. */
-  long acknowledgments() {
-    return work().stuckLeader().acknowledged();
-  }
-
   // ---- events ----
-
-  /**
-   * Applies the partition from a newer committed image. A leaderless epoch is also adopted, because
-   * this may be a new replica on a node that has lost the promises of an earlier replica while a
-   * leader of an old epoch is still running.
-   */
-  public void onImage(PartitionImage newer) {
-    partition.onImage(newer);
-    boolean changed = newer.epoch() > appointedEpoch || !newer.learners().equals(learners);
-    if (newer.leader().isEmpty()) {
-      if (newer.epoch() > replica.epoch()) {
-        on(new ReplicaEvent.Fenced(newer.epoch()));
-      }
-    } else if (changed) {
-      if (newer.epoch() > appointedEpoch) {
-        start.onEpoch(newer.logStart());
-      }
-      appointedEpoch = newer.epoch();
-      learners = newer.learners();
-      on(
-          new ReplicaEvent.Appointed(
-              new Appointment(
-                  newer.epoch(),
-                  newer.leader().get(),
-                  newer.leaderIncarnation(),
-                  newer.replicas(),
-                  learners,
-                  newer.commitQuorum())));
-      clients().commitWatchers().wakeAll();
-    }
-  }
-
-  /** Applies the topic's settings if they differ from the effective ones. */
-  public void onSettings(LogSettings settings) {
-    if (!settings.equals(groupCommitLog.log().settings())) {
-      groupCommitLog.log().settings(settings);
-      durability().onSettings();
-      start.settingsChanged();
-    }
-  }
-
-  public void onRegistered(Incarnation incarnation) {
-    on(new ReplicaEvent.Registered(incarnation));
-  }
-
-  public void onFence(FenceRequest request, int epoch) {
-    work().effects().onFenceRequest(request);
-    on(new ReplicaEvent.Fenced(epoch));
-  }
 
   /** See {@link Replica#discardLog}. Must not be called while the core is stepping. */
   public void discardLog() {
     replica.discardLog().forEach(work().effects()::run);
-  }
-
-  public void onPeerConnected(NodeId peer) {
-    if (partition.image().hasMember(peer)) {
-      start.onPeerConnected(peer);
-      on(new ReplicaEvent.PeerConnected(peer));
-    }
   }
 
   /** Called when a batch was appended as leader; {@code end} is its end offset (exclusive). */
@@ -403,61 +321,6 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     fail(why);
   }
 
-  /** Called when the log has been idle for a long time and is flushed. */
-  void onLongIdle() {
-    durability().onIdle();
-    durability().storeEnd();
-    replica.releaseMemory(history());
-  }
-
-  /** Called when the state has become durable. */
-  void onPersisted(ReplicaState state) {
-    boolean before = replica.durable().isIncomplete();
-    groupCommitLog.log().onEpochAdopted(state.epoch());
-    on(new ReplicaEvent.Persisted(state));
-    start.onFlushed();
-    if (!closed && before && !replica.durable().isIncomplete()) {
-      groupCommitLog.log().markComplete();
-      durability().on(new DurabilityEvent.Completed());
-      completeness.becameComplete();
-    }
-  }
-
-  /**
-   * Called about every 50 ms while the host is busy, about every second while it is idle, and less
-   * often after it has been idle for several seconds.
-   */
-  public void onTick(long nowMs) {
-    activity.onTick(nowMs);
-    clients().expire(nowMs);
-    if (closed) {
-      return;
-    }
-    try {
-      start.onTick(nowMs);
-      groupCommitLog.onTick(nowMs);
-    } catch (DiskException e) {
-      diskFailed(e);
-    }
-    if (closed) {
-      return;
-    }
-    clients().endLongLeaderChange(nowMs);
-    boolean busy = activity.isBusy(nowMs);
-    step(new ReplicaEvent.Tick(nowMs));
-    if (!busy && groupCommitLog.isIdle()) {
-      groupCommitLog.dropRecentRecords();
-    }
-    work().stuckLeader().onTick(nowMs);
-    if (partition.leads() && leaderState.pollResendDue(nowMs)) {
-      work().effects().reportToController();
-    }
-    // A fence response is sent once the state is durable, and the effects hold its recipient.
-    if (!busy && !stepping && replica.state().equals(replica.durable()) && work().isDone()) {
-      work = Optional.empty();
-    }
-  }
-
   // ---- the replica core ----
 
   /**
@@ -465,7 +328,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
    * deferred.
    */
   public boolean isStepping() {
-    return stepping;
+    return work.isPresent() && work.get().isStepping();
   }
 
   void on(ReplicaEvent event) {
@@ -482,15 +345,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     step(event);
   }
 
-  private void step(ReplicaEvent event) {
-    work().events().add(event);
-    if (stepping) {
-      return;
-    }
+  /** Like {@link #on}, for an event that does not make the replica busy. */
+  void step(ReplicaEvent event) {
     try {
-      stepAll();
-      work().effects().tickIfPaced();
-      clients().leaderChange().drain();
+      work().step(event);
     } catch (DiskException e) {
       writeFailed(e);
     } catch (RuntimeException e) {
@@ -498,29 +356,33 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
   }
 
-  private void stepAll() {
-    stepping = true;
-    ArrayDeque<ReplicaEvent> queue = work().events();
-    for (ReplicaEvent next = queue.poll(); next != null; next = queue.poll()) {
-      if (next instanceof ReplicaEvent.Fenced(int epoch)
-          && epoch > replica.epoch()
-          && !partition.isInternal()) {
-        clients().leaderChange().begin(context.clock().nowMs(), partition.leads());
-      }
-      for (ReplicaEffect effect : replica.step(next)) {
-        work().effects().run(effect);
-      }
-      assurance.onStep(replica, context.clock());
-      if (replica.leader().isPresent()) {
-        clients().endLeaderChange();
+  private final class EffectsHost implements ReplicaEffects.Host {
+    @Override
+    public void on(ReplicaEvent event) {
+      ReplicaHost.this.on(event);
+    }
+
+    @Override
+    public boolean isClosed() {
+      return closed;
+    }
+
+    @Override
+    public void requestScrub(long offset) {
+      owner.requestScrub(ReplicaHost.this, offset);
+    }
+
+    @Override
+    public void report(ReplicaEffects.Notice notice) {
+      switch (notice) {
+        case ReplicaEffects.Leads _ -> owner.onLeads(ReplicaHost.this);
+        case ReplicaEffects.Opened it -> owner.onOpened(ReplicaHost.this, it.epoch());
+        case ReplicaEffects.Resigned it -> owner.onResigned(ReplicaHost.this, it.epoch());
+        case ReplicaEffects.Fenced it -> owner.onFenced(it.request(), it.response());
+        case ReplicaEffects.MarkerCommitted it ->
+            owner.onMarkerCommitted(ReplicaHost.this, it.marker(), it.offset());
       }
     }
-    stepping = false;
-  }
-
-  /** Queues {@code event} ahead of all other pending events. */
-  void onNext(ReplicaEvent event) {
-    work().events().addFirst(event);
   }
 
   // ---- failures and closing ----
@@ -534,7 +396,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       throw context.failed(id, why);
     }
     if (why.isCorrupt()) {
-      requestScrub(history().start());
+      requestScrub(log().history().start());
       return;
     }
     fail(why);
@@ -566,8 +428,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
       return;
     }
     closed = true;
-    stepping = false;
-    work().events().clear();
+    work().dropEvents();
     log().evictableProducers().track(ProducerTracker.NONE);
     groupCommitLog.abandon();
     endLeadership();
@@ -582,24 +443,10 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     if (closed) {
       return;
     }
-    stepping = false;
-    work().events().clear();
+    work().dropEvents();
     owner.onDamaged(this, damage);
-    groupCommitLog.recoverFrom(history().end(), String.valueOf(damage.getMessage()));
+    groupCommitLog.recoverFrom(log().history().end(), String.valueOf(damage.getMessage()));
     close(() -> owner.reopen(id));
-  }
-
-  /**
-   * Sets the directory aside for the operator, because the leader is missing committed records of
-   * this log. The replica is then reopened, empty and incomplete.
-   */
-  void setAside(String reason) {
-    owner.onCommittedRecordsLost(this, reason);
-    close(() -> {
-      long wallMs = context.clock().plausibleWallMs();
-      StrayDirectories.trySetAside(context.disk(), directory(), wallMs, reason);
-      owner.reopen(id);
-    });
   }
 
   private void endLeadership() {
@@ -636,5 +483,18 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
             replica.flushedEnd(),
             partition.highWatermark(),
             partition.isOpened() ? " open" : "");
+  }
+
+  /**
+   * Sets the directory aside for the operator, because the leader is missing committed records of
+   * this log. The replica is then reopened, empty and incomplete.
+   */
+  void setAside(String reason) {
+    owner.onCommittedRecordsLost(this, reason);
+    close(() -> {
+      long wallMs = context.clock().plausibleWallMs();
+      StrayDirectories.trySetAside(context.disk(), directory(), wallMs, reason);
+      owner.reopen(id);
+    });
   }
 }

@@ -1,31 +1,32 @@
 package io.dure.runtime.partition.replica;
 
 import io.dure.base.DiskException;
+import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.durability.CommittedRecordsGuard;
+import io.dure.log.settings.LogSettings;
+import io.dure.metadata.PartitionImage;
+import io.dure.replication.Appointment;
 import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
-import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
 import io.dure.runtime.storage.LogDirectory;
 import java.util.Optional;
 
 /**
- * Decides when the writes of clients and the messages of other replicas reach a replica, and
- * whether a message must be dropped. Has no state of its own. Accessed only from the partition's
- * event loop.
+ * Passes the writes of clients, the messages of other nodes and changes of the metadata to a
+ * replica. It decides when they reach the replica, and whether a message must be dropped. Has no
+ * state of its own. Accessed only from the partition's event loop.
  */
 public final class ReplicaInbox {
   private final ReplicaHost host;
   private final LogDirectory files;
-  private final CompletenessReporter completeness;
 
-  ReplicaInbox(ReplicaHost host, LogDirectory files, CompletenessReporter completeness) {
+  public ReplicaInbox(ReplicaHost host) {
     this.host = host;
-    this.files = files;
-    this.completeness = completeness;
+    this.files = host.files();
   }
 
   /**
@@ -38,7 +39,8 @@ public final class ReplicaInbox {
     Creates creates = files.needsCreation() ? Creates.LEADER_FILES : Creates.NOTHING;
     host.services()
         .firstWrites()
-        .submit(host, creates, sizeBytes, () -> host.clients().afterLeaderChange(sizeBytes, write));
+        .submit(
+            files, creates, sizeBytes, () -> host.clients().afterLeaderChange(sizeBytes, write));
   }
 
   /**
@@ -50,7 +52,7 @@ public final class ReplicaInbox {
         message instanceof ReplicaMessage.Append append ? append.records().sizeBytes() : 0;
     Creates creates =
         recordBytes > 0 && files.needsCreation() ? Creates.FOLLOWER_FILES : Creates.NOTHING;
-    host.services().firstWrites().submit(host, creates, recordBytes, () -> receive(from, message));
+    host.services().firstWrites().submit(files, creates, recordBytes, () -> receive(from, message));
   }
 
   private void receive(NodeId from, ReplicaMessage message) {
@@ -66,16 +68,16 @@ public final class ReplicaInbox {
       return;
     }
     boolean wasComplete = !replica.state().isIncomplete();
-    long acknowledged = host.acknowledgments();
+    long acknowledged = host.work().stuckLeader().acknowledged();
     host.on(new ReplicaEvent.Received(from, message));
     if (message instanceof ReplicaMessage.Began) {
       host.start().onFollowerBegan(from);
     }
-    if (host.acknowledgments() > acknowledged) {
+    if (host.work().stuckLeader().acknowledged() > acknowledged) {
       host.services().onFollowerProgress(from);
     }
     if (wasComplete && replica.state().isIncomplete()) {
-      completeness.becameIncomplete();
+      host.completeness().becameIncomplete();
     }
   }
 
@@ -114,5 +116,60 @@ public final class ReplicaInbox {
                 message, host.replica(), host.durability().storedEnd());
     violation.ifPresent(host::setAside);
     return violation.isPresent();
+  }
+
+  /**
+   * Applies the partition from a newer committed image. A leaderless epoch is also adopted, because
+   * this may be a new replica on a node that has lost the promises of an earlier replica while a
+   * leader of an old epoch is still running.
+   */
+  public void onImage(PartitionImage newer) {
+    PartitionState partition = host.partition();
+    partition.onImage(newer);
+    if (newer.leader().isEmpty()) {
+      if (newer.epoch() > host.replica().epoch()) {
+        host.on(new ReplicaEvent.Fenced(newer.epoch()));
+      }
+    } else if (partition.isNewEpoch(newer) || !newer.learners().equals(partition.learners())) {
+      if (partition.isNewEpoch(newer)) {
+        host.start().onEpoch(newer.logStart());
+      }
+      partition.onAppointed(newer);
+      host.on(
+          new ReplicaEvent.Appointed(
+              new Appointment(
+                  newer.epoch(),
+                  newer.leader().get(),
+                  newer.leaderIncarnation(),
+                  newer.replicas(),
+                  newer.learners(),
+                  newer.commitQuorum())));
+      host.clients().commitWatchers().wakeAll();
+    }
+  }
+
+  /** Applies the topic's settings if they differ from the effective ones. */
+  public void onSettings(LogSettings settings) {
+    if (!settings.equals(host.log().settings())) {
+      host.log().settings(settings);
+      host.durability().onSettings();
+      host.start().settingsChanged();
+    }
+  }
+
+  public void onRegistered(Incarnation incarnation) {
+    host.on(new ReplicaEvent.Registered(incarnation));
+  }
+
+  public void onFence(FenceRequest request, int epoch) {
+    host.work().effects().onFenceRequest(request);
+    host.on(new ReplicaEvent.Fenced(epoch));
+  }
+
+  public void onPeerConnected(NodeId peer) {
+    if (host.partition().image().hasMember(peer)) {
+      host.start().onPeerConnected(peer);
+      host.on(new ReplicaEvent.PeerConnected(peer));
+    }
   }
 }

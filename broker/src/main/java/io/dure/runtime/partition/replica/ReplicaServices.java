@@ -12,6 +12,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.storage.LogDirectory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class ReplicaServices {
   private final BrokerRequests brokerRequests;
   private final Supplier<ClusterImage> appliedImage;
   private final MemoryBudget waitingBytes;
-  private final FirstWriteQueue<ReplicaHost> firstWrites;
+  private final FirstWriteQueue<LogDirectory> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
 
   /**
@@ -85,7 +86,7 @@ public final class ReplicaServices {
     return metrics;
   }
 
-  FirstWriteQueue<ReplicaHost> firstWrites() {
+  FirstWriteQueue<LogDirectory> firstWrites() {
     return firstWrites;
   }
 

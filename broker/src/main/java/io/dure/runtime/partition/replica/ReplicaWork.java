@@ -1,37 +1,103 @@
 package io.dure.runtime.partition.replica;
 
+import io.dure.base.Clock;
+import io.dure.replication.Replica;
+import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import java.util.ArrayDeque;
 
 /**
- * The state that a replica needs only while it is active. Its {@link ReplicaHost} discards this
- * object when it {@link #isDone} and recreates it on demand, so other objects must not retain its
- * queues. Accessed only from the partition's event loop.
- *
- * @param events the events queued for the replica's core
- * @param markers the markers that are in the log but not yet committed
+ * The state that a replica needs only while it is active: its queue of events, and its pending
+ * requests. The replica's host discards this object when it {@link #isDone} and recreates it on
+ * demand, so other objects must not retain its queues. Accessed only from the partition's event
+ * loop.
  */
-record ReplicaWork(
-    ArrayDeque<ReplicaEvent> events,
-    ReplicaEffects effects,
-    PendingClientRequests clients,
-    PendingMarkers markers,
-    StuckLeader stuckLeader) {
-  static ReplicaWork of(ReplicaHost host, ReplicaServices services, ReplicaEffects effects) {
-    return new ReplicaWork(
-        new ArrayDeque<>(2),
-        effects,
+final class ReplicaWork {
+  private final ReplicaParts parts;
+  private final ArrayDeque<ReplicaEvent> events = new ArrayDeque<>(2);
+  private final PendingClientRequests clients;
+  private final PendingMarkers markers = new PendingMarkers();
+  private final ReplicaEffects effects;
+  private final StuckLeader stuckLeader;
+  private boolean stepping;
+
+  ReplicaWork(ReplicaParts parts, ReplicaEffects.Host host) {
+    ReplicaServices services = parts.services();
+    this.parts = parts;
+    this.clients =
         new PendingClientRequests(
-            host.partition(),
+            parts.partition(),
             services.waitingBytes(),
             services.metrics().commits(),
-            services.context().clock()),
-        new PendingMarkers(),
-        new StuckLeader(host.replica(), host.partition(), host.log(), services));
+            services.context().clock());
+    this.effects = new ReplicaEffects(parts, clients, markers, events::addFirst, host);
+    this.stuckLeader =
+        new StuckLeader(parts.replica(), parts.partition(), parts.groupCommitLog().log(), services);
+  }
+
+  PendingClientRequests clients() {
+    return clients;
+  }
+
+  PendingMarkers markers() {
+    return markers;
+  }
+
+  ReplicaEffects effects() {
+    return effects;
+  }
+
+  StuckLeader stuckLeader() {
+    return stuckLeader;
+  }
+
+  boolean isStepping() {
+    return stepping;
+  }
+
+  /** Passes {@code event} to the core, after the events that are in progress or queued. */
+  void step(ReplicaEvent event) {
+    events.add(event);
+    if (stepping) {
+      return;
+    }
+    Replica replica = parts.replica();
+    PartitionState partition = parts.partition();
+    Clock clock = parts.services().context().clock();
+    stepping = true;
+    for (ReplicaEvent next = events.poll(); next != null; next = events.poll()) {
+      if (next instanceof ReplicaEvent.Fenced(int epoch)
+          && epoch > replica.epoch()
+          && !partition.isInternal()) {
+        clients.leaderChange().begin(clock.nowMs(), partition.leads());
+      }
+      for (ReplicaEffect effect : replica.step(next)) {
+        effects.run(effect);
+      }
+      parts.assurance().onStep(replica, clock);
+      if (replica.leader().isPresent()) {
+        clients.endLeaderChange();
+      }
+    }
+    stepping = false;
+    effects.tickIfPaced();
+    clients.leaderChange().drain();
+  }
+
+  /** Abandons the step in progress and the queued events, after a failure. */
+  void dropEvents() {
+    stepping = false;
+    events.clear();
   }
 
   /** Returns true if this object is equivalent to a newly created one. */
   boolean isDone() {
-    return events.isEmpty() && clients.isEmpty() && markers.isEmpty() && !stuckLeader.isStalled();
+    // A fence response is sent once the state is durable, and the effects hold its recipient.
+    return !stepping
+        && parts.replica().state().equals(parts.replica().durable())
+        && events.isEmpty()
+        && clients.isEmpty()
+        && markers.isEmpty()
+        && !stuckLeader.isStalled();
   }
 }
