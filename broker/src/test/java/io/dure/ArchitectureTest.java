@@ -168,7 +168,7 @@ class ArchitectureTest {
     Map<String, Set<String>> allowedDependencies = new TreeMap<>();
     allowedDependencies.put("base", Set.of());
     allowedDependencies.put("text", Set.of("base"));
-    allowedDependencies.put("model", Set.of("base", "text"));
+    allowedDependencies.put("model", Set.of("base", "text", "codec"));
     allowedDependencies.put("log", Set.of("base"));
     allowedDependencies.put("codec", Set.of("base"));
     allowedDependencies.put("wire", Set.of("base", "text", "codec"));

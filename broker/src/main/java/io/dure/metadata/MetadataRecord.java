@@ -54,6 +54,7 @@ public sealed interface MetadataRecord {
       case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
       case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
+      case MirrorChanged r when r.mirror().options().wideAcls() -> FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
     };
   }

@@ -3,6 +3,7 @@ package io.dure.metadata;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
@@ -34,7 +35,8 @@ public sealed interface MirrorChange {
       UUID mirror,
       Optional<MirrorSource> source,
       Optional<Long> bytesPerSecond,
-      Optional<Boolean> paused)
+      Optional<Boolean> paused,
+      @Tag(1) Optional<Boolean> wideAcls)
       implements MirrorChange {}
 
   /** Resumes the stopped partitions of these topics, or erases the topics to copy them again. */

@@ -1,5 +1,6 @@
 package io.dure.model;
 
+import io.dure.codec.Tag;
 import io.dure.text.LinearPattern;
 import java.util.List;
 
@@ -11,17 +12,19 @@ import java.util.List;
  * @param excludedTopics the patterns of the topics that are never copied
  * @param groups the patterns of the groups whose offsets are copied; all groups if empty
  * @param bytesPerSecond the maximum rate at which each broker fetches from the source
+ * @param wideAcls whether ACLs are copied unchanged, instead of only for the copied resources
  */
 public record MirrorOptions(
     List<String> topics,
     List<String> excludedTopics,
     List<String> groups,
     boolean copyAcls,
-    long bytesPerSecond) {
+    long bytesPerSecond,
+    @Tag(1) boolean wideAcls) {
   public static final long DEFAULT_BYTES_PER_SECOND = 100L << 20;
 
   public static final MirrorOptions DEFAULTS =
-      new MirrorOptions(List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND);
+      new MirrorOptions(List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND, false);
 
   public MirrorOptions {
     topics = List.copyOf(topics);

@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
@@ -35,7 +36,8 @@ public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {
       String name,
       Optional<MirrorSource> source,
       Optional<Long> bytesPerSecond,
-      Optional<Boolean> paused)
+      Optional<Boolean> paused,
+      @Tag(1) Optional<Boolean> wideAcls)
       implements MirrorAdminRequest<Changed> {}
 
   /** Resumes stopped partitions. Topics without one are unchanged, unless copied again by name. */

@@ -15,6 +15,24 @@ public record Acl(
   public static final String EVERYONE = "User:*";
   public static final String ANY_HOST = "*";
 
+  /** Returns the same rule for other resources. */
+  public Acl on(ResourcePattern other) {
+    return new Acl(other, principal, host, operation, permission);
+  }
+
+  /** Returns the ACL as messages and the audit log show it. */
+  public String text() {
+    return "%s %s from %s to %s on %s %s %s"
+        .formatted(
+            permission,
+            principal,
+            host,
+            operation,
+            resource.patternType(),
+            resource.type(),
+            resource.name());
+  }
+
   /**
    * Returns whether the ACL applies to the operation {@code requested} by a client at {@code from}.
    * Allowing READ, WRITE, DELETE or ALTER implies DESCRIBE, and allowing ALTER_CONFIGS implies

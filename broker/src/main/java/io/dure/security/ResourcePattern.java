@@ -22,6 +22,22 @@ public record ResourcePattern(ResourceType type, PatternType patternType, String
     };
   }
 
+  public boolean isWildcard() {
+    return patternType == PatternType.LITERAL && name.equals(ANY_NAME);
+  }
+
+  /** Returns whether the pattern matches exactly one resource. */
+  public boolean isSingle() {
+    return patternType == PatternType.LITERAL && !isWildcard();
+  }
+
+  /** Returns whether this pattern matches every resource that {@code other} matches. */
+  public boolean includes(ResourcePattern other) {
+    return type == other.type
+        && (isWildcard()
+            || (isSingle() ? equals(other) : !other.isWildcard() && covers(other.name)));
+  }
+
   @Override
   public int compareTo(ResourcePattern other) {
     if (type != other.type) {

@@ -86,7 +86,8 @@ public final class MirrorCommand {
   }
 
   static AlterMirror setPaused(String name, boolean paused) {
-    return new AlterMirror(name, Optional.empty(), Optional.empty(), Optional.of(paused));
+    return new AlterMirror(
+        name, Optional.empty(), Optional.empty(), Optional.of(paused), Optional.empty());
   }
 
   @Command(
@@ -94,18 +95,21 @@ public final class MirrorCommand {
       defaultValueProvider = DefaultTimeout.OfRequest.class,
       mixinStandardHelpOptions = true,
       description =
-          "Change a mirror's source address, credentials or rate limit. The source must remain the"
-              + " same cluster. The address and the credentials are replaced together, so a secured"
+          "Change a mirror's source address, credentials, rate limit or wide ACLs. The source must"
+              + " remain the same cluster. The address and the credentials are replaced together, so a secured"
               + " source always needs --source-config.")
   static final class Alter implements Callable<Integer> {
     @Mixin MirrorTarget target = new MirrorTarget();
     @Mixin SourceOptions source = new SourceOptions();
     @Mixin RateOption rate = new RateOption();
 
+    @Option(names = "--wide-acls", negatable = true, description = SelectionOptions.WIDE_ACLS)
+    Optional<Boolean> wideAcls = Optional.empty();
+
     @Override
     public Integer call() throws Exception {
-      if (!source.isGiven() && rate.bytesPerSecond.isEmpty()) {
-        throw new CommandException("specify --from, --source-config or --rate-limit");
+      if (!source.isGiven() && rate.bytesPerSecond.isEmpty() && wideAcls.isEmpty()) {
+        throw new CommandException("specify --from, --source-config, --rate-limit or --wide-acls");
       }
       AdminCalls admin = target.connect();
       Optional<MirrorSource> from =
@@ -122,8 +126,10 @@ public final class MirrorCommand {
                       it.settings().getOrDefault(SourceConfig.PROTOCOL, "PLAINTEXT"))));
       rate.bytesPerSecond.ifPresent(
           it -> changes.add("is now limited to " + Bytes.text(it) + "/s per broker"));
+      wideAcls.ifPresent(it -> changes.add(it ? "now copies wide ACLs" : "now narrows ACLs"));
       target.print(
-          admin.call(new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty())),
+          admin.call(
+              new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty(), wideAcls)),
           "mirror " + target.name + " " + String.join(" and ", changes));
       return 0;
     }
@@ -141,7 +147,8 @@ public final class MirrorCommand {
 
     @Option(
         names = "--erase-topics",
-        description = "Also erase the topics that are still read-only. They cannot be restored.")
+        description =
+            "Also erase the topics that are still read-only, and their ACLs. They cannot be restored.")
     boolean eraseTopics;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

@@ -43,6 +43,7 @@ final class MirrorJson {
                     "exclude", options.excludedTopics(),
                     "groups", options.groups(),
                     "acls", options.copyAcls(),
+                    "wideAcls", options.wideAcls(),
                     "rateLimit", options.bytesPerSecond()),
             "topics", mirror.topics().stream().map(topic -> of(mirror, topic)).toList()));
     return json;

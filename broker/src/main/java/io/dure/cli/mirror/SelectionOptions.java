@@ -1,11 +1,16 @@
 package io.dure.cli.mirror;
 
+import io.dure.cli.terminal.CommandException;
 import io.dure.model.MirrorOptions;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options that select what is copied from the source. */
 final class SelectionOptions {
+  static final String WIDE_ACLS =
+      "Copy ACLs unchanged, including those that also apply to other topics and groups of this"
+          + " cluster, and those for transactional IDs.";
+
   @Option(
       names = "--topics",
       paramLabel = "PATTERN",
@@ -29,7 +34,13 @@ final class SelectionOptions {
   @Option(names = "--no-acls", description = "Do not copy ACLs.")
   boolean noAcls;
 
+  @Option(names = "--wide-acls", description = WIDE_ACLS)
+  boolean wideAcls;
+
   MirrorOptions options(long bytesPerSecond) {
-    return new MirrorOptions(topics, excluded, groups, !noAcls, bytesPerSecond);
+    if (noAcls && wideAcls) {
+      throw new CommandException("--no-acls and --wide-acls exclude each other");
+    }
+    return new MirrorOptions(topics, excluded, groups, !noAcls, bytesPerSecond, wideAcls);
   }
 }

@@ -6,13 +6,20 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
 import io.dure.security.Acl;
 import io.dure.security.AclSet;
 import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +66,36 @@ final class FollowedAcls {
       }
     }
     return append(Stream.concat(restricting.stream(), permitting.stream()).toList());
+  }
+
+  /**
+   * Deletes the ACLs of a mirror whose read-only topics are erased. The applications of promoted
+   * topics keep the ACLs that they may use, and all denials then remain too.
+   */
+  void removeUnused() {
+    List<MirroredTopic> topics = context.image().mirrors().topicsOf(mirror);
+    NavigableSet<String> promoted = new TreeSet<>();
+    topics.stream().filter(it -> it.phase().isWritable()).forEach(it -> promoted.add(it.name()));
+    if (!promoted.isEmpty() && promoted.size() == topics.size()) {
+      return;
+    }
+    List<Acl> unused = new ArrayList<>();
+    context
+        .image()
+        .mirrors()
+        .aclsOf(mirror)
+        .forEach(acl -> {
+          ResourcePattern pattern = acl.resource();
+          if (promoted.isEmpty()
+              || (acl.permission() == PermissionType.ALLOW
+                  && pattern.type() == ResourceType.TOPIC
+                  && !pattern.covers(
+                      Objects.requireNonNullElse(promoted.ceiling(pattern.name()), "")))) {
+            unused.add(acl);
+          }
+        });
+    unused.sort(Comparator.comparing(it -> it.permission() == PermissionType.DENY));
+    unused.forEach(acl -> context.enqueue(new MetadataRecord.AclDeleted(acl)));
   }
 
   private CommandResult append(List<List<MetadataRecord>> changes) {

@@ -136,7 +136,8 @@ public final class MirrorChanges {
                 old.excludedTopics(),
                 old.groups(),
                 old.copyAcls(),
-                change.bytesPerSecond().orElse(old.bytesPerSecond())),
+                change.bytesPerSecond().orElse(old.bytesPerSecond()),
+                change.wideAcls().orElse(old.wideAcls())),
             change.paused().orElse(mirror.paused()));
     return next.equals(mirror)
         ? MirrorResults.DONE
@@ -168,6 +169,9 @@ public final class MirrorChanges {
         return new CommandResult.Rejected(protection.get());
       }
       records.add(new MetadataRecord.TopicDeleted(topic.id()));
+    }
+    if (change.eraseTopics()) {
+      new FollowedAcls(context, mirror).removeUnused();
     }
     records.add(new MetadataRecord.MirrorRemoved(mirror.name()));
     records.add(new MetadataRecord.MirrorIdRetired(mirror.id()));

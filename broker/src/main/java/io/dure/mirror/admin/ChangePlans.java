@@ -40,14 +40,15 @@ record ChangePlans(boolean mayEraseTopics) {
     return new ChangePlan.Accepted(
         new MirrorChange.Create(id, request.name(), sourceClusterId, request.source(), options),
         List.of(),
-        "created mirror %s of %s for %s%s"
+        "created mirror %s of %s for %s%s%s"
             .formatted(
                 request.name(),
                 request.source().bootstrap(),
                 options.topics().isEmpty() ? "all topics" : "topics " + list(options.topics()),
                 options.excludedTopics().isEmpty()
                     ? ""
-                    : " except " + list(options.excludedTopics())),
+                    : " except " + list(options.excludedTopics()),
+                options.wideAcls() ? ", with wide ACLs" : ""),
         mirrors -> mirrors.mirror(id).isPresent());
   }
 
@@ -70,12 +71,17 @@ record ChangePlans(boolean mayEraseTopics) {
         .bytesPerSecond()
         .ifPresent(it -> changes.add("set the rate limit to " + it + " bytes/s"));
     request.paused().ifPresent(it -> changes.add(it ? "paused" : "resumed"));
+    request.wideAcls().ifPresent(it -> changes.add((it ? "enabled" : "disabled") + " wide ACLs"));
     if (changes.isEmpty()) {
       return invalid("The request contains no change.");
     }
     return new ChangePlan.Accepted(
         new MirrorChange.Alter(
-            mirror.id(), request.source(), request.bytesPerSecond(), request.paused()),
+            mirror.id(),
+            request.source(),
+            request.bytesPerSecond(),
+            request.paused(),
+            request.wideAcls()),
         List.of(),
         "altered mirror %s: %s".formatted(mirror.name(), String.join(", ", changes)),
         mirrors ->
@@ -84,6 +90,8 @@ record ChangePlans(boolean mayEraseTopics) {
                     request.source().stream().allMatch(now.source()::equals)
                         && request.bytesPerSecond().stream()
                             .allMatch(it -> it == now.options().bytesPerSecond())
+                        && request.wideAcls().stream()
+                            .allMatch(it -> it == now.options().wideAcls())
                         && request.paused().stream().allMatch(it -> it == now.paused())));
   }
 

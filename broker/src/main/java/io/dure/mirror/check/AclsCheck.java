@@ -5,10 +5,11 @@ import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.security.Acl;
+import io.dure.security.AclSet;
 import io.dure.security.ResourceType;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Checks which ACLs of the source would be copied. */
 final class AclsCheck {
@@ -26,7 +27,7 @@ final class AclsCheck {
     return inspection.options().copyAcls() ? count : Optional.of(0);
   }
 
-  void run(Runnable done) {
+  void run(List<String> groups, Runnable done) {
     inspection
         .source()
         .acls(result -> {
@@ -38,7 +39,7 @@ final class AclsCheck {
           }
           if (inspection.options().copyAcls()) {
             result.handle(
-                this::check,
+                acls -> check(acls, groups),
                 reason ->
                     findings.block(
                         "The ACLs cannot be read: " + reason + ".",
@@ -48,24 +49,23 @@ final class AclsCheck {
         });
   }
 
-  private void check(Source.Acls source) {
-    Set<String> names = Set.copyOf(inspection.names());
-    List<String> others =
-        inspection.image().forClients().topics().stream()
-            .map(TopicImage::name)
-            .filter(it -> !names.contains(it))
-            .toList();
-    var rules = new CopiedAcls(inspection.selection(), names, others);
-    int copied = 0;
+  private void check(Source.Acls source, List<String> groups) {
+    List<String> local =
+        inspection.image().forClients().topics().stream().map(TopicImage::name).toList();
+    var names = new HashSet<>(inspection.names());
+    local.forEach(names::remove);
+    var rules =
+        new CopiedAcls(
+            inspection.selection(),
+            inspection.options().wideAcls(),
+            new CopiedAcls.Resources(names, groups, true, List.of(), local));
     for (Acl acl : source.acls()) {
-      if (rules.copies(acl)) {
-        copied++;
-      } else if (CopiedAcls.isFence(acl)) {
+      if (CopiedAcls.isFence(acl)) {
         findings.note(
             "ACLs that deny all users writing to topics are not copied, because they are used to stop producers before a promotion.",
             "If the topics must remain closed in this cluster, create these ACLs after the promotion.",
             acl.resource().name());
-      } else if (acl.resource().type() != ResourceType.TOPIC) {
+      } else if (!rules.isRelevant(acl) && acl.resource().type() != ResourceType.TOPIC) {
         findings.note(
             "ACLs for the administration of the cluster, of users and of delegation tokens are not copied.",
             "Grant the permissions that these principals need in this cluster.",
@@ -79,11 +79,36 @@ final class AclsCheck {
           acl);
     }
     boolean enforced = inspection.services().hasAuthorizer();
-    count = Optional.of(enforced ? copied : 0);
-    if (!enforced && copied > 0) {
+    CopiedAcls.Changes changes = rules.changes(source.acls(), AclSet.EMPTY, AclSet.EMPTY);
+    count = Optional.of(enforced ? changes.copied() : 0);
+    if (enforced) {
+      check(changes);
+    } else if (source.acls().stream().anyMatch(rules::isRelevant)) {
       findings.block(
           "The source has ACLs, but this cluster has no authorizer. The ACLs are not copied, and every client can access the copied topics.",
           "Set authorizer.class.name on this cluster, or omit the ACLs with --no-acls.");
+    }
+  }
+
+  private void check(CopiedAcls.Changes changes) {
+    if (changes.tooMany()) {
+      findings.block(
+          "The mirror would need more than %d ACLs.".formatted(CopiedAcls.MAX_ACLS),
+          "Copy wildcard and prefix ACLs unchanged with --wide-acls, or omit the ACLs with --no-acls.");
+    }
+    for (Acl acl : changes.narrowed()) {
+      findings.note(
+          "Some ACLs are copied only for the mirror's topics and for the groups with offsets for them, and none for transactional IDs.",
+          "If applications need the rest, create these ACLs in this cluster, or copy them unchanged with --wide-acls.",
+          acl.text());
+    }
+    for (Acl acl : changes.added()) {
+      if (!acl.resource().isSingle()) {
+        findings.note(
+            "Wildcard and prefix ACLs also apply to this cluster's own topics, groups and transactional IDs.",
+            "To copy them only for the mirror's topics and groups, omit --wide-acls.",
+            acl.text());
+      }
     }
   }
 }

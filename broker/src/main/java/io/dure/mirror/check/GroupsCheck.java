@@ -3,6 +3,7 @@ package io.dure.mirror.check;
 import io.dure.mirror.source.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Checks that the groups of the source and their offsets can be read. */
 final class GroupsCheck {
@@ -10,6 +11,7 @@ final class GroupsCheck {
   private static final String REMEDY = "Correct the cause, or select other groups with --groups.";
 
   private final Inspection inspection;
+  private final List<String> withOffsets = new ArrayList<>();
   private int count;
 
   GroupsCheck(Inspection inspection) {
@@ -19,6 +21,11 @@ final class GroupsCheck {
   /** Returns the number of groups that the source lists. */
   int count() {
     return count;
+  }
+
+  /** Returns the sampled groups that have offsets for the selected topics. */
+  List<String> withOffsets() {
+    return withOffsets;
   }
 
   void run(Runnable done) {
@@ -61,6 +68,7 @@ final class GroupsCheck {
           "The offsets were checked for %d of %d groups.".formatted(MAX_SAMPLED, copied.size()),
           "To check the others, select fewer groups with --groups.");
     }
+    Set<String> topics = Set.copyOf(inspection.names());
     inspection
         .source()
         .groupOffsets(
@@ -68,7 +76,12 @@ final class GroupsCheck {
             results -> {
               results.forEach((group, result) ->
                   result.handle(
-                      _ -> {},
+                      offsets -> {
+                        if (offsets.committed().keySet().stream()
+                            .anyMatch(it -> topics.contains(it.topic()))) {
+                          withOffsets.add(group);
+                        }
+                      },
                       reason ->
                           findings.block(
                               "The offsets of groups cannot be read: " + reason + ".",

@@ -38,12 +38,11 @@ final class Survey {
   void run(Runnable done) {
     NamesCheck.run(inspection);
     var parts = new CompletionCounter(done);
-    start("ACLs", acls::run, parts);
     start("users", accounts::checkUsers, parts);
     start("quotas", accounts::checkQuotas, parts);
     start("topic settings", settings::run, parts);
     start("offsets and records", records::run, parts);
-    start("groups", groups::run, parts);
+    start("groups and ACLs", next -> groups.run(() -> acls.run(groups.withOffsets(), next)), parts);
     start("sizes", sizes::run, parts);
     parts.close();
   }

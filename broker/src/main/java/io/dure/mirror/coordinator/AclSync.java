@@ -3,6 +3,7 @@ package io.dure.mirror.coordinator;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.source.Source;
@@ -10,20 +11,26 @@ import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Copies the ACLs of a mirror's source, as {@link CopiedAcls} decides. */
 final class AclSync {
   private static final int ACLS_PER_REQUEST = 1_000;
+  private static final int EXAMPLES = 4;
 
   private List<SyncProblem> problems = List.of();
   private Set<String> topics = Set.of();
+  private final Set<String> groups = new HashSet<>();
+  private boolean allGroups;
+  private boolean groupsChanged;
+  private boolean sourceDenies;
   private int copied;
 
-  /** Returns the number of the source's ACLs that this cluster has. */
+  /** Returns the number of ACLs that follow the source. */
   int copied() {
     return copied;
   }
@@ -38,6 +45,42 @@ final class AclSync {
         || !topics.containsAll(comparison.followed().keySet());
   }
 
+  /**
+   * Returns whether a new topic may lack a denial, because the last run failed. An ACL of this
+   * cluster could then allow what the source denies.
+   */
+  boolean mayLackDenials(Round round) {
+    if (problems.stream().noneMatch(SyncProblem::blocking)) {
+      return false;
+    }
+    List<Acl> owned = new ArrayList<>();
+    round.image().mirrors().aclsOf(round.mirror()).forEach(owned::add);
+    return sourceDenies || owned.stream().anyMatch(it -> it.permission() == PermissionType.DENY);
+  }
+
+  /**
+   * Takes note of the copied groups, and copies the ACLs if one of them is new.
+   *
+   * @param everyPartition whether the offsets of all read-only partitions were requested
+   */
+  void onGroups(
+      Round round,
+      TopicComparison comparison,
+      SourceGroups found,
+      boolean everyPartition,
+      Runnable done) {
+    groupsChanged |= groups.addAll(found.groups().keySet());
+    allGroups = everyPartition && found.failures().isEmpty();
+    if (allGroups) {
+      groups.retainAll(found.groups().keySet());
+    }
+    if (groupsChanged) {
+      run(round, comparison, done);
+    } else {
+      done.run();
+    }
+  }
+
   void run(Round round, TopicComparison comparison, Runnable done) {
     if (!round.mirror().options().copyAcls()) {
       done.run();
@@ -46,6 +89,7 @@ final class AclSync {
     Consumer<List<SyncProblem>> finish =
         found -> {
           problems = found;
+          groupsChanged = false;
           topics = new HashSet<>(comparison.followed().keySet());
           done.run();
         };
@@ -74,7 +118,7 @@ final class AclSync {
     CopiedAcls rules = rules(round, comparison);
     if (!round.services().hasAuthorizer()) {
       done.accept(
-          source.acls().stream().noneMatch(rules::copies)
+          source.acls().stream().noneMatch(rules::isRelevant)
               ? List.of()
               : List.of(
                   new SyncProblem(
@@ -89,47 +133,91 @@ final class AclSync {
       done.accept(List.of());
       return;
     }
-    List<SyncProblem> found = omitted(rules, source);
     ClusterImage image = round.image();
     CopiedAcls.Changes changes =
         rules.changes(source.acls(), image.acls(), image.mirrors().aclsOf(round.mirror()));
+    List<SyncProblem> found = omitted(rules, source);
+    found.addAll(limitations(round.mirror(), changes));
+    sourceDenies =
+        source.acls().stream()
+            .anyMatch(it -> it.permission() == PermissionType.DENY && rules.isRelevant(it));
     copied = changes.copied() - changes.added().size();
-    send(round, requests(round.mirror(), changes).iterator(), found, done);
+    Tasks.run(
+        requests(round.mirror(), changes),
+        1,
+        (request, next) -> send(round, request, found, next),
+        () -> done.accept(found));
   }
 
-  /** Sends the requests one at a time, until one fails. */
+  /** After a failure, only revocations are sent: any other change may rely on the failed one. */
   private void send(
-      Round round,
-      Iterator<MirrorChange.FollowAcls> requests,
-      List<SyncProblem> found,
-      Consumer<List<SyncProblem>> done) {
-    if (!requests.hasNext()) {
-      done.accept(found);
+      Round round, MirrorChange.FollowAcls request, List<SyncProblem> found, Runnable next) {
+    if (found.stream().anyMatch(SyncProblem::blocking)
+        && request.removed().stream().noneMatch(it -> it.permission() == PermissionType.ALLOW)) {
+      next.run();
       return;
     }
-    MirrorChange.FollowAcls request = requests.next();
     round.change(
         request,
         _ -> {
           copied += request.added().size();
-          send(round, requests, found, done);
+          next.run();
         },
         reason -> {
           found.add(new SyncProblem(Messages.because("ACLs could not be copied", reason), true));
-          done.accept(found);
+          next.run();
         });
   }
 
-  private static CopiedAcls rules(Round round, TopicComparison comparison) {
+  private CopiedAcls rules(Round round, TopicComparison comparison) {
     Set<String> copiedTopics = new HashSet<>(comparison.followed().keySet());
     copiedTopics.addAll(comparison.topics().readOnly().keySet());
     return new CopiedAcls(
         round.selection(),
-        copiedTopics,
-        round.image().topics().stream()
-            .map(TopicImage::name)
-            .filter(name -> !copiedTopics.contains(name))
-            .toList());
+        round.mirror().options().wideAcls(),
+        new CopiedAcls.Resources(
+            copiedTopics,
+            groups,
+            allGroups,
+            round.image().mirrors().topicsOf(round.mirror()).stream()
+                .filter(it -> it.phase().isWritable())
+                .map(MirroredTopic::name)
+                .toList(),
+            round.image().topics().stream().map(TopicImage::name).toList()));
+  }
+
+  private static List<SyncProblem> limitations(MirrorImage mirror, CopiedAcls.Changes changes) {
+    String option = Messages.command("alter", mirror) + " --wide-acls";
+    List<SyncProblem> found = new ArrayList<>();
+    if (changes.tooMany()) {
+      found.add(
+          new SyncProblem(
+              "New ACLs are not copied, because the mirror would need more than %d. To copy wildcard and prefix ACLs unchanged, run: %s"
+                  .formatted(CopiedAcls.MAX_ACLS, option),
+              true));
+    } else if (!changes.narrowed().isEmpty()) {
+      found.add(
+          new SyncProblem(
+              "%d ACL(s) of the source are copied only for the mirror's topics and groups, and none for transactional IDs: %s. If applications need the rest, create these ACLs in this cluster, or run: %s"
+                  .formatted(changes.narrowed().size(), examples(changes.narrowed()), option),
+              false));
+    }
+    if (!changes.retained().isEmpty()) {
+      found.add(
+          new SyncProblem(
+              "%d wide ACL(s) that were copied earlier also apply to this cluster's own resources: %s. They deny access, or applications may depend on them. Remove those that are not needed."
+                  .formatted(changes.retained().size(), examples(changes.retained())),
+              false));
+    }
+    return found;
+  }
+
+  private static String examples(List<Acl> acls) {
+    return acls.stream()
+            .limit(EXAMPLES)
+            .map(it -> Messages.quoted(it.text()))
+            .collect(Collectors.joining(", "))
+        + (acls.size() > EXAMPLES ? " and others" : "");
   }
 
   private static List<SyncProblem> omitted(CopiedAcls rules, Source.Acls source) {
@@ -150,22 +238,26 @@ final class AclSync {
     return omitted;
   }
 
-  /** Returns the changes that restrict access first, in case only some take effect. */
+  /**
+   * Returns the additions before the removals, with denials added first and removed last. Every
+   * intermediate state then agrees with the old and the new one wherever these two agree.
+   */
   private static List<MirrorChange.FollowAcls> requests(
       MirrorImage mirror, CopiedAcls.Changes changes) {
     List<MirrorChange.FollowAcls> requests = new ArrayList<>();
-    for (PermissionType addedType : List.of(PermissionType.DENY, PermissionType.ALLOW)) {
-      List<Acl> added =
-          changes.added().stream().filter(it -> it.permission() == addedType).toList();
-      List<Acl> removed =
-          changes.removed().stream().filter(it -> it.permission() != addedType).toList();
-      for (List<Acl> acls : Tasks.chunks(added, ACLS_PER_REQUEST)) {
-        requests.add(new MirrorChange.FollowAcls(mirror.id(), mirror.step(), acls, List.of()));
-      }
-      for (List<Acl> acls : Tasks.chunks(removed, ACLS_PER_REQUEST)) {
-        requests.add(new MirrorChange.FollowAcls(mirror.id(), mirror.step(), List.of(), acls));
-      }
+    for (List<Acl> acls : chunks(changes.added(), PermissionType.DENY, PermissionType.ALLOW)) {
+      requests.add(new MirrorChange.FollowAcls(mirror.id(), mirror.step(), acls, List.of()));
+    }
+    for (List<Acl> acls : chunks(changes.removed(), PermissionType.ALLOW, PermissionType.DENY)) {
+      requests.add(new MirrorChange.FollowAcls(mirror.id(), mirror.step(), List.of(), acls));
     }
     return requests;
+  }
+
+  private static List<List<Acl>> chunks(List<Acl> acls, PermissionType... order) {
+    return Stream.of(order)
+        .map(type -> acls.stream().filter(it -> it.permission() == type).toList())
+        .flatMap(it -> Tasks.chunks(it, ACLS_PER_REQUEST).stream())
+        .toList();
   }
 }

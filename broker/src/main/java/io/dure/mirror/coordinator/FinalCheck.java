@@ -108,13 +108,14 @@ final class FinalCheck {
   private void copyOffsets(Consumer<List<String>> done) {
     Map<PartitionId, Long> ends = new HashMap<>();
     partitions.forEach(it -> ends.put(it.id(), seal(it).end()));
-    GroupReader.read(
+    sync.readGroups(
         round,
         metadata,
         names,
         groups -> {
           copiedGroups = groups;
-          List<String> blockers = Blockers.ofGroups(groups, allowActiveGroups);
+          List<String> blockers = new ArrayList<>(Blockers.ofGroups(groups, allowActiveGroups));
+          blockers.addAll(sync.aclBlockers());
           if (blockers.isEmpty()) {
             new OffsetSync()
                 .run(round, groups, partitions, ends, it -> done.accept(SyncProblem.blockers(it)));

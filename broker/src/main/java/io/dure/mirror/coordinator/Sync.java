@@ -64,12 +64,12 @@ final class Sync {
         () ->
             topics.run(
                 round,
-                comparison,
+                acls.mayLackDenials(round) ? comparison.withoutNewTopics() : comparison,
                 thorough,
                 problems -> {
                   topicProblems = problems;
                   List<String> blockers = new ArrayList<>(SyncProblem.blockers(problems));
-                  blockers.addAll(SyncProblem.blockers(acls.problems()));
+                  blockers.addAll(aclBlockers());
                   done.accept(blockers);
                 });
     if (thorough || acls.isOutdated(comparison)) {
@@ -92,7 +92,7 @@ final class Sync {
             .toList();
     Set<SourcePartition> names =
         partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
-    GroupReader.read(
+    readGroups(
         round,
         metadata,
         names,
@@ -111,11 +111,33 @@ final class Sync {
                       problems -> {
                         offsetProblems = problems;
                         List<String> blockers = new ArrayList<>(earlierBlockers);
+                        blockers.addAll(aclBlockers());
                         blockers.addAll(comparison.blockers());
                         blockers.addAll(SyncProblem.blockers(problems));
                         done.accept(new Findings(blockers, groups, progress));
                       });
                 }));
+  }
+
+  /** Reads the groups with offsets for the partitions, and copies the ACLs of new ones. */
+  void readGroups(
+      Round round,
+      SourceMetadata metadata,
+      Set<SourcePartition> partitions,
+      Consumer<SourceGroups> done) {
+    TopicComparison comparison = TopicComparison.of(round.topics(), round.selection(), metadata);
+    boolean all =
+        partitions.size() == comparison.topics().partitions().size()
+            && comparison.followed().values().stream().allMatch(it -> it.local().isPresent());
+    GroupReader.read(
+        round,
+        metadata,
+        partitions,
+        groups -> acls.onGroups(round, comparison, groups, all, () -> done.accept(groups)));
+  }
+
+  List<String> aclBlockers() {
+    return SyncProblem.blockers(acls.problems());
   }
 
   /** Returns whether the source's offsets for the partition refer to other records. */

@@ -101,6 +101,13 @@ record TopicComparison(
     return Optional.empty();
   }
 
+  /** Returns this comparison without the topics that have not been created yet. */
+  TopicComparison withoutNewTopics() {
+    Map<String, Followed> existing = new TreeMap<>(followed);
+    existing.values().removeIf(it -> it.local().isEmpty());
+    return new TopicComparison(topics, existing, problems);
+  }
+
   /** Returns the differences that block the promotion in progress. */
   List<String> blockers() {
     List<String> blockers = new ArrayList<>(SyncProblem.blockers(problems));

@@ -1,5 +1,6 @@
 package io.dure.mirror.core;
 
+import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -13,29 +14,77 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Decides which ACLs of a source a mirror copies: those for its topics, for groups and for
- * transactional IDs, and IDEMPOTENT_WRITE. No copied ACL grants the administration of this cluster.
+ * Decides which ACLs a mirror creates and deletes. A mirror changes the permissions only of what it
+ * copies, so an ACL of the source is narrowed to one ACL for each copied topic or group that it
+ * covers. With {@link MirrorOptions#wideAcls}, it is copied unchanged. In both cases, the source's
+ * denials apply wherever the mirror allows something, and no copied ACL grants the administration
+ * of this cluster.
  */
 public final class CopiedAcls {
-  private final MirrorSelection selection;
-  private final NavigableSet<String> copiedTopics;
-  private final NavigableSet<String> writableTopics;
+  /** Limits the memory for narrowing, which multiplies ACLs by resources. */
+  public static final int MAX_ACLS = 100_000;
 
   /**
-   * Creates the rules for one state of the topics.
+   * The resources by which ACLs are selected.
    *
-   * @param copiedTopics the mirror's read-only topics, and those that it is about to create
-   * @param writableTopics the other topics of this cluster, including promoted topics
+   * @param topics the mirror's read-only topics, and those that it is about to create
+   * @param groups the groups whose offsets are copied
+   * @param allGroups false if {@code groups} may be incomplete
+   * @param promoted the mirror's topics that have become writable
+   * @param local the names of all topics of this cluster
    */
-  public CopiedAcls(
-      MirrorSelection selection,
-      Collection<String> copiedTopics,
-      Collection<String> writableTopics) {
+  public record Resources(
+      Collection<String> topics,
+      Collection<String> groups,
+      boolean allGroups,
+      Collection<String> promoted,
+      Collection<String> local) {}
+
+  /**
+   * The changes that make the ACLs of this cluster follow the source.
+   *
+   * @param copied the number of ACLs that follow the source afterwards
+   * @param narrowed the source's ACLs that this cluster has only in part, or not at all
+   * @param retained the mirror's wildcard and prefix ACLs that remain although it would narrow them
+   * @param tooMany whether {@link #MAX_ACLS} is exceeded, in which case nothing is added
+   */
+  public record Changes(
+      List<Acl> added,
+      List<Acl> removed,
+      int copied,
+      List<Acl> narrowed,
+      List<Acl> retained,
+      boolean tooMany) {}
+
+  private final MirrorSelection selection;
+  private final boolean wide;
+  private final boolean allGroups;
+  private final NavigableSet<ResourcePattern> copied = new TreeSet<>();
+  private final NavigableSet<ResourcePattern> promoted = new TreeSet<>();
+  private final NavigableSet<ResourcePattern> writable = new TreeSet<>();
+
+  /** Creates the rules for one state of the resources. */
+  public CopiedAcls(MirrorSelection selection, boolean wide, Resources resources) {
     this.selection = selection;
-    this.copiedTopics = new TreeSet<>(copiedTopics);
-    this.writableTopics = new TreeSet<>(writableTopics);
+    this.wide = wide;
+    this.allGroups = resources.allGroups();
+    add(copied, ResourceType.TOPIC, resources.topics());
+    add(copied, ResourceType.GROUP, resources.groups());
+    add(promoted, ResourceType.TOPIC, resources.promoted());
+    add(writable, ResourceType.TOPIC, resources.local());
+    writable.removeAll(copied);
+  }
+
+  /** Omits a group that is named {@code *}, because an ACL for it would apply to all groups. */
+  private static void add(Set<ResourcePattern> set, ResourceType type, Collection<String> names) {
+    names.stream()
+        .map(name -> ResourcePattern.literal(type, name))
+        .filter(ResourcePattern::isSingle)
+        .forEach(set::add);
   }
 
   /**
@@ -50,7 +99,8 @@ public final class CopiedAcls {
         && acl.host().equals(Acl.ANY_HOST);
   }
 
-  public boolean copies(Acl acl) {
+  /** Returns whether the applications of the copied topics may depend on the ACL. */
+  public boolean isRelevant(Acl acl) {
     return switch (acl.resource().type()) {
       case TOPIC -> !isFence(acl) && follows(acl.resource());
       case GROUP, TRANSACTIONAL_ID -> true;
@@ -61,21 +111,9 @@ public final class CopiedAcls {
 
   /** Returns whether the pattern covers a copied topic, or only topics that would be copied. */
   public boolean follows(ResourcePattern topics) {
-    return coversAny(topics, copiedTopics)
-        || (!coversAny(topics, writableTopics) && selection.copiesTopic(topics.name(), false));
+    return coversAny(topics, copied)
+        || (!coversAny(topics, writable) && selection.copiesTopic(topics.name(), false));
   }
-
-  private static boolean coversAny(ResourcePattern pattern, NavigableSet<String> names) {
-    String next = names.ceiling(pattern.name());
-    return !names.isEmpty() && pattern.covers(next == null ? names.first() : next);
-  }
-
-  /**
-   * The changes that make the ACLs of this cluster follow the source.
-   *
-   * @param copied the number of the source's ACLs that this cluster has afterwards
-   */
-  public record Changes(List<Acl> added, List<Acl> removed, int copied) {}
 
   /**
    * Compares the ACLs of the source with those of this cluster.
@@ -84,20 +122,92 @@ public final class CopiedAcls {
    */
   public Changes changes(List<Acl> source, AclSet local, AclSet owned) {
     Set<Acl> onSource = new LinkedHashSet<>(source);
-    List<Acl> wanted = onSource.stream().filter(this::copies).toList();
+    List<Acl> general = onSource.stream().filter(it -> !it.resource().isSingle()).toList();
+    Set<Acl> wanted =
+        limited(onSource.stream().filter(this::isRelevant).flatMap(it -> copies(it, copied)));
+    boolean truncated = wanted.size() > MAX_ACLS;
     List<Acl> removed = new ArrayList<>();
+    List<Acl> kept = new ArrayList<>();
     owned.forEach(acl -> {
-      if (!onSource.contains(acl) && !appliesOnlyToWritableTopics(acl.resource())) {
-        removed.add(acl);
+      if (!wanted.contains(acl) && !isPromotedOnly(acl.resource())) {
+        boolean keep =
+            truncated || mayBeNeeded(acl.resource())
+                ? onSource.contains(acl) || general.stream().anyMatch(it -> implies(it, acl))
+                : onSource.contains(acl) && acl.permission() == PermissionType.DENY;
+        (keep ? kept : removed).add(acl);
       }
     });
+    wanted.addAll(limited(denials(onSource, Stream.concat(wanted.stream(), kept.stream()))));
+    removed.removeIf(wanted::contains);
+    boolean tooMany = wanted.size() > MAX_ACLS;
     return new Changes(
-        wanted.stream().filter(acl -> !local.contains(acl)).toList(), removed, wanted.size());
+        wanted.stream().filter(it -> !tooMany && !local.contains(it)).toList(),
+        removed.stream().filter(it -> !tooMany || it.permission() != PermissionType.DENY).toList(),
+        tooMany ? owned.size() : wanted.size(),
+        onSource.stream()
+            // A producer that may write to a topic does not need IDEMPOTENT_WRITE.
+            .filter(it -> it.resource().type() != ResourceType.CLUSTER)
+            .filter(it -> isRelevant(it) && !wanted.contains(it) && !local.contains(it))
+            .toList(),
+        kept.stream().filter(it -> !wide && !it.resource().isSingle()).toList(),
+        tooMany);
   }
 
-  private boolean appliesOnlyToWritableTopics(ResourcePattern pattern) {
+  private static Set<Acl> limited(Stream<Acl> acls) {
+    return acls.distinct().limit(MAX_ACLS + 1).collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  private Stream<Acl> copies(Acl acl, NavigableSet<ResourcePattern> resources) {
+    return wide && isRelevant(acl)
+        ? Stream.of(acl)
+        : covered(acl.resource(), resources).map(acl::on);
+  }
+
+  /** Returns the source's denials for the resources on which these ACLs allow something. */
+  private Stream<Acl> denials(Set<Acl> source, Stream<Acl> acls) {
+    NavigableSet<ResourcePattern> allowed = new TreeSet<>();
+    acls.filter(it -> it.permission() == PermissionType.ALLOW)
+        .forEach(it -> allowed.add(it.resource()));
+    List<ResourcePattern> general = allowed.stream().filter(it -> !it.isSingle()).toList();
+    return source.stream()
+        .filter(it -> it.permission() == PermissionType.DENY && !isFence(it))
+        .flatMap(denial ->
+            general.stream().anyMatch(it -> it.includes(denial.resource()))
+                ? Stream.of(denial)
+                : Stream.concat(
+                    copies(denial, allowed),
+                    general.stream()
+                        .filter(it -> !wide && denial.resource().includes(it))
+                        .map(denial::on)))
+        .filter(it -> !isPromotedOnly(it.resource()));
+  }
+
+  private static boolean implies(Acl general, Acl acl) {
+    return general.resource().includes(acl.resource()) && general.on(acl.resource()).equals(acl);
+  }
+
+  /** Returns whether an application that has moved, or a group that is not known, may use it. */
+  private boolean mayBeNeeded(ResourcePattern pattern) {
     return pattern.type() == ResourceType.TOPIC
-        && coversAny(pattern, writableTopics)
-        && !coversAny(pattern, copiedTopics);
+        ? coversAny(pattern, promoted)
+        : !promoted.isEmpty() || (pattern.type() == ResourceType.GROUP && !allGroups);
+  }
+
+  /** The ACLs of promoted topics belong to this cluster, and no longer follow the source. */
+  private boolean isPromotedOnly(ResourcePattern pattern) {
+    return coversAny(pattern, promoted) && !coversAny(pattern, copied);
+  }
+
+  private static boolean coversAny(ResourcePattern pattern, NavigableSet<ResourcePattern> all) {
+    return covered(pattern, all).findAny().isPresent();
+  }
+
+  /** Returns the single resources among {@code all} that the pattern covers. */
+  private static Stream<ResourcePattern> covered(
+      ResourcePattern pattern, NavigableSet<ResourcePattern> all) {
+    var first = ResourcePattern.literal(pattern.type(), pattern.isWildcard() ? "" : pattern.name());
+    return all.tailSet(first, true).stream()
+        .filter(ResourcePattern::isSingle)
+        .takeWhile(pattern::includes);
   }
 }

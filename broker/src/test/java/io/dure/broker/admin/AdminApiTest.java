@@ -67,7 +67,7 @@ class AdminApiTest {
           new MirrorAdminRequest.CheckSource(SOURCE, MirrorOptions.DEFAULTS),
           new MirrorAdminRequest.CreateMirror("old", SOURCE, MirrorOptions.DEFAULTS),
           new MirrorAdminRequest.AlterMirror(
-              "old", Optional.of(SOURCE), Optional.empty(), Optional.of(true)),
+              "old", Optional.of(SOURCE), Optional.empty(), Optional.of(true), Optional.empty()),
           new MirrorAdminRequest.RecoverMirror("old", List.of(), MirrorRecovery.RETRY),
           new MirrorAdminRequest.DeleteMirror("old", false),
           new MirrorAdminRequest.SwitchMirror("old", List.of(), false, false),

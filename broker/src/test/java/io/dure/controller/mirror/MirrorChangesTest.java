@@ -78,14 +78,17 @@ class MirrorChangesTest {
         "The source is this cluster");
     var large = new MirrorSource("h:1", Map.of("k", TestMirror.PASSWORD.repeat(10_000)));
     mirror.assertRejected(
-        new MirrorChange.Alter(ID, Optional.of(large), Optional.empty(), Optional.empty()), "KiB");
+        new MirrorChange.Alter(
+            ID, Optional.of(large), Optional.empty(), Optional.empty(), Optional.empty()),
+        "KiB");
     mirror.assertRejected(
-        new MirrorChange.Alter(ID, Optional.empty(), Optional.of(-1L), Optional.empty()),
+        new MirrorChange.Alter(
+            ID, Optional.empty(), Optional.of(-1L), Optional.empty(), Optional.empty()),
         "must be positive");
   }
 
   private static MirrorChange withOptions(List<String> groups, long bytesPerSecond) {
-    var options = new MirrorOptions(List.of(), List.of(), groups, true, bytesPerSecond);
+    var options = new MirrorOptions(List.of(), List.of(), groups, true, bytesPerSecond, false);
     return new MirrorChange.Create(OTHER, "new", "source", TestMirror.SOURCE, options);
   }
 
@@ -102,7 +105,9 @@ class MirrorChangesTest {
   void alterReplacesOnlyGivenValuesAndKeepsStep() {
     var mirror = new TestMirror(cluster);
     mirror.accept(mirror.pause(true));
-    mirror.accept(new MirrorChange.Alter(ID, Optional.empty(), Optional.of(5L), Optional.empty()));
+    mirror.accept(
+        new MirrorChange.Alter(
+            ID, Optional.empty(), Optional.of(5L), Optional.empty(), Optional.empty()));
     mirror.assertIgnored(TestMirror.creation(ID, "old"));
 
     assertThat(mirror.image().paused()).isTrue();

@@ -133,7 +133,8 @@ final class TestMirror {
   }
 
   MirrorChange.Alter pause(boolean paused) {
-    return new MirrorChange.Alter(ID, Optional.empty(), Optional.empty(), Optional.of(paused));
+    return new MirrorChange.Alter(
+        ID, Optional.empty(), Optional.empty(), Optional.of(paused), Optional.empty());
   }
 
   MirrorChange.Recover recover(MirrorRecovery recovery, String... topics) {

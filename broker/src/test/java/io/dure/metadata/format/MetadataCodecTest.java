@@ -152,7 +152,8 @@ class MetadataCodecTest {
                   MIRROR,
                   "source",
                   new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "correct-horse")),
-                  new MirrorOptions(List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33),
+                  new MirrorOptions(
+                      List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33, false),
                   true,
                   3,
                   Optional.of(new MirrorImage.Switch(MirrorPhase.SEALING, true, false)),

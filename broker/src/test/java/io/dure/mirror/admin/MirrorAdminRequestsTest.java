@@ -161,7 +161,13 @@ class MirrorAdminRequestsTest {
 
   @Test
   void changesAreAuditedWithoutSecrets() {
-    change(new AlterMirror("old", Optional.of(SOURCE), Optional.of(1_000_000L), Optional.of(true)));
+    change(
+        new AlterMirror(
+            "old",
+            Optional.of(SOURCE),
+            Optional.of(1_000_000L),
+            Optional.of(true),
+            Optional.empty()));
     promote("orders");
     change(new CancelPromotion("old"));
     change(new DeleteMirror("old", false));
@@ -186,14 +192,20 @@ class MirrorAdminRequestsTest {
     identity = new SourceResult.Ok<>("other-id");
     var moved = new MirrorSource("127.0.0.1:2", Map.of());
     assertThat(
-            change(new AlterMirror("old", Optional.of(moved), Optional.empty(), Optional.empty())))
+            change(
+                new AlterMirror(
+                    "old",
+                    Optional.of(moved),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty())))
         .contains("belongs to cluster other-id");
     assertThat(cluster.image().mirrors().all()).map(MirrorImage::source).containsExactly(SOURCE);
   }
 
   @Test
   void invalidPatternIsRejectedBeforeTheSourceIsRead() {
-    var options = new MirrorOptions(List.of("("), List.of(), List.of(), true, 1);
+    var options = new MirrorOptions(List.of("("), List.of(), List.of(), true, 1, false);
 
     assertThat(
             this.<SourceReport>call((context, done, rejected) ->
@@ -209,7 +221,9 @@ class MirrorAdminRequestsTest {
       requests.check(
           new CheckSource(SOURCE, MirrorOptions.DEFAULTS), cluster.request(0), _ -> {}, _ -> {});
     }
-    var alter = new AlterMirror("old", Optional.of(SOURCE), Optional.empty(), Optional.empty());
+    var alter =
+        new AlterMirror(
+            "old", Optional.of(SOURCE), Optional.empty(), Optional.empty(), Optional.empty());
     assertThat(change(alter)).contains("already checking 4 sources");
 
     runningChecks.getFirst().accept(new SourceResult.Failed<>("Timed out."));

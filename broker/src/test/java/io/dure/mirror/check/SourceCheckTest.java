@@ -54,17 +54,7 @@ class SourceCheckTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final ScriptedLink link = new ScriptedLink(cluster.loop);
-  private final MirrorServices services =
-      new MirrorServices(
-          cluster,
-          new FakePartitions(),
-          new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
-          BrokerSettings.DEFAULT,
-          false,
-          MemoryBudgets.ofHeap(1L << 30),
-          MirrorTiming.DEFAULTS,
-          new FakeRng(),
-          cluster.loop);
+  private boolean hasAuthorizer;
   private final Map<String, String> overrides = new HashMap<>();
   private final Set<String> denied = new HashSet<>();
   private MirrorOptions options = MirrorOptions.DEFAULTS;
@@ -82,6 +72,19 @@ class SourceCheckTest {
     link.on(ApiKeys.DESCRIBE_CONFIGS, sent -> settings((DescribeConfigsRequestData) sent.body()));
     link.on(ApiKeys.DESCRIBE_LOG_DIRS, sent -> sizes((DescribeLogDirsRequestData) sent.body()));
     link.on(ApiKeys.FETCH, sent -> fetch((FetchRequestData) sent.body()));
+  }
+
+  private MirrorServices services() {
+    return new MirrorServices(
+        cluster,
+        new FakePartitions(),
+        new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
+        BrokerSettings.DEFAULT,
+        hasAuthorizer,
+        MemoryBudgets.ofHeap(1L << 30),
+        MirrorTiming.DEFAULTS,
+        new FakeRng(),
+        cluster.loop);
   }
 
   private void versions(int metadata) {
@@ -197,13 +200,13 @@ class SourceCheckTest {
   }
 
   private String identify() {
-    return this.<String>await(done -> SourceCheck.identify(services, ScriptedLink.ADDRESS, done))
+    return this.<String>await(done -> SourceCheck.identify(services(), ScriptedLink.ADDRESS, done))
         .toString();
   }
 
   private SourceReport report() {
     SourceResult<SourceReport> result =
-        await(done -> SourceCheck.run(services, ScriptedLink.ADDRESS, options, done));
+        await(done -> SourceCheck.run(services(), ScriptedLink.ADDRESS, options, done));
     return ((SourceResult.Ok<SourceReport>) result).value();
   }
 
@@ -288,8 +291,34 @@ class SourceCheckTest {
             " The sizes of topics cannot be read",
             " The source hides");
     assertThat(report().topics().getFirst().sizeBytes()).isEmpty();
-    options = new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20);
+    options = new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20, false);
     assertThat(findings()).doesNotContain("!");
+  }
+
+  @Test
+  void wildcardAclIsReportedWithAndWithoutTheOption() {
+    hasAuthorizer = true;
+    var acl =
+        new DescribeAclsResponseData.AclDescription()
+            .setPrincipal("User:*")
+            .setHost("*")
+            .setOperation((byte) 3)
+            .setPermissionType((byte) 3);
+    var everyTopic =
+        new DescribeAclsResponseData.DescribeAclsResource()
+            .setResourceType((byte) 2)
+            .setResourceName("*")
+            .setAcls(List.of(acl));
+    link.on(
+        ApiKeys.DESCRIBE_ACLS,
+        _ -> new DescribeAclsResponseData().setResources(List.of(everyTopic)));
+    String affected = "Affected: ALLOW User:* from * to READ on LITERAL TOPIC *";
+
+    assertThat(findings()).contains("copied only for the mirror's topics", affected);
+    assertThat(report().acls()).contains(1);
+
+    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true);
+    assertThat(findings()).contains("also apply to this cluster's own", affected);
   }
 
   @Test
@@ -365,7 +394,7 @@ class SourceCheckTest {
   void largeSourceIsSampledWithinTheRateLimit() {
     link.topic("large", 3_000);
     assertThat(findings()).contains("checked for 2000 of 3002 partitions");
-    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 100);
+    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 100, false);
     assertThat(findings()).contains("checked for 40 of 3002 partitions");
   }
 
@@ -375,18 +404,19 @@ class SourceCheckTest {
     var slow =
         new MirrorServices(
             cluster,
-            services.partitions(),
+            services().partitions(),
             new Sources((_, _) -> link, cluster.loop, new MirrorTiming(1, 1, 1, 1, 60_000, 1)),
-            services.settings(),
+            services().settings(),
             false,
-            services.memory(),
-            services.timing(),
-            services.rng(),
+            services().memory(),
+            services().timing(),
+            services().rng(),
             cluster.loop);
     link.ignored = it -> it.api() == ApiKeys.LIST_GROUPS;
     SourceResult<SourceReport> result =
         await(done -> SourceCheck.run(slow, ScriptedLink.ADDRESS, options, done));
     assertThat(result.toString())
-        .contains("did not finish within its time limit. Affected: groups.", "name=orders");
+        .contains(
+            "did not finish within its time limit. Affected: groups and ACLs.", "name=orders");
   }
 }

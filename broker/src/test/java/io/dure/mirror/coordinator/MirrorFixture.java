@@ -183,7 +183,9 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   void setPaused(boolean paused) {
-    change(new MirrorChange.Alter(MIRROR, Optional.empty(), Optional.empty(), Optional.of(paused)));
+    change(
+        new MirrorChange.Alter(
+            MIRROR, Optional.empty(), Optional.empty(), Optional.of(paused), Optional.empty()));
   }
 
   private long end(MirrorTopics.Partition partition) {

@@ -137,7 +137,9 @@ final class MirrorOperator {
   }
 
   private void setPaused(boolean paused) {
-    send(new MirrorChange.Alter(id, Optional.empty(), Optional.empty(), Optional.of(paused)));
+    send(
+        new MirrorChange.Alter(
+            id, Optional.empty(), Optional.empty(), Optional.of(paused), Optional.empty()));
   }
 
   /**
