@@ -2,6 +2,7 @@ package io.dure.runtime;
 
 import io.dure.base.DiskReserve;
 import io.dure.base.NodeId;
+import io.dure.config.StorageKeys;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -73,7 +74,8 @@ final class DeletedTopicReclaimer {
     if (totalBytes <= 0) {
       return 0; // the file system reports no size
     }
-    long reserve = DiskReserve.of(context.settings().diskReserveBytes(), totalBytes);
+    long reserve =
+        DiskReserve.of(context.settings().get(StorageKeys.DISK_RESERVE_BYTES), totalBytes);
     long freeBytes = context.disk().usableBytes();
     if (freeBytes < DiskReserve.resumeThreshold(reserve)) {
       return MAX_TOPICS_PER_REQUEST;

@@ -6,6 +6,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.Feature;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
@@ -114,7 +115,8 @@ public final class Node {
             () -> metadata().voters());
     PartitionDirectories.deleteAllRetired(environment.disk());
     this.diskSpace =
-        new DiskSpaceGuard(environment.disk(), settings.diskReserveBytes(), this::unwrittenBytes);
+        new DiskSpaceGuard(
+            environment.disk(), settings.get(StorageKeys.DISK_RESERVE_BYTES), this::unwrittenBytes);
     this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
     this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
     DirectoryLocks directories = new DirectoryLocks();

@@ -1,7 +1,6 @@
 package io.dure.server;
 
 import io.dure.config.BalanceKeys;
-import io.dure.config.CoordinatorKeys;
 import io.dure.config.GroupKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
@@ -39,19 +38,12 @@ final class NodeFactory {
         config.isGiven(NodeKeys.RACK) ? Optional.of(config.get(NodeKeys.RACK)) : Optional.empty(),
         identity.meta().voters(),
         config.topicDefaults(),
-        config.get(StorageKeys.WAITING_BYTES),
-        config.get(StorageKeys.SNAPSHOT_RECORDS),
-        config.get(StorageKeys.RETENTION_CHECK_MS),
-        config.get(StorageKeys.COMPACTION_CHECK_MS),
-        config.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS),
+        config::get,
         NodeSettings.IDLE_MS,
         NodeSettings.RECOVERY_BACKLOG_BYTES,
         NodeSettings.LOAD_ROUND_MS,
         NodeSettings.OPEN_BATCH_SIZE,
-        config.get(StorageKeys.DISK_RESERVE_BYTES),
         identity.meta().cluster().isEmpty(),
-        config.get(StorageKeys.SCRUB_INTERVAL_MS),
-        config.get(StorageKeys.UNCLEAN_RESTART_WAIT_MS),
         JournalSettings.DEFAULT,
         DirectSettings.of(config.sizing().tailCacheBytes()),
         identity.meta().controllerOnly());

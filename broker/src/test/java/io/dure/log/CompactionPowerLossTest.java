@@ -2,6 +2,7 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchSpan;
@@ -73,11 +74,14 @@ class CompactionPowerLossTest {
       disk = new SimDisk(rng.split());
       maxKeys = 2 + rng.below(40);
       settings =
-          LogSettings.DEFAULT
-              .withSegmentBytes(500 + rng.below(6_000))
-              .withIndexIntervalBytes(rng.below(1_000))
-              .withCheckpointBytes(200 + rng.below(3_000))
-              .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, TOMBSTONE_MS));
+          Modified.of(LogSettings.DEFAULT)
+              .with(LogSettings::segmentBytes, 500 + rng.below(6_000))
+              .with(LogSettings::indexIntervalBytes, rng.below(1_000))
+              .with(LogSettings::checkpointBytes, 200 + rng.below(3_000))
+              .with(
+                  LogSettings::compactionSettings,
+                  new CompactionSettings(true, 0, 0, Long.MAX_VALUE, TOMBSTONE_MS))
+              .get();
       log = PartitionLog.open(disk, DIRECTORY, settings);
     }
 

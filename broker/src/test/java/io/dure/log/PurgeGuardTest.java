@@ -3,6 +3,7 @@ package io.dure.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.ControlBatch;
@@ -27,9 +28,12 @@ class PurgeGuardTest {
 
   /** Each batch gets a separate segment, and compaction does not merge segments. */
   private static final LogSettings SETTINGS =
-      LogSettings.DEFAULT
-          .withSegmentBytes(100)
-          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+      Modified.of(LogSettings.DEFAULT)
+          .with(LogSettings::segmentBytes, 100)
+          .with(
+              LogSettings::compactionSettings,
+              new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0))
+          .get();
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = PartitionLog.open(disk, DIRECTORY, SETTINGS);

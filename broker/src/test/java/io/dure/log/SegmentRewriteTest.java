@@ -2,6 +2,7 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogFixture;
@@ -23,9 +24,12 @@ class SegmentRewriteTest {
   private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
   private static final int BATCHES = 12;
   private static final LogSettings SETTINGS =
-      LogSettings.DEFAULT
-          .withSegmentBytes(2_000)
-          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+      Modified.of(LogSettings.DEFAULT)
+          .with(LogSettings::segmentBytes, 2_000)
+          .with(
+              LogSettings::compactionSettings,
+              new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0))
+          .get();
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = written(disk);

@@ -2,6 +2,7 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.ControlBatch;
@@ -21,9 +22,12 @@ class UnreadableCompactionTest {
       PartitionLog.open(
           new SimDisk(new SimRng(1)),
           "orders-0",
-          LogSettings.DEFAULT
-              .withSegmentBytes(300_000)
-              .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
+          Modified.of(LogSettings.DEFAULT)
+              .with(LogSettings::segmentBytes, 300_000)
+              .with(
+                  LogSettings::compactionSettings,
+                  new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0))
+              .get());
 
   private Compaction compact() {
     log.appendAsLeader(LogFixture.batch(2, 200_000, 3_000), 1, 0);

@@ -2,10 +2,12 @@ package io.dure.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.ControllerRequestHandler;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
@@ -25,7 +27,10 @@ class TopicRestoreTest {
   private static final long RESERVE_BYTES = 1 << 20;
 
   private final SimCluster cluster =
-      new SimCluster(1, 3, 1).withTuning(it -> it.withDiskReserveBytes(RESERVE_BYTES)).startAll();
+      new SimCluster(1, 3, 1)
+          .withTuning(
+              it -> Modified.of(it).with(StorageKeys.DISK_RESERVE_BYTES, RESERVE_BYTES).get())
+          .startAll();
   private final SimClient client = new SimClient(cluster);
 
   TopicRestoreTest() {

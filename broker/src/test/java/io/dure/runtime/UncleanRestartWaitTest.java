@@ -2,14 +2,17 @@ package io.dure.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.quorum.QuorumMessage;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -404,8 +407,11 @@ class UncleanRestartWaitTest {
     acknowledged.clear();
     cluster =
         new SimCluster(11, brokers, 1)
-            .withTuning(
-                settings -> settings.withUncleanRestartWaitMs(waitMs).withJournal(NO_JOURNAL))
+            .withTuning(settings ->
+                Modified.of(settings)
+                    .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, waitMs)
+                    .with(NodeSettings::journal, NO_JOURNAL)
+                    .get())
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();

@@ -2,10 +2,13 @@ package io.dure.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient.Pending;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -36,7 +39,10 @@ class IdempotentChaosTest {
     SimCluster cluster =
         new SimCluster(seed, 3, 1)
             .withTuning(settings ->
-                settings.withSnapshotRecords(40).withStarted("log.segment.bytes", "4000"))
+                Modified.of(settings)
+                    .with(StorageKeys.SNAPSHOT_RECORDS, 40)
+                    .with(NodeSettings::started, "log.segment.bytes", "4000")
+                    .get())
             .startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();

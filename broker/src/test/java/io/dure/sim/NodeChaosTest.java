@@ -2,12 +2,15 @@ package io.dure.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient.Pending;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +47,10 @@ class NodeChaosTest {
     SimCluster cluster =
         new SimCluster(seed, 3, 1 + (int) (seed % 2))
             .withTuning(settings ->
-                settings.withSnapshotRecords(40).withStarted("log.segment.bytes", "4000"))
+                Modified.of(settings)
+                    .with(StorageKeys.SNAPSHOT_RECORDS, 40)
+                    .with(NodeSettings::started, "log.segment.bytes", "4000")
+                    .get())
             .startAll();
     SimClient client = new SimClient(cluster);
     client.awaitServing();

@@ -1,5 +1,6 @@
 package io.dure.sim;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.runtime.settings.NodeSettings;
 import java.util.HashMap;
@@ -48,7 +49,9 @@ public final class SimLinks {
   /** Returns the settings with the node's rack, if it has one. */
   public NodeSettings placed(NodeSettings settings) {
     String rack = racks.get(settings.self());
-    return rack == null ? settings : settings.withRack(Optional.of(rack));
+    return rack == null
+        ? settings
+        : Modified.of(settings).with(NodeSettings::rack, Optional.of(rack)).get();
   }
 
   /** Queues a frame, and returns the time at which its last byte has crossed the link. */

@@ -3,12 +3,14 @@ package io.dure.sim;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.Cluster;
 import io.dure.codec.MalformedData;
 import io.dure.config.GroupKeys;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.MemoryBudgets;
@@ -23,6 +25,7 @@ import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.settings.TestNodeSettings;
 import io.dure.runtime.stall.ThreadActivity;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.storage.DescriptorPool;
@@ -147,12 +150,14 @@ public final class SimNode {
     }
     NodeSettings settings =
         tuning.apply(
-            NodeSettings.of(
-                    id,
-                    new UUID(rng.nextLong(), rng.nextLong()),
-                    new Endpoint("node" + id.value(), 9092),
-                    voters)
-                .withUncleanRestartWaitMs(0));
+            Modified.of(
+                    TestNodeSettings.of(
+                        id,
+                        new UUID(rng.nextLong(), rng.nextLong()),
+                        new Endpoint("node" + id.value(), 9092),
+                        voters))
+                .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
+                .get());
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
     var memory = MemoryBudgets.ofHeap(1L << 30);

@@ -1,7 +1,6 @@
 package io.dure.log.settings;
 
 import io.dure.base.Check;
-import java.util.function.Consumer;
 
 /**
  * The file, retention and compaction settings of a log. They may change while the log is open; data
@@ -73,118 +72,22 @@ public record LogSettings(
     Check.that(producerExpiryMs > 0, "producerExpiryMs %d is not positive", producerExpiryMs);
   }
 
-  public LogSettings withSegmentBytes(int bytes) {
-    return with(draft -> draft.segmentBytes = bytes);
-  }
-
-  public LogSettings withSegmentMs(long ms) {
-    return with(draft -> draft.segmentMs = ms);
-  }
-
-  public LogSettings withSegmentJitterMs(long ms) {
-    return with(draft -> draft.segmentJitterMs = ms);
-  }
-
-  public LogSettings withIndexIntervalBytes(int bytes) {
-    return with(draft -> draft.indexIntervalBytes = bytes);
-  }
-
-  public LogSettings withIndexBytes(int bytes) {
-    return with(draft -> draft.indexBytes = bytes);
-  }
-
-  public LogSettings withCheckpointBytes(int bytes) {
-    return with(draft -> draft.checkpointBytes = bytes);
-  }
-
-  public LogSettings withTailBytes(int bytes) {
-    return with(draft -> draft.tailBytes = bytes);
-  }
-
-  public LogSettings withProducerExpiryMs(long ms) {
-    return with(draft -> draft.producerExpiryMs = ms);
-  }
-
-  public LogSettings withAppendTime(boolean on) {
-    return with(draft -> draft.appendTime = on);
-  }
-
-  public LogSettings withPreallocate(boolean on) {
-    return with(draft -> draft.preallocate = on);
-  }
-
-  public LogSettings withAcknowledgesUnflushed(boolean on) {
-    return with(draft -> draft.acknowledgesUnflushed = on);
-  }
-
+  /** Returns these settings with the file formats of a storage version. */
   public LogSettings withRecordsEpochs(boolean on) {
-    return with(draft -> draft.recordsEpochs = on);
-  }
-
-  public LogSettings withRetention(Retention wanted) {
-    return with(draft -> draft.retention = wanted);
-  }
-
-  public LogSettings withCompaction(CompactionSettings wanted) {
-    return with(draft -> draft.compactionSettings = wanted);
-  }
-
-  private LogSettings with(Consumer<Draft> change) {
-    var draft = new Draft(this);
-    change.accept(draft);
-    return draft.settings();
-  }
-
-  /** A mutable copy used to derive new settings. */
-  private static final class Draft {
-    private int segmentBytes;
-    private long segmentMs;
-    private long segmentJitterMs;
-    private int indexIntervalBytes;
-    private int indexBytes;
-    private int checkpointBytes;
-    private int tailBytes;
-    private long producerExpiryMs;
-    private boolean appendTime;
-    private boolean preallocate;
-    private boolean acknowledgesUnflushed;
-    private boolean recordsEpochs;
-    private Retention retention;
-    private CompactionSettings compactionSettings;
-
-    Draft(LogSettings of) {
-      segmentBytes = of.segmentBytes;
-      segmentMs = of.segmentMs;
-      segmentJitterMs = of.segmentJitterMs;
-      indexIntervalBytes = of.indexIntervalBytes;
-      indexBytes = of.indexBytes;
-      checkpointBytes = of.checkpointBytes;
-      tailBytes = of.tailBytes;
-      producerExpiryMs = of.producerExpiryMs;
-      appendTime = of.appendTime;
-      preallocate = of.preallocate;
-      acknowledgesUnflushed = of.acknowledgesUnflushed;
-      recordsEpochs = of.recordsEpochs;
-      retention = of.retention;
-      compactionSettings = of.compactionSettings;
-    }
-
-    LogSettings settings() {
-      return new LogSettings(
-          segmentBytes,
-          segmentMs,
-          segmentJitterMs,
-          indexIntervalBytes,
-          indexBytes,
-          checkpointBytes,
-          tailBytes,
-          producerExpiryMs,
-          appendTime,
-          preallocate,
-          acknowledgesUnflushed,
-          recordsEpochs,
-          retention,
-          compactionSettings);
-    }
+    return new LogSettings(
+        segmentBytes,
+        segmentMs,
+        segmentJitterMs,
+        indexIntervalBytes,
+        indexBytes,
+        checkpointBytes,
+        tailBytes,
+        producerExpiryMs,
+        appendTime,
+        preallocate,
+        acknowledgesUnflushed,
+        on,
+        retention,
+        compactionSettings);
   }
 }

@@ -5,6 +5,7 @@ import io.dure.base.DataDirectoryHistory;
 import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.Rng;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.durability.CommittedRecordsGuard;
@@ -125,7 +126,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
             context, groupCommitLog, () -> image().endOffset(), snapshotter::replaceLogBefore);
     QuorumState known = context.states().quorum();
     QuorumState restored = stored.opened().verdict().excludes() ? known.incomplete() : known;
-    long waitMs = context.settings().uncleanRestartWaitMs();
+    long waitMs = context.settings().get(StorageKeys.UNCLEAN_RESTART_WAIT_MS);
     this.quorum =
         new Quorum(
             context.settings().self(),

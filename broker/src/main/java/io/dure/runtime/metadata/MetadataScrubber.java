@@ -1,6 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.DiskException;
+import io.dure.config.StorageKeys;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
@@ -55,7 +56,7 @@ final class MetadataScrubber {
     this.log = groupCommitLog.log();
     this.committed = committed;
     this.replacement = replacement;
-    this.intervalMs = context.settings().scrubIntervalMs();
+    this.intervalMs = context.settings().get(StorageKeys.SCRUB_INTERVAL_MS);
     this.nextMs = context.clock().nowMs() + Math.min(ScrubTask.INITIAL_DELAY_MS, intervalMs);
   }
 

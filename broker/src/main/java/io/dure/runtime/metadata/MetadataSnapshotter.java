@@ -1,6 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.NodeId;
+import io.dure.config.StorageKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.format.ImageSnapshot;
 import io.dure.replication.ReplicaEvent;
@@ -71,7 +72,7 @@ final class MetadataSnapshotter {
    * snapshot was started.
    */
   boolean takeIfDue() {
-    if (writing || !isDue(image.get(), end, context.settings().snapshotRecords())) {
+    if (writing || !isDue(image.get(), end, context.settings().get(StorageKeys.SNAPSHOT_RECORDS))) {
       return false;
     }
     long keepFrom = end;

@@ -230,7 +230,7 @@ final class AssignedReplicas {
             topic.internal(),
             effective(
                 CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS,
-                Math.toIntExact(node.producerExpiryMs()))));
+                node.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS))));
   }
 
   /**

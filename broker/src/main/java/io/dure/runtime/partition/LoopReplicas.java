@@ -120,7 +120,7 @@ public final class LoopReplicas {
 
   long compactionCheckMs() {
     return assigned.effective(
-        StorageKeys.COMPACTION_CHECK_MS, context.settings().compactionCheckMs());
+        StorageKeys.COMPACTION_CHECK_MS, context.settings().get(StorageKeys.COMPACTION_CHECK_MS));
   }
 
   // ---- the replicas ----

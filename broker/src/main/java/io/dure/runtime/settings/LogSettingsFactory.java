@@ -25,27 +25,27 @@ public final class LogSettingsFactory {
    */
   public static LogSettings topic(TopicSettings topic, boolean internal, long producerExpiryMs) {
     List<String> policies = topic.get(TopicKeys.CLEANUP_POLICY);
-    return LogSettings.DEFAULT
-        .withProducerExpiryMs(producerExpiryMs)
-        .withSegmentBytes(topic.segmentBytes())
-        .withSegmentMs(topic.get(TopicKeys.SEGMENT_MS))
-        .withSegmentJitterMs(topic.get(TopicKeys.SEGMENT_JITTER_MS))
-        .withIndexIntervalBytes(topic.get(TopicKeys.INDEX_INTERVAL_BYTES))
-        .withIndexBytes(topic.get(TopicKeys.SEGMENT_INDEX_BYTES))
-        .withPreallocate(topic.get(TopicKeys.PREALLOCATE))
-        .withAcknowledgesUnflushed(topic.acknowledgesUnflushed(internal))
-        .withAppendTime(topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"))
-        .withRetention(
-            policies.contains("delete")
-                ? new Retention(
-                    topic.get(TopicKeys.RETENTION_MS), topic.get(TopicKeys.RETENTION_BYTES))
-                : Retention.FOREVER)
-        .withCompaction(
-            new CompactionSettings(
-                policies.contains("compact"),
-                topic.get(TopicKeys.MIN_CLEANABLE_DIRTY_RATIO),
-                topic.get(TopicKeys.MIN_COMPACTION_LAG_MS),
-                topic.get(TopicKeys.MAX_COMPACTION_LAG_MS),
-                topic.get(TopicKeys.DELETE_RETENTION_MS)));
+    return new LogSettings(
+        topic.segmentBytes(),
+        topic.get(TopicKeys.SEGMENT_MS),
+        topic.get(TopicKeys.SEGMENT_JITTER_MS),
+        topic.get(TopicKeys.INDEX_INTERVAL_BYTES),
+        topic.get(TopicKeys.SEGMENT_INDEX_BYTES),
+        LogSettings.DEFAULT.checkpointBytes(),
+        LogSettings.DEFAULT.tailBytes(),
+        producerExpiryMs,
+        topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"),
+        topic.get(TopicKeys.PREALLOCATE),
+        topic.acknowledgesUnflushed(internal),
+        LogSettings.DEFAULT.recordsEpochs(),
+        policies.contains("delete")
+            ? new Retention(topic.get(TopicKeys.RETENTION_MS), topic.get(TopicKeys.RETENTION_BYTES))
+            : Retention.FOREVER,
+        new CompactionSettings(
+            policies.contains("compact"),
+            topic.get(TopicKeys.MIN_CLEANABLE_DIRTY_RATIO),
+            topic.get(TopicKeys.MIN_COMPACTION_LAG_MS),
+            topic.get(TopicKeys.MAX_COMPACTION_LAG_MS),
+            topic.get(TopicKeys.DELETE_RETENTION_MS)));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
@@ -27,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangedHeaderTest {
   private static final String DIRECTORY = "orders-0";
   private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
-  private static final LogSettings SETTINGS = LogSettings.DEFAULT.withIndexIntervalBytes(600);
+  private static final LogSettings SETTINGS =
+      Modified.of(LogSettings.DEFAULT).with(LogSettings::indexIntervalBytes, 600).get();
   private static final int BATCHES = 7;
   private static final int RECORDS = 4;
   private static final int END = BATCHES * RECORDS;
@@ -170,7 +172,7 @@ class ChangedHeaderTest {
 
   @Test
   void producerStateIsNotRebuiltFromChangedBaseOffset() {
-    log.settings(SETTINGS.withSegmentBytes(100));
+    log.settings(Modified.of(SETTINGS).with(LogSettings::segmentBytes, 100).get());
     for (int sequence = 0; sequence < 2; sequence++) {
       log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
     }

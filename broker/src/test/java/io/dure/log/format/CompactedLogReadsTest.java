@@ -2,6 +2,7 @@ package io.dure.log.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.segment.LogSlice;
@@ -20,9 +21,12 @@ class CompactedLogReadsTest {
       PartitionLog.open(
           new SimDisk(new SimRng(1)),
           "compacted-0",
-          LogSettings.DEFAULT
-              .withSegmentBytes(300)
-              .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0)));
+          Modified.of(LogSettings.DEFAULT)
+              .with(LogSettings::segmentBytes, 300)
+              .with(
+                  LogSettings::compactionSettings,
+                  new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0))
+              .get());
 
   /** Writes one record per segment, all with the same key, and compacts away the first three. */
   @BeforeEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.durability.Completeness;
 import io.dure.durability.Evidence;
 import io.dure.durability.Evidence.Unflushed;
@@ -33,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DamagedLogTest {
   private static final String DIRECTORY = "orders-0";
   private static final String FIRST = DIRECTORY + "/00000000000000000000.log";
-  private static final LogSettings SMALL = LogSettings.DEFAULT.withSegmentBytes(1_000);
+  private static final LogSettings SMALL =
+      Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get();
 
   private final SimDisk disk = new SimDisk(new SimRng(7));
 
@@ -114,7 +116,8 @@ class DamagedLogTest {
 
   private static void losePowerAfterNewSegments(long seed) {
     var seededDisk = new SimDisk(new SimRng(seed));
-    var expiring = LogSettings.DEFAULT.withRetention(new Retention(1, -1));
+    var expiring =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::retention, new Retention(1, -1)).get();
     PartitionLog log = PartitionLog.open(seededDisk, DIRECTORY, expiring);
     log.resetTo(93, ByteBuffer.allocate(0));
     seededDisk.crash();
@@ -238,7 +241,8 @@ class DamagedLogTest {
 
   @Test
   void logStartOffsetCanMoveIntoDamagedRange() {
-    LogSettings fourBatchSegments = LogSettings.DEFAULT.withSegmentBytes(3_000);
+    LogSettings fourBatchSegments =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 3_000).get();
     written(fourBatchSegments, 9).close();
     PartitionLog log = PartitionLog.open(disk, DIRECTORY, fourBatchSegments);
     disk.flipBit(DIRECTORY + "/00000000000000000004.log", 8, 4);
@@ -451,9 +455,10 @@ class DamagedLogTest {
     var rng = new SimRng(seed);
     var random = new SimDisk(rng.split());
     LogSettings settings =
-        LogSettings.DEFAULT
-            .withSegmentBytes(2_000 + rng.below(5_000))
-            .withCheckpointBytes(500 + rng.below(5_000));
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::segmentBytes, 2_000 + rng.below(5_000))
+            .with(LogSettings::checkpointBytes, 500 + rng.below(5_000))
+            .get();
     PartitionLog log = PartitionLog.open(random, DIRECTORY, settings);
     List<byte[]> batches = new ArrayList<>();
     for (int i = 0; i < 30; i++) {

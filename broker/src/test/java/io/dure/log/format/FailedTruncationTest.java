@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
@@ -36,7 +37,8 @@ class FailedTruncationTest {
   @ParameterizedTest(name = "flush {0} fails")
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
   void stateRecoveredAfterFailedResetIsDurable(int failing) {
-    LogSettings settings = LogSettings.DEFAULT.withSegmentBytes(1_000);
+    LogSettings settings =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get();
     for (int seed = 0; seed < POWER_LOSSES; seed++) {
       var disk = new SimDisk(new SimRng(seed));
       PartitionLog log = logOf(disk, 4, settings);

@@ -2,6 +2,7 @@ package io.dure.log.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.AppendInfo;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
@@ -66,11 +67,12 @@ class LogPowerLossTest {
       rng = new SimRng(seed);
       disk = new SimDisk(rng.split());
       settings =
-          LogSettings.DEFAULT
-              .withSegmentBytes(2_000 + rng.below(20_000))
-              .withIndexIntervalBytes(rng.below(2_000))
-              .withCheckpointBytes(500 + rng.below(20_000))
-              .withTailBytes(rng.below(5_000));
+          Modified.of(LogSettings.DEFAULT)
+              .with(LogSettings::segmentBytes, 2_000 + rng.below(20_000))
+              .with(LogSettings::indexIntervalBytes, rng.below(2_000))
+              .with(LogSettings::checkpointBytes, 500 + rng.below(20_000))
+              .with(LogSettings::tailBytes, rng.below(5_000))
+              .get();
       log = PartitionLog.open(disk, DIRECTORY, settings);
     }
 

@@ -2,6 +2,7 @@ package io.dure.log.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.settings.CompactionSettings;
@@ -42,7 +43,7 @@ class LogSettingsTest {
    * segment is active.
    */
   private PartitionLog ofSegments(LogSettings settings, int count) {
-    PartitionLog log = log(settings.withSegmentBytes(300));
+    PartitionLog log = log(Modified.of(settings).with(LogSettings::segmentBytes, 300).get());
     for (int i = 0; i < count; i++) {
       log.appendAsLeader(LogFixture.batch(1, 200, 1_000L * i), EPOCH, 0);
     }
@@ -52,7 +53,11 @@ class LogSettingsTest {
 
   /** Returns a log as {@link #ofSegments} does, with a single key and compaction enabled. */
   private PartitionLog ofOneKey(CompactionSettings compactionSettings, int count) {
-    return ofSegments(LogSettings.DEFAULT.withCompaction(compactionSettings), count);
+    return ofSegments(
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::compactionSettings, compactionSettings)
+            .get(),
+        count);
   }
 
   private static long files(SimDisk disk, String directory) {
@@ -63,7 +68,8 @@ class LogSettingsTest {
 
   @Test
   void segmentRollsAtSegmentBytes() {
-    PartitionLog log = log(LogSettings.DEFAULT.withSegmentBytes(1_000));
+    PartitionLog log =
+        log(Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get());
     log.appendAsLeader(LogFixture.batch(1, 600, 0), EPOCH, 0);
     log.appendAsLeader(LogFixture.batch(1, 600, 0), EPOCH, 0);
 
@@ -72,7 +78,8 @@ class LogSettingsTest {
 
   @Test
   void segmentRollsAfterSegmentMs() {
-    PartitionLog log = log(LogSettings.DEFAULT.withSegmentMs(60_000));
+    PartitionLog log =
+        log(Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentMs, 60_000).get());
     log.appendAsLeader(LogFixture.batch(1, 10, 1_000), EPOCH, 0);
 
     assertThat(log.rollIfOld(60_999)).isFalse();
@@ -83,7 +90,12 @@ class LogSettingsTest {
   void segmentJitterSpreadsRollTimes() {
     var ages = new TreeSet<Long>();
     for (int i = 0; i < 20; i++) {
-      PartitionLog log = log(LogSettings.DEFAULT.withSegmentMs(60_000).withSegmentJitterMs(30_000));
+      PartitionLog log =
+          log(
+              Modified.of(LogSettings.DEFAULT)
+                  .with(LogSettings::segmentMs, 60_000)
+                  .with(LogSettings::segmentJitterMs, 30_000)
+                  .get());
       log.appendAsLeader(LogFixture.batch(1, 10, 0), EPOCH, 0);
       long ageMs = 0;
       while (!log.rollIfOld(ageMs)) {
@@ -99,8 +111,12 @@ class LogSettingsTest {
 
   @Test
   void indexIntervalControlsNumberOfEntries() {
-    long many = indexBytes(LogSettings.DEFAULT.withIndexIntervalBytes(100));
-    long few = indexBytes(LogSettings.DEFAULT.withIndexIntervalBytes(4_000));
+    long many =
+        indexBytes(
+            Modified.of(LogSettings.DEFAULT).with(LogSettings::indexIntervalBytes, 100).get());
+    long few =
+        indexBytes(
+            Modified.of(LogSettings.DEFAULT).with(LogSettings::indexIntervalBytes, 4_000).get());
 
     assertThat(many).isGreaterThan(10 * few);
   }
@@ -116,7 +132,12 @@ class LogSettingsTest {
 
   @Test
   void segmentRollsWhenIndexIsFull() {
-    PartitionLog log = log(LogSettings.DEFAULT.withIndexIntervalBytes(100).withIndexBytes(80));
+    PartitionLog log =
+        log(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::indexIntervalBytes, 100)
+                .with(LogSettings::indexBytes, 80)
+                .get());
     for (int i = 0; i < 20; i++) {
       log.appendAsLeader(LogFixture.batch(1, 200, i), EPOCH, 0);
     }
@@ -126,7 +147,12 @@ class LogSettingsTest {
 
   @Test
   void preallocatedSegmentIsCreatedAtFullSize() {
-    PartitionLog log = log(LogSettings.DEFAULT.withSegmentBytes(100_000).withPreallocate(true));
+    PartitionLog log =
+        log(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::segmentBytes, 100_000)
+                .with(LogSettings::preallocate, true)
+                .get());
     log.appendAsLeader(LogFixture.batch(1, 60_000, 0), EPOCH, 0);
     log.appendAsLeader(LogFixture.batch(1, 60_000, 0), EPOCH, 0);
 
@@ -138,7 +164,11 @@ class LogSettingsTest {
   @Test
   void retentionMsDeletesOldSegments() {
     PartitionLog log =
-        ofSegments(LogSettings.DEFAULT.withRetention(keeping(10_000, -1)), 5); // 0 to 4 s
+        ofSegments(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::retention, keeping(10_000, -1))
+                .get(),
+            5); // 0 to 4 s
 
     assertThat(log.retentionStartOffset(5, 10_000)).isZero();
     assertThat(log.retentionStartOffset(5, 12_500)).isEqualTo(3);
@@ -150,7 +180,8 @@ class LogSettingsTest {
   void emptiedSegmentExpiresWithFollowingSegment() {
     PartitionLog log = ofOneKey(compacting(0, 0, Long.MAX_VALUE, 0), 5);
     compact(log, 5, 10_000); // leaves records 3 and 4, with timestamps of 3 and 4 s
-    log.settings(log.settings().withRetention(keeping(10_000, -1)));
+    log.settings(
+        Modified.of(log.settings()).with(LogSettings::retention, keeping(10_000, -1)).get());
 
     assertThat(log.retentionStartOffset(5, 13_000)).isZero();
     assertThat(log.retentionStartOffset(5, 13_500)).isEqualTo(4);
@@ -159,14 +190,22 @@ class LogSettingsTest {
   @Test
   void retentionBytesDeletesExcessSegments() {
     long each = ofSegments(LogSettings.DEFAULT, 1).sizeBytes();
-    PartitionLog log = ofSegments(LogSettings.DEFAULT.withRetention(keeping(-1, 2 * each)), 5);
+    PartitionLog log =
+        ofSegments(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::retention, keeping(-1, 2 * each))
+                .get(),
+            5);
 
     assertThat(log.retentionStartOffset(5, 0)).isEqualTo(3);
   }
 
   @Test
   void nothingExpiresWithoutDeletePolicy() {
-    PartitionLog log = ofSegments(LogSettings.DEFAULT.withRetention(Retention.FOREVER), 5);
+    PartitionLog log =
+        ofSegments(
+            Modified.of(LogSettings.DEFAULT).with(LogSettings::retention, Retention.FOREVER).get(),
+            5);
 
     assertThat(log.retentionStartOffset(5, Long.MAX_VALUE / 2)).isZero();
   }
@@ -187,9 +226,15 @@ class LogSettingsTest {
   void dirtyRatioControlsWhenCompactionRuns() {
     PartitionLog log = halfDirty();
 
-    log.settings(log.settings().withCompaction(compacting(0.3, 0, Long.MAX_VALUE, 0)));
+    log.settings(
+        Modified.of(log.settings())
+            .with(LogSettings::compactionSettings, compacting(0.3, 0, Long.MAX_VALUE, 0))
+            .get());
     assertThat(log.compactionPriority(6, 100_000)).isPositive();
-    log.settings(log.settings().withCompaction(compacting(0.9, 0, Long.MAX_VALUE, 0)));
+    log.settings(
+        Modified.of(log.settings())
+            .with(LogSettings::compactionSettings, compacting(0.9, 0, Long.MAX_VALUE, 0))
+            .get());
     assertThat(log.compactionPriority(6, 100_000)).isZero();
   }
 
@@ -214,7 +259,10 @@ class LogSettingsTest {
   void maxCompactionLagOverridesDirtyRatio() {
     PartitionLog log = halfDirty();
 
-    log.settings(log.settings().withCompaction(compacting(0.9, 0, 60_000, 0)));
+    log.settings(
+        Modified.of(log.settings())
+            .with(LogSettings::compactionSettings, compacting(0.9, 0, 60_000, 0))
+            .get());
 
     assertThat(log.compactionPriority(6, 20_000)).isZero();
     assertThat(log.compactionPriority(6, 100_000)).isPositive();
@@ -222,12 +270,19 @@ class LogSettingsTest {
 
   @Test
   void maxCompactionLagIsMeasuredFromOldestRecord() {
-    PartitionLog log = log(LogSettings.DEFAULT.withCompaction(compacting(1, 0, 60_000, 0)));
+    PartitionLog log =
+        log(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::compactionSettings, compacting(1, 0, 60_000, 0))
+                .get());
     for (int i = 0; i < 6; i++) {
       log.appendAsLeader(LogFixture.batch(1, 200, 1_000L + 10_000 * i), EPOCH, 0);
     }
     assertThat(log.rollIfOld(61_000)).isTrue();
-    log.settings(log.settings().withCompaction(compacting(1, 0, 80_000, 0)));
+    log.settings(
+        Modified.of(log.settings())
+            .with(LogSettings::compactionSettings, compacting(1, 0, 80_000, 0))
+            .get());
     log.appendAsLeader(LogFixture.batch(1, 200, 61_000), EPOCH, 0);
     LogFixture.flush(log);
 
@@ -248,9 +303,11 @@ class LogSettingsTest {
   private List<Long> offsetsWithTombstone(long tombstoneMs) {
     PartitionLog log =
         log(
-            LogSettings.DEFAULT
-                .withSegmentBytes(300)
-                .withCompaction(compacting(0, 0, Long.MAX_VALUE, tombstoneMs)));
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::segmentBytes, 300)
+                .with(
+                    LogSettings::compactionSettings, compacting(0, 0, Long.MAX_VALUE, tombstoneMs))
+                .get());
     byte[] key = "gone".getBytes(StandardCharsets.UTF_8);
     log.appendAsLeader(
         new BatchBuilder().add(key, Optional.of(new byte[200]), 0).build(), EPOCH, 0);

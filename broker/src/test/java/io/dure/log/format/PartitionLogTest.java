@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.CheckFailed;
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.log.AppendInfo;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
@@ -74,7 +75,8 @@ class PartitionLogTest {
   /** Earlier releases wrote such file names in locales that have their own digits. */
   @Test
   void filesNamedWithNonAsciiDigitsAreRenamedAndRead() {
-    LogSettings settings = LogSettings.DEFAULT.withSegmentBytes(1_000);
+    LogSettings settings =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get();
     log = PartitionLog.open(disk, "old-0", settings);
     for (int i = 0; i < 20; i++) {
       log.appendAsLeader(LogFixture.batch(1, 300, i), 1, 0);
@@ -99,7 +101,7 @@ class PartitionLogTest {
 
   @Test
   void spanReadFromDiskEqualsSpanInMemory() {
-    log = open(LogSettings.DEFAULT.withTailBytes(0));
+    log = open(Modified.of(LogSettings.DEFAULT).with(LogSettings::tailBytes, 0).get());
     AppendInfo info = log.appendAsLeader(LogFixture.batch(3, 10, 1_000), 4, 0);
 
     BatchSpan span = log.readSpan(0, 1, 3);
@@ -125,7 +127,12 @@ class PartitionLogTest {
 
   @Test
   void timestampLookupWorksAcrossCompressedBatchesAndSegments() {
-    log = open(LogSettings.DEFAULT.withSegmentBytes(4_000).withIndexIntervalBytes(500));
+    log =
+        open(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::segmentBytes, 4_000)
+                .with(LogSettings::indexIntervalBytes, 500)
+                .get());
     for (int i = 0; i < 100; i++) {
       ByteBuffer batch =
           MemoryRecords.withRecords(
@@ -152,7 +159,12 @@ class PartitionLogTest {
 
   @Test
   void segmentsRollBySizeAndByTime() {
-    log = open(LogSettings.DEFAULT.withSegmentBytes(1_000).withSegmentMs(60_000));
+    log =
+        open(
+            Modified.of(LogSettings.DEFAULT)
+                .with(LogSettings::segmentBytes, 1_000)
+                .with(LogSettings::segmentMs, 60_000)
+                .get());
     log.appendAsLeader(LogFixture.batch(1, 600, 0), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, 600, 0), 1, 0);
     log.appendAsLeader(LogFixture.batch(1, 10, 61_000), 1, 0);
@@ -196,7 +208,11 @@ class PartitionLogTest {
   @Test
   void missingOrCorruptIndexFilesAreRebuilt() {
     LogSettings settings =
-        LogSettings.DEFAULT.withSegmentBytes(20_000).withIndexIntervalBytes(500).withTailBytes(0);
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::segmentBytes, 20_000)
+            .with(LogSettings::indexIntervalBytes, 500)
+            .with(LogSettings::tailBytes, 0)
+            .get();
     log = open(settings);
     for (int i = 0; i < 100; i++) {
       log.appendAsLeader(LogFixture.batch(1, 300, i), 1, 0);
@@ -311,7 +327,8 @@ class PartitionLogTest {
   /** A follower learns that records are committed, and deleted, before it has flushed them. */
   @Test
   void recordsFlushedAfterDeletedSegmentsSurvivePowerLoss() {
-    LogSettings small = LogSettings.DEFAULT.withSegmentBytes(1_000);
+    LogSettings small =
+        Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get();
     PartitionLog segmented = PartitionLog.open(disk, "small-0", small);
     segmented.appendAsLeader(LogFixture.batch(1, 600, 0), 1, 0);
     segmented.close();
@@ -358,7 +375,7 @@ class PartitionLogTest {
 
   @Test
   void logAppendTimeReplacesProducerTimestamp() {
-    log = open(LogSettings.DEFAULT.withAppendTime(true));
+    log = open(Modified.of(LogSettings.DEFAULT).with(LogSettings::appendTime, true).get());
 
     AppendInfo info = log.appendAsLeader(LogFixture.batch(2, 100, 7), 1, 9_999);
 
@@ -388,7 +405,7 @@ class PartitionLogTest {
 
   @Test
   void idleProducerExpires() {
-    log = open(LogSettings.DEFAULT.withProducerExpiryMs(5_000));
+    log = open(Modified.of(LogSettings.DEFAULT).with(LogSettings::producerExpiryMs, 5_000).get());
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
 
     log.appendAsLeader(LogFixture.batch(1, 8, 0, 0), 1, 700_000);
@@ -403,7 +420,7 @@ class PartitionLogTest {
     log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
     assertThat(log.producerStates(6_002)).hasSize(1);
 
-    log.settings(LogSettings.DEFAULT.withProducerExpiryMs(5_000));
+    log.settings(Modified.of(LogSettings.DEFAULT).with(LogSettings::producerExpiryMs, 5_000).get());
 
     assertThat(log.producerStates(6_000)).hasSize(1);
     assertThat(log.producerStates(6_001)).isEmpty();

@@ -3,6 +3,7 @@ package io.dure.log.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.sim.Seeds;
@@ -25,7 +26,8 @@ class RecordedEpochsTest {
   private static final String DIRECTORY = "orders-0";
   private static final String SEGMENT = DIRECTORY + "/00000000000000000000.log";
   private static final String EPOCHS = DIRECTORY + "/leader-epochs";
-  private static final LogSettings SETTINGS = LogSettings.DEFAULT.withRecordsEpochs(true);
+  private static final LogSettings SETTINGS =
+      Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get();
   private static final int BATCH_BYTES = LogFixture.batch(1, 100, 0).remaining();
 
   private static final int ADOPTED_EPOCH = 8;
@@ -282,9 +284,10 @@ class RecordedEpochsTest {
     var rng = new SimRng(seed);
     disk = new SimDisk(rng.split());
     LogSettings settings =
-        SETTINGS
-            .withSegmentBytes(1_000 + rng.below(3_000))
-            .withCheckpointBytes(1 + rng.below(5_000));
+        Modified.of(SETTINGS)
+            .with(LogSettings::segmentBytes, 1_000 + rng.below(3_000))
+            .with(LogSettings::checkpointBytes, 1 + rng.below(5_000))
+            .get();
     log = PartitionLog.open(disk, DIRECTORY, settings, 0, ADOPTED_EPOCH);
     for (int step = 0; step < 300; step++) {
       EpochHistory history = log.history();

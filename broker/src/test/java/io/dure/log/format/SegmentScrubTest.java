@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
@@ -25,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SegmentScrubTest {
   private static final String DIRECTORY = "orders-0";
   private static final int BATCHES = 40;
-  private static final LogSettings SMALL = LogSettings.DEFAULT.withSegmentBytes(5_000);
+  private static final LogSettings SMALL =
+      Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 5_000).get();
 
   private final SimDisk disk = new SimDisk(new SimRng(7));
   private final SimDisk otherDisk = new SimDisk(new SimRng(8));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.log.LogState;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
@@ -53,9 +54,12 @@ class DeletedFilesTest {
   // ---- segments removed from a log
 
   private static final LogSettings SMALL =
-      LogSettings.DEFAULT
-          .withSegmentBytes(300)
-          .withCompaction(new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0));
+      Modified.of(LogSettings.DEFAULT)
+          .with(LogSettings::segmentBytes, 300)
+          .with(
+              LogSettings::compactionSettings,
+              new CompactionSettings(true, 0, 0, Long.MAX_VALUE, 0))
+          .get();
 
   private final PartitionLog log = PartitionLog.open(new SimDisk(new SimRng(2)), "t-0", SMALL);
 

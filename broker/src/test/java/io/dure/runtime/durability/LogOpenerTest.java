@@ -2,6 +2,7 @@ package io.dure.runtime.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
@@ -28,7 +29,8 @@ class LogOpenerTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final ManualFlushes flushes = new ManualFlushes();
-  private LogSettings settings = LogSettings.DEFAULT.withRecordsEpochs(true);
+  private LogSettings settings =
+      Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get();
 
   /** Opens the log as a new process does after a power failure. */
   private OpenedLog restart(ReplicaState stored) {
@@ -74,7 +76,7 @@ class LogOpenerTest {
 
   @Test
   void epochWithoutChecksumIsNotReported() {
-    settings = settings.withRecordsEpochs(false);
+    settings = Modified.of(settings).with(LogSettings::recordsEpochs, false).get();
     logWithOneFlushedRecord();
     disk.flipBit(DIRECTORY + "/00000000000000000000.log", 15, 1);
 

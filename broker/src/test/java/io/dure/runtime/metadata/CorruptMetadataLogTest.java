@@ -2,8 +2,10 @@ package io.dure.runtime.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.PartitionDirectories;
@@ -26,10 +28,11 @@ class CorruptMetadataLogTest {
   private final SimCluster cluster =
       new SimCluster(1, 3, 1)
           .withTuning(settings ->
-              settings
-                  .withSnapshotRecords(SNAPSHOT_RECORDS)
-                  .withScrubIntervalMs(0)
-                  .withUncleanRestartWaitMs(0))
+              Modified.of(settings)
+                  .with(StorageKeys.SNAPSHOT_RECORDS, SNAPSHOT_RECORDS)
+                  .with(StorageKeys.SCRUB_INTERVAL_MS, 0L)
+                  .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
+                  .get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
 

@@ -2,8 +2,10 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
@@ -26,7 +28,10 @@ class ChangedBaseOffsetTest {
   private static final int REPAIRED_WITHIN_MS = 5_000;
 
   private final SimCluster cluster =
-      new SimCluster(21, 3, 1).withTuning(settings -> settings.withScrubIntervalMs(0)).startAll();
+      new SimCluster(21, 3, 1)
+          .withTuning(
+              settings -> Modified.of(settings).with(StorageKeys.SCRUB_INTERVAL_MS, 0L).get())
+          .startAll();
   private final SimClient client = new SimClient(cluster);
   private PartitionId partition;
 

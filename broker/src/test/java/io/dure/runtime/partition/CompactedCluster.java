@@ -3,9 +3,11 @@ package io.dure.runtime.partition;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.PartitionLog;
@@ -45,7 +47,11 @@ final class CompactedCluster {
 
   final SimCluster nodes =
       new SimCluster(6, 4, 1)
-          .withTuning(settings -> settings.withCompactionCheckMs(100).withScrubIntervalMs(5_000))
+          .withTuning(settings ->
+              Modified.of(settings)
+                  .with(StorageKeys.COMPACTION_CHECK_MS, 100L)
+                  .with(StorageKeys.SCRUB_INTERVAL_MS, 5_000L)
+                  .get())
           .startAll();
   final SimClient client = new SimClient(nodes);
   final PartitionId partition;

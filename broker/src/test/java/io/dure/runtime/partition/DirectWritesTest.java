@@ -3,13 +3,16 @@ package io.dure.runtime.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.durability.DirectLimits;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.settings.DirectSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
@@ -37,7 +40,14 @@ class DirectWritesTest {
   private NodeId leader;
 
   private void start(int nodes, Map<String, Optional<String>> configs) {
-    start(nodes, configs, settings -> settings.withIdleMs(IDLE_MS).withDirect(ALWAYS));
+    start(
+        nodes,
+        configs,
+        settings ->
+            Modified.of(settings)
+                .with(NodeSettings::idleMs, IDLE_MS)
+                .with(NodeSettings::direct, ALWAYS)
+                .get());
   }
 
   private void start(int nodes, Map<String, Optional<String>> configs, SimNode.Tuning tuning) {
@@ -113,7 +123,14 @@ class DirectWritesTest {
   void unwrittenAppendsCountTowardTheDiskReserve() {
     long reserve = 40_000;
     var largeCache = new DirectSettings(1 << 20, 4_096, 4_096, new DirectLimits(1, 1));
-    start(1, Map.of(), settings -> settings.withDirect(largeCache).withDiskReserveBytes(reserve));
+    start(
+        1,
+        Map.of(),
+        settings ->
+            Modified.of(settings)
+                .with(NodeSettings::direct, largeCache)
+                .with(StorageKeys.DISK_RESERVE_BYTES, reserve)
+                .get());
     assertThat(directLogs()).isOne();
     SimDisk disk = cluster.disk(leader);
     disk.capacity(disk.usedBytes() + 2 * reserve);

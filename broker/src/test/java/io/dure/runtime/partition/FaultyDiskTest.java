@@ -2,12 +2,15 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -45,7 +48,11 @@ class FaultyDiskTest {
   private void start(int nodes, int partitionCount, String durability) {
     cluster =
         new SimCluster(7, nodes, 1)
-            .withTuning(node -> node.withJournal(journal).withUncleanRestartWaitMs(0))
+            .withTuning(node ->
+                Modified.of(node)
+                    .with(NodeSettings::journal, journal)
+                    .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
+                    .get())
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();

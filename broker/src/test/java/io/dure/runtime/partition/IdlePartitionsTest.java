@@ -2,11 +2,13 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ class IdlePartitionsTest {
 
   @Test
   void preallocatedSpaceIsReleasedGraduallyAfterIdleTimeout() {
-    cluster.withTuning(settings -> settings.withIdleMs(IDLE_MS));
+    cluster.withTuning(settings -> Modified.of(settings).with(NodeSettings::idleMs, IDLE_MS).get());
     cluster.voters().forEach(cluster::start);
     client.awaitServing();
     TopicId topic = client.createTopic("sparse", PARTITIONS, 1);

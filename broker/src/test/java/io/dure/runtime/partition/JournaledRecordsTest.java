@@ -2,10 +2,12 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.nio.ByteBuffer;
@@ -33,7 +35,11 @@ class JournaledRecordsTest {
   private void start(int nodes) {
     cluster =
         new SimCluster(7, nodes, 1)
-            .withTuning(settings -> settings.withIdleMs(IDLE_MS).withJournal(ALWAYS))
+            .withTuning(settings ->
+                Modified.of(settings)
+                    .with(NodeSettings::idleMs, IDLE_MS)
+                    .with(NodeSettings::journal, ALWAYS)
+                    .get())
             .startAll();
     client = new SimClient(cluster);
     client.awaitServing();

@@ -2,10 +2,13 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
@@ -25,7 +28,10 @@ class NearlyFullDiskTest {
   private final SimCluster cluster =
       new SimCluster(11, 3, 1)
           .withTuning(settings ->
-              settings.withDiskReserveBytes(RESERVE).withStarted("log.segment.bytes", "20000"))
+              Modified.of(settings)
+                  .with(StorageKeys.DISK_RESERVE_BYTES, RESERVE)
+                  .with(NodeSettings::started, "log.segment.bytes", "20000")
+                  .get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
   private final List<String> committed = new ArrayList<>();

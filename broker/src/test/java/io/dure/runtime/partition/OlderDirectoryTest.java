@@ -2,9 +2,11 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -20,7 +22,9 @@ class OlderDirectoryTest {
   private static final JournalSettings NO_JOURNAL = new JournalSettings(1 << 20, 1_000, 64 << 10);
 
   private final SimCluster cluster =
-      new SimCluster(5, 3, 1).withTuning(node -> node.withJournal(NO_JOURNAL)).startAll();
+      new SimCluster(5, 3, 1)
+          .withTuning(node -> Modified.of(node).with(NodeSettings::journal, NO_JOURNAL).get())
+          .startAll();
   private final SimClient client = new SimClient(cluster);
 
   private void commit(PartitionId partition, int count) {

@@ -2,11 +2,13 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class OutOfFilesReplicaTest {
   private final SimCluster cluster =
       new SimCluster(22, 3, 1)
-          .withTuning(settings -> settings.withStarted("log.segment.bytes", "4000"))
+          .withTuning(settings ->
+              Modified.of(settings).with(NodeSettings::started, "log.segment.bytes", "4000").get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
 

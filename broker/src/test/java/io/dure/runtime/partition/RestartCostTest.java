@@ -2,9 +2,12 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.util.List;
@@ -23,7 +26,11 @@ class RestartCostTest {
 
   private final SimCluster cluster =
       new SimCluster(3, 1, 2)
-          .withTuning(settings -> settings.withRecoveryBacklogBytes(LIMIT).withScrubIntervalMs(0))
+          .withTuning(settings ->
+              Modified.of(settings)
+                  .with(NodeSettings::recoveryBacklogBytes, LIMIT)
+                  .with(StorageKeys.SCRUB_INTERVAL_MS, 0L)
+                  .get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
   private final NodeId node = cluster.voters().getFirst();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.log.PartitionLog;
 import io.dure.runtime.host.ScrubTask;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
@@ -36,7 +38,10 @@ class ScrubberTest {
   private final SimCluster cluster =
       new SimCluster(21, 3, 1)
           .withTuning(settings ->
-              settings.withScrubIntervalMs(5_000).withStarted("log.segment.bytes", "4000"))
+              Modified.of(settings)
+                  .with(StorageKeys.SCRUB_INTERVAL_MS, 5_000L)
+                  .with(NodeSettings::started, "log.segment.bytes", "4000")
+                  .get())
           .startAll();
   private final SimClient client = new SimClient(cluster);
 
@@ -184,7 +189,11 @@ class ScrubberTest {
   void repeatedCompactionFailuresDoNotPreventRepair() {
     SimCluster compacting =
         new SimCluster(22, 3, 1)
-            .withTuning(settings -> settings.withScrubIntervalMs(0).withCompactionCheckMs(20))
+            .withTuning(settings ->
+                Modified.of(settings)
+                    .with(StorageKeys.SCRUB_INTERVAL_MS, 0L)
+                    .with(StorageKeys.COMPACTION_CHECK_MS, 20L)
+                    .get())
             .startAll();
     var writer = new SimClient(compacting);
     writer.awaitServing();

@@ -2,8 +2,10 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.util.ArrayList;
@@ -26,7 +28,9 @@ class UnflushedRecordsTest {
 
   private void start(int nodes) {
     cluster =
-        new SimCluster(7, nodes, 1).withTuning(settings -> settings.withIdleMs(IDLE_MS)).startAll();
+        new SimCluster(7, nodes, 1)
+            .withTuning(settings -> Modified.of(settings).with(NodeSettings::idleMs, IDLE_MS).get())
+            .startAll();
     client = new SimClient(cluster);
     client.awaitServing();
     var settings = Map.of("durability", Optional.of("replicated"));

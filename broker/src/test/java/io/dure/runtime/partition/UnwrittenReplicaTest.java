@@ -2,6 +2,7 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -10,6 +11,7 @@ import io.dure.replication.ReplicaState;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.util.List;
@@ -19,7 +21,9 @@ import org.junit.jupiter.api.Test;
 /** Tests that a replica has no files until its first record, and that no loss is hidden by this. */
 class UnwrittenReplicaTest {
   private final SimCluster cluster =
-      new SimCluster(3, 3, 1).withTuning(settings -> settings.withOpenBatchSize(2)).startAll();
+      new SimCluster(3, 3, 1)
+          .withTuning(settings -> Modified.of(settings).with(NodeSettings::openBatchSize, 2).get())
+          .startAll();
   private final SimClient client = new SimClient(cluster);
   private final NodeId node = cluster.voters().getFirst();
 

@@ -8,7 +8,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
-import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.settings.TestNodeSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.util.List;
@@ -118,7 +118,8 @@ class CleanShutdownTest {
     return ReplicaStates.open(
         disk,
         flushes,
-        NodeSettings.of(SELF, new UUID(7, ++processes), new Endpoint("node", 1), List.of(SELF)));
+        TestNodeSettings.of(
+            SELF, new UUID(7, ++processes), new Endpoint("node", 1), List.of(SELF)));
   }
 
   private void stop(ReplicaStates states) {

@@ -2,9 +2,11 @@ package io.dure.runtime.states;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
@@ -33,7 +35,9 @@ class DamagedReplicaStatesTest {
   }
 
   private final SimCluster cluster =
-      new SimCluster(7, 3, 1).withTuning(settings -> settings.withUncleanRestartWaitMs(0));
+      new SimCluster(7, 3, 1)
+          .withTuning(settings ->
+              Modified.of(settings).with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L).get());
   private final SimClient client = new SimClient(cluster);
   private boolean upgrade;
 

@@ -12,7 +12,7 @@ import io.dure.base.TopicId;
 import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaState;
 import io.dure.runtime.loop.ManualFlushes;
-import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.settings.TestNodeSettings;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimDisk;
@@ -222,7 +222,8 @@ class StateFileFaultsTest {
         ReplicaStates.open(
             disk,
             flushes,
-            NodeSettings.of(SELF, new UUID(7, ++processes), new Endpoint("n", 1), List.of(SELF)));
+            TestNodeSettings.of(
+                SELF, new UUID(7, ++processes), new Endpoint("n", 1), List.of(SELF)));
     if (upgrade) {
       earlier.add(disk.copy());
       states.upgrade();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.base.StoredFile;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
@@ -213,7 +214,11 @@ class FileDiskTest {
 
   @Test
   void logOnRealDiskIsRecovered() {
-    var log = PartitionLog.open(disk, "orders-0", LogSettings.DEFAULT.withSegmentBytes(10_000));
+    var log =
+        PartitionLog.open(
+            disk,
+            "orders-0",
+            Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 10_000).get());
     for (int i = 0; i < 100; i++) {
       log.appendAsLeader(
           new BatchBuilder().add(new byte[3], Optional.of(new byte[500]), i).build(), 1, i);

@@ -2,9 +2,11 @@ package io.dure.runtime.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.format.LogRecord;
@@ -291,7 +293,8 @@ class NodeServicesTest {
 
   @Test
   void nodeOfflineForLongReceivesSnapshot() {
-    cluster.withTuning(settings -> settings.withSnapshotRecords(20));
+    cluster.withTuning(
+        settings -> Modified.of(settings).with(StorageKeys.SNAPSHOT_RECORDS, 20).get());
     start();
     NodeId offline =
         cluster.voters().stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.settings.LogSettings;
@@ -53,7 +54,10 @@ class OutOfFilesTest {
         assertThat(rejection(() -> disk.open("no/such")).isTransient()).isFalse();
         assertThat(disk.canOpenFiles()).isTrue();
         PartitionLog log =
-            PartitionLog.open(disk, "t-0", LogSettings.DEFAULT.withSegmentBytes(1_000));
+            PartitionLog.open(
+                disk,
+                "t-0",
+                Modified.of(LogSettings.DEFAULT).with(LogSettings::segmentBytes, 1_000).get());
         append(log);
         append(log);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.base.Modified;
 import io.dure.base.Rng;
 import io.dure.durability.DirectLimits;
 import io.dure.log.FlushTicket;
@@ -162,7 +163,11 @@ class AsyncFlushTest {
 
   @Test
   void flushThatIncludesAnotherFileNeedsAThread() {
-    PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT.withRecordsEpochs(true));
+    PartitionLog log =
+        PartitionLog.open(
+            disk,
+            "t-0",
+            Modified.of(LogSettings.DEFAULT).with(LogSettings::recordsEpochs, true).get());
     log.beginDirect(cache);
     FlushTicket first = append(log, 0);
     first.run();

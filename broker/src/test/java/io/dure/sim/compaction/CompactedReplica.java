@@ -1,6 +1,7 @@
 package io.dure.sim.compaction;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
@@ -60,11 +61,12 @@ final class CompactedReplica {
     this.rng = rng;
     this.maxKeys = rng.chance(500) ? 2 + rng.below(20) : 10_000;
     this.settings =
-        LogSettings.DEFAULT
-            .withSegmentBytes(400 + rng.below(4_000))
-            .withIndexIntervalBytes(rng.below(800))
-            .withCheckpointBytes(200 + rng.below(3_000))
-            .withCompaction(compactionSettings);
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::segmentBytes, 400 + rng.below(4_000))
+            .with(LogSettings::indexIntervalBytes, rng.below(800))
+            .with(LogSettings::checkpointBytes, 200 + rng.below(3_000))
+            .with(LogSettings::compactionSettings, compactionSettings)
+            .get();
     this.disk = new SimDisk(rng.split());
     this.log = PartitionLog.open(disk, DIRECTORY, settings);
   }

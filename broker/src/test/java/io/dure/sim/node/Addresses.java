@@ -1,6 +1,7 @@
 package io.dure.sim.node;
 
 import io.dure.base.Endpoint;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -50,29 +51,7 @@ final class Addresses {
       current.put(node, new Endpoint("node" + node.value(), FIRST_PORT + moves));
     }
     known.put(node, new HashSet<>(current.values()));
-    return new NodeSettings(
-        node,
-        settings.process(),
-        addressOf(node),
-        settings.rack(),
-        settings.voters(),
-        settings.started(),
-        settings.waitingBytes(),
-        settings.snapshotRecords(),
-        settings.retentionCheckMs(),
-        settings.compactionCheckMs(),
-        settings.producerExpiryMs(),
-        settings.idleMs(),
-        settings.recoveryBacklogBytes(),
-        settings.loadRoundMs(),
-        settings.openBatchSize(),
-        settings.diskReserveBytes(),
-        settings.founding(),
-        settings.scrubIntervalMs(),
-        settings.uncleanRestartWaitMs(),
-        settings.journal(),
-        settings.direct(),
-        settings.controllerOnly());
+    return Modified.of(settings).with(NodeSettings::endpoint, addressOf(node)).get();
   }
 
   Endpoint addressOf(NodeId node) {

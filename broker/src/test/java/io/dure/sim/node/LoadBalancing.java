@@ -1,6 +1,7 @@
 package io.dure.sim.node;
 
 import io.dure.balance.ImbalanceTolerance;
+import io.dure.base.Modified;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
@@ -29,7 +30,9 @@ final class LoadBalancing {
   }
 
   NodeSettings tuned(NodeSettings settings) {
-    return enabled ? settings.withLoadRoundMs(ROUND_MS) : settings;
+    return enabled
+        ? Modified.of(settings).with(NodeSettings::loadRoundMs, ROUND_MS).get()
+        : settings;
   }
 
   Timeouts tuned(Timeouts timeouts) {

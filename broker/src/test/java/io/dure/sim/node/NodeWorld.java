@@ -1,15 +1,18 @@
 package io.dure.sim.node;
 
 import io.dure.base.DiskException;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
+import io.dure.config.StorageKeys;
 import io.dure.durability.DirectLimits;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -508,24 +511,25 @@ final class NodeWorld {
               disks.get(node),
               streams::send,
               settings ->
-                  loadBalancing
-                      .tuned(
-                          addresses.started(
-                              sites.links().placed(settings), incarnation.number() > 1))
-                      .withSnapshotRecords(30)
-                      .withFounding(founding())
-                      .withOpenBatchSize(1)
-                      .withIdleMs(2_000)
-                      .withRecoveryBacklogBytes(4_000)
-                      .withUncleanRestartWaitMs(400)
-                      .withJournal(JOURNAL)
-                      .withDirect(direct)
-                      .withStarted("log.segment.bytes", operators.segmentBytes())
-                      .withStarted(RestoreWorkload.WINDOW, restores.windowMs())
-                      .withDiskReserveBytes(FullDiskInjector.RESERVE_BYTES)
-                      .withRetentionCheckMs(100)
-                      .withCompactionCheckMs(50)
-                      .withScrubIntervalMs(500),
+                  Modified.of(
+                          loadBalancing.tuned(
+                              addresses.started(
+                                  sites.links().placed(settings), incarnation.number() > 1)))
+                      .with(StorageKeys.SNAPSHOT_RECORDS, 30)
+                      .with(NodeSettings::founding, founding())
+                      .with(NodeSettings::openBatchSize, 1)
+                      .with(NodeSettings::idleMs, 2_000)
+                      .with(NodeSettings::recoveryBacklogBytes, 4_000)
+                      .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 400L)
+                      .with(NodeSettings::journal, JOURNAL)
+                      .with(NodeSettings::direct, direct)
+                      .with(NodeSettings::started, "log.segment.bytes", operators.segmentBytes())
+                      .with(NodeSettings::started, RestoreWorkload.WINDOW, restores.windowMs())
+                      .with(StorageKeys.DISK_RESERVE_BYTES, FullDiskInjector.RESERVE_BYTES)
+                      .with(StorageKeys.RETENTION_CHECK_MS, 100L)
+                      .with(StorageKeys.COMPACTION_CHECK_MS, 50L)
+                      .with(StorageKeys.SCRUB_INTERVAL_MS, 500L)
+                      .get(),
               loadBalancing.tuned(faults.timeouts()));
     } catch (DiskException e) {
       log(node, "cannot start: " + e.getMessage());

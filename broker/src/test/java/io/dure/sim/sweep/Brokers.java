@@ -1,8 +1,10 @@
 package io.dure.sim.sweep;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.format.TxnMarker;
@@ -15,6 +17,7 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
@@ -69,11 +72,12 @@ final class Brokers {
   void configure(SimNode.Tuning tuning) {
     cluster.withTuning(settings ->
         tuning.apply(
-            settings
-                .withJournal(JOURNAL)
-                .withSnapshotRecords(20)
-                .withCompactionCheckMs(200)
-                .withScrubIntervalMs(6_000)));
+            Modified.of(settings)
+                .with(NodeSettings::journal, JOURNAL)
+                .with(StorageKeys.SNAPSHOT_RECORDS, 20)
+                .with(StorageKeys.COMPACTION_CHECK_MS, 200L)
+                .with(StorageKeys.SCRUB_INTERVAL_MS, 6_000L)
+                .get()));
   }
 
   SimCluster cluster() {

@@ -6,8 +6,10 @@ import static io.dure.sim.sweep.Brokers.STALE;
 import static io.dure.sim.sweep.Brokers.TOPIC;
 import static io.dure.sim.sweep.Brokers.VICTIM;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimCluster;
@@ -82,8 +84,12 @@ final class CaseRun {
     fault.injection().accept(cluster.disk(VICTIM));
     brokers.log(
         "%s: %s, %s the election wait".formatted(VICTIM, fault.name(), waits ? "with" : "without"));
-    long waitMs = waits ? NodeSettings.UNCLEAN_RESTART_WAIT_MS : 0;
-    brokers.configure(settings -> settings.withFounding(false).withUncleanRestartWaitMs(waitMs));
+    long waitMs = waits ? StorageKeys.UNCLEAN_RESTART_WAIT_MS.parsedDefault() : 0;
+    brokers.configure(settings ->
+        Modified.of(settings)
+            .with(NodeSettings::founding, false)
+            .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, waitMs)
+            .get());
     brokers.start(STALE);
     brokers.start(VICTIM);
     boolean wroteEarly = runBareMajority();

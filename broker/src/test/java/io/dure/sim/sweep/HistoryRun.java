@@ -7,12 +7,14 @@ import static io.dure.sim.sweep.Brokers.TOPIC;
 import static io.dure.sim.sweep.Brokers.TOPIC_ID;
 import static io.dure.sim.sweep.Brokers.VICTIM;
 
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.settings.DirectSettings;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimCluster;
 import io.dure.sim.Trace;
 import io.dure.sim.sweep.History.Ending;
@@ -108,9 +110,13 @@ final class HistoryRun {
 
   private void createCluster() {
     DirectSettings direct = history.workload().direct();
-    brokers.configure(settings -> settings.withDirect(direct));
+    brokers.configure(settings -> Modified.of(settings).with(NodeSettings::direct, direct).get());
     Brokers.ALL.forEach(this::start);
-    brokers.configure(settings -> settings.withDirect(direct).withFounding(false));
+    brokers.configure(settings ->
+        Modified.of(settings)
+            .with(NodeSettings::direct, direct)
+            .with(NodeSettings::founding, false)
+            .get());
     brokers.awaitComplete();
     captureRegularly();
     List<Command.Assignment> assignments =

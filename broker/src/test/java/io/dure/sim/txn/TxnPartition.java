@@ -1,5 +1,6 @@
 package io.dure.sim.txn;
 
+import io.dure.base.Modified;
 import io.dure.coordinator.ProducerRef;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
@@ -59,9 +60,10 @@ final class TxnPartition {
     this.index = index;
     this.disk = new SimDisk(rng.split());
     this.settings =
-        LogSettings.DEFAULT
-            .withSegmentBytes(600 + rng.below(5_000))
-            .withCheckpointBytes(300 + rng.below(3_000));
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::segmentBytes, 600 + rng.below(5_000))
+            .with(LogSettings::checkpointBytes, 300 + rng.below(3_000))
+            .get();
     this.log = PartitionLog.open(disk, "t-" + index, settings);
   }
 

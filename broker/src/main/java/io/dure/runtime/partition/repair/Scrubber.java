@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.repair;
 
 import io.dure.base.DiskException;
+import io.dure.config.StorageKeys;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
@@ -79,7 +80,7 @@ public final class Scrubber {
     this.brokerRequests = brokerRequests;
     this.hosts = hosts;
     this.metrics = metrics;
-    this.intervalMs = context.settings().scrubIntervalMs();
+    this.intervalMs = context.settings().get(StorageKeys.SCRUB_INTERVAL_MS);
     this.earlyRound = ScrubTask.INITIAL_DELAY_MS < intervalMs;
     this.nextRoundMs = context.clock().nowMs() + Math.min(ScrubTask.INITIAL_DELAY_MS, intervalMs);
   }

@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
+import io.dure.config.StorageKeys;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -122,7 +123,7 @@ public final class LogStartOffset {
     if (!partition.isOpened() || nowMs < nextCheckMs) {
       return;
     }
-    long intervalMs = context.settings().retentionCheckMs();
+    long intervalMs = context.settings().get(StorageKeys.RETENTION_CHECK_MS);
     if (nextCheckMs == Long.MIN_VALUE) {
       // Stagger the first checks after startup, so that partitions are not all checked at the same
       // time.

@@ -2,6 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.replication.ReplicaSettings;
@@ -57,7 +58,7 @@ public final class ReplicaServices {
     this.replicaSettings = replicaSettings;
     this.brokerRequests = brokerRequests;
     this.appliedImage = appliedImage;
-    this.waitingBytes = new MemoryBudget(context.settings().waitingBytes());
+    this.waitingBytes = new MemoryBudget(context.settings().get(StorageKeys.WAITING_BYTES));
     this.firstWrites =
         new FirstWriteQueue<>(
             context.loop(),
