@@ -218,7 +218,7 @@ class ArchitectureTest {
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
     allowedDependencies.put("client", Set.of("base", "text", "wire"));
-    allowedDependencies.put("pki", Set.of());
+    allowedDependencies.put("pki", Set.of("client"));
     allowedDependencies.put("config", Set.of("base", "text"));
     allowedDependencies.put(
         "console",

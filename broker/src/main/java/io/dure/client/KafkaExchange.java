@@ -1,15 +1,16 @@
 package io.dure.client;
 
 import io.dure.wire.RequestFrame;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import javax.security.sasl.SaslException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -20,8 +21,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -32,11 +31,13 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Sends individual requests over a blocking socket, for operations that Kafka's clients do not
- * expose. Uses old API versions that every broker supports.
+ * expose and for a starting broker. Uses old API versions that every broker supports.
  */
-public record KafkaExchange(Socket socket, String clientId) {
+public record KafkaExchange(Socket socket, String clientId) implements Closeable {
+  private static final int CONNECT_TIMEOUT_MS = 1_500;
   private static final int MAX_RESPONSE_BYTES = 100 << 20;
   private static final int CORRELATION_ID = 0;
+  private static final String NOT_KAFKA = "the response is not a Kafka protocol response";
 
   /** Thrown if the peer's response does not conform to the Kafka protocol. */
   public static final class NotKafkaException extends IOException {
@@ -52,25 +53,59 @@ public record KafkaExchange(Socket socket, String clientId) {
    */
   public record Metadata(String clusterId, List<Node> brokers, Optional<Integer> controller) {}
 
-  /**
-   * @param mechanisms all mechanisms that the port offers; empty if it does not support SASL
-   *     authentication
-   */
-  public record Handshake(boolean isAccepted, List<String> mechanisms) {}
+  /** Connects without TLS. Each read from the socket has the given timeout. */
+  public static Socket connect(InetSocketAddress address, int timeoutMs) throws IOException {
+    var socket = new Socket();
+    try {
+      socket.connect(address, CONNECT_TIMEOUT_MS);
+      socket.setSoTimeout(timeoutMs);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
 
-  /**
-   * Sends a request with correlation ID 0, and returns the response bytes that follow the
-   * correlation ID.
-   */
-  public ByteBuffer send(ByteBuffer request) throws IOException {
+  /** Returns the frame of a request with correlation ID 0, including its length. */
+  public static ByteBuffer frame(ApiMessage request, int version, String clientId) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    return withLength(RequestFrame.encode(api, (short) version, CORRELATION_ID, clientId, request));
+  }
+
+  private static ByteBuffer withLength(ByteBuffer request) {
     ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + request.remaining());
-    socket
-        .getOutputStream()
-        .write(frame.putInt(request.remaining()).put(request.duplicate()).array());
+    return frame.putInt(request.remaining()).put(request.duplicate()).flip();
+  }
+
+  /** Decodes a response frame without its length. The version must not use tagged fields. */
+  public static ApiMessage decode(ByteBuffer frame, ApiMessage request, int version)
+      throws NotKafkaException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    ApiMessage response = api.messageType.newResponse();
+    try {
+      response.read(new ByteBufferAccessor(body(frame)), (short) version);
+      return response;
+    } catch (RuntimeException e) {
+      throw new NotKafkaException("the " + api.name + " response is malformed");
+    }
+  }
+
+  private static ByteBuffer body(ByteBuffer frame) throws NotKafkaException {
+    if (frame.remaining() < Integer.BYTES || frame.getInt(frame.position()) != CORRELATION_ID) {
+      throw new NotKafkaException(NOT_KAFKA);
+    }
+    return frame.slice(frame.position() + Integer.BYTES, frame.remaining() - Integer.BYTES);
+  }
+
+  /** Sends a frame, including its length, and returns the response without its length. */
+  public ByteBuffer exchange(ByteBuffer frame) throws IOException {
+    var request = new byte[frame.remaining()];
+    frame.duplicate().get(request);
+    socket.getOutputStream().write(request);
     var in = new DataInputStream(socket.getInputStream());
-    int size = in.readInt() - Integer.BYTES;
-    if (size < 0 || size > MAX_RESPONSE_BYTES || in.readInt() != CORRELATION_ID) {
-      throw new NotKafkaException("the response is not a Kafka protocol response");
+    int size = in.readInt();
+    if (size < 0 || size > MAX_RESPONSE_BYTES) {
+      throw new NotKafkaException(NOT_KAFKA);
     }
     byte[] response = in.readNBytes(size);
     if (response.length < size) {
@@ -79,60 +114,46 @@ public record KafkaExchange(Socket socket, String clientId) {
     return ByteBuffer.wrap(response);
   }
 
-  /** Sends a request and decodes the response. The version must not use tagged fields. */
-  private <R extends ApiMessage> R send(int version, ApiMessage request, R response)
-      throws IOException {
-    ApiKeys api = ApiKeys.forId(request.apiKey());
-    ByteBuffer bytes =
-        send(RequestFrame.encode(api, (short) version, CORRELATION_ID, clientId, request));
-    try {
-      response.read(new ByteBufferAccessor(bytes), (short) version);
-      return response;
-    } catch (RuntimeException e) {
-      throw new NotKafkaException("the " + api.name + " response is malformed");
-    }
+  /**
+   * Sends a request with correlation ID 0, and returns the response bytes that follow the
+   * correlation ID.
+   */
+  public ByteBuffer send(ByteBuffer request) throws IOException {
+    return body(exchange(withLength(request)));
+  }
+
+  private ApiMessage send(int version, ApiMessage request) throws IOException {
+    return decode(exchange(frame(request, version, clientId)), request, version);
   }
 
   /** Sends ApiVersions, the first request of every client, and waits for the response. */
   public void apiVersions() throws IOException {
-    send(
-        RequestFrame.encode(
-            ApiKeys.API_VERSIONS,
-            (short) 0,
-            CORRELATION_ID,
-            clientId,
-            new ApiVersionsRequestData()));
+    body(exchange(frame(new ApiVersionsRequestData(), 0, clientId)));
   }
 
   /** Requests metadata for the brokers only, without topics. */
   public Metadata metadata() throws IOException {
-    MetadataResponseData response = send(2, new MetadataRequestData(), new MetadataResponseData());
+    var response = (MetadataResponseData) send(2, new MetadataRequestData());
     return new Metadata(
         Objects.requireNonNullElse(response.clusterId(), ""),
         response.brokers().stream().map(it -> new Node(it.nodeId(), it.host(), it.port())).toList(),
         Optional.of(response.controllerId()).filter(id -> id >= 0));
   }
 
-  public Handshake saslHandshake(String mechanism) throws IOException {
-    SaslHandshakeResponseData response =
-        send(
-            1,
-            new SaslHandshakeRequestData().setMechanism(mechanism),
-            new SaslHandshakeResponseData());
-    return new Handshake(response.errorCode() == 0, response.mechanisms());
+  /**
+   * Returns the listener's SASL mechanisms, or none if it does not use SASL. A broker lists them
+   * all for any request, but logs one for a mechanism that it does not enable.
+   */
+  public List<String> saslMechanisms() throws IOException {
+    var request = new SaslHandshakeRequestData().setMechanism("SCRAM-SHA-512");
+    return ((SaslHandshakeResponseData) send(1, request)).mechanisms();
   }
 
-  /** Returns the broker's next token. Throws {@link SaslException} if authentication fails. */
-  public byte[] saslAuthenticate(byte[] token) throws IOException {
-    SaslAuthenticateResponseData response =
-        send(
-            0,
-            new SaslAuthenticateRequestData().setAuthBytes(token),
-            new SaslAuthenticateResponseData());
-    if (response.errorCode() != 0) {
-      throw new SaslException(Objects.requireNonNullElse(response.errorMessage(), ""));
+  public void authenticate(SaslLogin login) throws IOException {
+    Optional<ApiMessage> request = login.onResponse(send(1, login.begin()));
+    while (request.isPresent()) {
+      request = login.onResponse(send(0, request.get()));
     }
-    return response.authBytes();
   }
 
   /** Produces one record without a key and returns the partition's error code. */
@@ -151,7 +172,7 @@ public record KafkaExchange(Socket socket, String clientId) {
             new ProduceRequestData.TopicProduceData()
                 .setName(partition.topic())
                 .setPartitionData(List.of(records)));
-    ProduceResponseData response = send(3, request, new ProduceResponseData());
+    var response = (ProduceResponseData) send(3, request);
     return response.responses().iterator().next().partitionResponses().getFirst().errorCode();
   }
 
@@ -168,7 +189,12 @@ public record KafkaExchange(Socket socket, String clientId) {
             new FetchRequestData.FetchTopic()
                 .setTopic(partition.topic())
                 .setPartitions(List.of(first)));
-    FetchResponseData response = send(4, request, new FetchResponseData());
+    var response = (FetchResponseData) send(4, request);
     return response.responses().getFirst().partitions().getFirst().errorCode();
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
   }
 }

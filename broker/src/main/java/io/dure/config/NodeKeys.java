@@ -85,5 +85,24 @@ public final class NodeKeys {
       KEYS.node("schema.registry.basic.auth.user.info", PASSWORD)
           .text("The credentials for the schema registry, as USER:PASSWORD.");
 
+  static {
+    for (String key :
+        List.of(
+            "ssl.truststore.type",
+            "ssl.truststore.location",
+            "ssl.truststore.password",
+            "ssl.truststore.certificates",
+            "ssl.keystore.type",
+            "ssl.keystore.location",
+            "ssl.keystore.password",
+            "ssl.keystore.key",
+            "ssl.keystore.certificate.chain",
+            "ssl.key.password",
+            "ssl.endpoint.identification.algorithm")) {
+      KEYS.node("schema.registry." + key, PASSWORD)
+          .text("The client setting " + key + " for connections to the schema registry.");
+    }
+  }
+
   private NodeKeys() {}
 }

@@ -1,5 +1,6 @@
 package io.dure.pki;
 
+import io.dure.client.JaasEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -7,8 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +21,6 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
   public static final String DIRECTORY = "client";
   public static final String PROPERTIES = "admin.properties";
   public static final String ADMIN = "admin";
-  private static final Pattern JAAS_PASSWORD = Pattern.compile(" password=\"(.*)\";$");
 
   /** Writes the files, replacing existing ones. */
   public void write(Path data) throws IOException {
@@ -54,10 +52,8 @@ public record AdminFiles(String bootstrap, String password, String caCertificate
     } catch (IOException | IllegalArgumentException unreadable) {
       return Optional.empty();
     }
-    Matcher quoted = JAAS_PASSWORD.matcher(settings.getProperty("sasl.jaas.config", ""));
-    return quoted.find()
-        ? Optional.of(quoted.group(1).replaceAll("\\\\(.)", "$1"))
-        : Optional.empty();
+    return JaasEntry.parse(settings.getProperty(JaasEntry.KEY, ""))
+        .map(entry -> entry.options().get("password"));
   }
 
   /**

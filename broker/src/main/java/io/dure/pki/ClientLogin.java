@@ -1,5 +1,6 @@
 package io.dure.pki;
 
+import io.dure.client.JaasEntry;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -48,10 +49,9 @@ public record ClientLogin(
     settings.put("bootstrap.servers", bootstrap);
     settings.put("security.protocol", protocol);
     settings.put("sasl.mechanism", mechanism);
-    settings.put(
-        "sasl.jaas.config",
-        "org.apache.kafka.common.security.scram.ScramLoginModule required username=%s password=%s;"
-            .formatted(quoted(user), quoted(password)));
+    Map<String, String> login = new LinkedHashMap<>(Map.of("username", user));
+    login.put("password", password);
+    settings.put(JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf("SCRAM"), login).text());
     trusted.ifPresent(pem -> {
       settings.put("ssl.truststore.type", "PEM");
       settings.put(ClientTrust.KEY, pem.strip());
@@ -89,10 +89,6 @@ public record ClientLogin(
   }
 
   /** Quotes the text as a string in a JAAS configuration. */
-  private static String quoted(String text) {
-    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-  }
-
   /** Escapes the text as a value in a properties file, which some programs read as Latin-1. */
   static String escaped(String text) {
     var out = new StringBuilder();

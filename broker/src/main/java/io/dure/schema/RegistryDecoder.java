@@ -19,6 +19,10 @@ public final class RegistryDecoder implements SchemaDecoder {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final List<RegistryEndpoint> endpoints;
+
+  /** Appended to the reason for a failed lookup, which an unsupported setting may have caused. */
+  private final String hint;
+
   private final Duration timeout;
   private final SchemaCache cache;
   private final ReentrantLock fetching = new ReentrantLock();
@@ -26,19 +30,18 @@ public final class RegistryDecoder implements SchemaDecoder {
   /**
    * Creates a decoder without sending a request or loading a library.
    *
-   * @param urls comma-separated URLs of one registry, which are tried in order
-   * @param userInfo {@code USER:PASSWORD} for basic authentication, unless a URL contains its own
    * @throws IllegalArgumentException with a message for the user if a URL is malformed
    */
-  public RegistryDecoder(String urls, Optional<String> userInfo) {
-    this(urls, userInfo, TIMEOUT, System::nanoTime);
+  public RegistryDecoder(RegistrySettings settings) {
+    this(settings, TIMEOUT, System::nanoTime);
   }
 
-  RegistryDecoder(String urls, Optional<String> userInfo, Duration timeout, LongSupplier clockNs) {
+  RegistryDecoder(RegistrySettings settings, Duration timeout, LongSupplier clockNs) {
     this.endpoints =
-        Arrays.stream(urls.split(",", -1))
-            .map(url -> new RegistryEndpoint(url.strip(), userInfo))
+        Arrays.stream(settings.urls().split(",", -1))
+            .map(url -> new RegistryEndpoint(url.strip(), settings))
             .toList();
+    this.hint = settings.warning().map(warning -> " (" + warning + ")").orElse("");
     this.timeout = timeout;
     this.cache = new SchemaCache(clockNs);
   }
@@ -89,10 +92,10 @@ public final class RegistryDecoder implements SchemaDecoder {
       cache.put(id, entry);
       return entry;
     } catch (DecodingException e) {
-      cache.putFailure(id, e.reason());
-      throw e;
+      cache.putFailure(id, e.reason() + hint);
+      throw new DecodingException(e.reason() + hint);
     } catch (IOException unavailable) {
-      String reason = String.valueOf(unavailable.getMessage());
+      String reason = unavailable.getMessage() + hint;
       if (!Thread.currentThread().isInterrupted()) {
         cache.putOutage(reason);
       }

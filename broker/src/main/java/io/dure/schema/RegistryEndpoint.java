@@ -2,6 +2,7 @@ package io.dure.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.client.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.HttpsURLConnection;
 
 /** One URL of a schema registry. Redirects are not followed, so credentials go only to this URL. */
 final class RegistryEndpoint {
@@ -30,8 +32,10 @@ final class RegistryEndpoint {
   private final String base;
 
   private final Optional<String> authorization;
+  private final Optional<ClientTls> tls;
 
-  RegistryEndpoint(String url, Optional<String> userInfo) {
+  RegistryEndpoint(String url, RegistrySettings settings) {
+    tls = settings.tls();
     URI uri = parse(url);
     base =
         uri.getScheme()
@@ -40,7 +44,7 @@ final class RegistryEndpoint {
             + uri.getRawPath().replaceFirst("/+$", "");
     authorization =
         Optional.ofNullable(uri.getUserInfo())
-            .or(() -> userInfo)
+            .or(settings::userInfo)
             .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
   }
 
@@ -94,6 +98,12 @@ final class RegistryEndpoint {
   private Response send(String path) throws IOException {
     var connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
     try {
+      if (connection instanceof HttpsURLConnection https && tls.isPresent()) {
+        https.setSSLSocketFactory(tls.get().factory().sslContext().getSocketFactory());
+        if (tls.get().identification().isEmpty()) {
+          https.setHostnameVerifier((_, _) -> true);
+        }
+      }
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty(
           "Accept", "application/vnd.schemaregistry.v1+json, application/json");

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 
@@ -18,6 +19,15 @@ final class SchemaFetch {
   private static final int MAX_REFERENCES = 100;
   private static final int MAX_TOTAL_BYTES = 2 * RegistryEndpoint.MAX_RESPONSE_BYTES;
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** An unusable response. Another URL may have the schema, and this one may have others. */
+  private static final class BadResponse extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BadResponse(String reason) {
+      super(reason);
+    }
+  }
 
   private final RegistryEndpoint endpoint;
   private final long deadlineNs;
@@ -33,16 +43,23 @@ final class SchemaFetch {
   /**
    * Fetches from the first endpoint that is available. Each gets an equal share of the timeout.
    *
-   * @throws IOException if no endpoint is available, which also affects other schemas
+   * @throws IOException if no endpoint responds, which also affects other schemas
    * @throws DecodingException if the registry cannot provide this schema
    */
   static SchemaSource fetch(List<RegistryEndpoint> endpoints, int id, Duration timeout)
       throws IOException, DecodingException {
+    Optional<String> badResponse = Optional.empty();
     for (int i = 0; ; i++) {
       try {
         return new SchemaFetch(endpoints.get(i), timeout.dividedBy(endpoints.size())).schema(id);
       } catch (IOException unavailable) {
+        if (unavailable instanceof BadResponse) {
+          badResponse = Optional.ofNullable(unavailable.getMessage());
+        }
         if (i == endpoints.size() - 1) {
+          if (badResponse.isPresent()) {
+            throw new DecodingException(badResponse.get());
+          }
           throw unavailable;
         }
       }
@@ -98,10 +115,10 @@ final class SchemaFetch {
           "the schema registry denied access (HTTP " + status + "); check the user and password");
     }
     if (status / 100 == 3) {
-      throw new IOException("the schema registry responded with a redirect; use its final URL");
+      throw new BadResponse("the schema registry responded with a redirect; use its final URL");
     }
     if (status != 200) {
-      throw new IOException("the schema registry responded with HTTP " + status);
+      throw new BadResponse("the schema registry responded with HTTP " + status);
     }
     totalBytes += response.body().length;
     if (response.body().length > RegistryEndpoint.MAX_RESPONSE_BYTES
@@ -111,17 +128,15 @@ final class SchemaFetch {
     return parse(response.body());
   }
 
-  private static JsonNode parse(byte[] body) throws IOException {
-    String invalid = "the response contains no schema; check the URL of the schema registry";
-    JsonNode schema;
+  private static JsonNode parse(byte[] body) throws BadResponse {
     try {
-      schema = JSON.readTree(body);
+      JsonNode schema = JSON.readTree(body);
+      if (schema.path("schema").isTextual()) {
+        return schema;
+      }
     } catch (IOException notJson) {
-      throw new IOException(invalid, notJson);
+      // Reported like JSON without a schema.
     }
-    if (!schema.path("schema").isTextual()) {
-      throw new IOException(invalid);
-    }
-    return schema;
+    throw new BadResponse("the response contains no schema; check the URL of the schema registry");
   }
 }

@@ -111,6 +111,10 @@ class ConfigurationPageTest {
         NetworkKeys.QUOTA_SAMPLE_SECONDS);
     // These two correspond to environment variables of Kafka's container images.
     Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
+    // Kafka's TLS settings again, with the prefix that Confluent's serializers use.
+    Settings.STARTUP.stream()
+        .filter(setting -> setting.key().startsWith("schema.registry.ssl."))
+        .forEach(exempt::add);
     assertThat(Settings.STARTUP)
         .filteredOn(setting -> !exempt.contains(setting))
         .hasSizeLessThanOrEqualTo(68);

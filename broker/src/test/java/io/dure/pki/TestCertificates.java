@@ -25,6 +25,12 @@ public final class TestCertificates {
   /** Returns a new key and its certificate chain, valid for 127.0.0.1 and localhost. */
   public static PrivateKeyEntry issue(PrivateKeyEntry ca, String subject, Duration lifetime)
       throws GeneralSecurityException {
+    return issue(ca, subject, lifetime, List.of("127.0.0.1", "localhost"));
+  }
+
+  public static PrivateKeyEntry issue(
+      PrivateKeyEntry ca, String subject, Duration lifetime, List<String> hosts)
+      throws GeneralSecurityException {
     KeyPair keys = Certificates.newKeys();
     Instant now = Instant.now();
     X509Certificate certificate =
@@ -33,7 +39,7 @@ public final class TestCertificates {
             (X509Certificate) ca.getCertificate(),
             keys.getPublic(),
             subject,
-            List.of("127.0.0.1", "localhost"),
+            hosts,
             now,
             now.plus(lifetime));
     return new PrivateKeyEntry(

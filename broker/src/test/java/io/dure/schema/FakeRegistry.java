@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /** A schema registry on the loopback interface that serves the schemas of the fixtures. */
 public final class FakeRegistry implements AutoCloseable {
@@ -28,6 +33,30 @@ public final class FakeRegistry implements AutoCloseable {
   private volatile String authorization = "";
 
   public FakeRegistry() throws IOException {
+    this(HttpServer.create());
+  }
+
+  /** Serves HTTPS, and requires a client certificate. */
+  public FakeRegistry(SSLContext tls) throws IOException {
+    this(https(tls));
+  }
+
+  private static HttpServer https(SSLContext tls) throws IOException {
+    HttpsServer server = HttpsServer.create();
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(tls) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            SSLParameters parameters = tls.getDefaultSSLParameters();
+            parameters.setNeedClientAuth(true);
+            connection.setSSLParameters(parameters);
+          }
+        });
+    return server;
+  }
+
+  private FakeRegistry(HttpServer server) throws IOException {
+    this.server = server;
     try (InputStream input = FakeRegistry.class.getResourceAsStream("/schema/fixtures.json")) {
       fixtures = new ObjectMapper().readTree(input);
     }
@@ -43,13 +72,15 @@ public final class FakeRegistry implements AutoCloseable {
                       ? "{\"schemaType\":\"PROTOBUF\",\"schema\":\"syntax = 'proto3';\"}"
                       : response.getValue().toString()));
     }
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    server.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
     server.createContext("/", this::handle);
     server.start();
   }
 
   public String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    return (server instanceof HttpsServer ? "https" : "http")
+        + "://127.0.0.1:"
+        + server.getAddress().getPort();
   }
 
   /** Returns a value that a real serializer wrote. */

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,8 @@ class RecordSchemaTest {
 
   RecordSchemaTest() throws IOException {
     registry = new FakeRegistry();
-    decoder = new RegistryDecoder(registry.url(), Optional.empty());
+    decoder =
+        new RegistryDecoder(RegistrySettings.of(Map.of(RegistrySettings.URL, registry.url())));
   }
 
   @AfterEach

@@ -3,6 +3,7 @@ package io.dure.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import io.dure.schema.SchemaDecoder.Decoded;
 import io.dure.schema.SchemaDecoder.Undecodable;
 import java.io.IOException;
@@ -98,7 +99,8 @@ class RegistryDecoderTest {
   void unfinishedResponseTimesOutOnceForAllSchemasAndHidesThePassword() {
     registry.handlers.put("/schemas/ids/100", exchange -> exchange.sendResponseHeaders(200, 10));
     String url = registry.url().replace("//", "//ann:secret@");
-    var impatient = new RegistryDecoder(url, Optional.empty(), Duration.ofMillis(200), () -> 0);
+    var impatient =
+        new RegistryDecoder(settings(url, Optional.empty()), Duration.ofMillis(200), () -> 0);
     String reason = "the schema registry at " + registry.url() + " did not respond in time";
 
     assertThat(impatient.decode(one(100))).isEqualTo(new Undecodable(100, reason));
@@ -113,6 +115,23 @@ class RegistryDecoderTest {
 
     assertThat(decoder(registry.url() + "/a, " + registry.url(), Optional.empty()).decode(one(100)))
         .isInstanceOf(Decoded.class);
+  }
+
+  @Test
+  void errorResponseAffectsOnlyItsSchema() {
+    registry.handlers.put("/schemas/ids/100", each -> FakeRegistry.respond(each, 500, "bug"));
+    registry.serve("/schemas/ids/101", "<html>");
+    registry.register(102, "AVRO", "\"int\"");
+    registry.handlers.put("/down/schemas/ids/100", HttpExchange::close);
+    registry.handlers.put("/down/schemas/ids/101", HttpExchange::close);
+    SchemaDecoder twoUrls =
+        decoder(registry.url() + "," + registry.url() + "/down", Optional.empty());
+
+    assertThat(twoUrls.decode(one(100)).toString()).contains("HTTP 500");
+    assertThat(twoUrls.decode(one(100)).toString()).contains("HTTP 500");
+    assertThat(twoUrls.decode(one(101)).toString()).contains("contains no schema");
+    assertThat(twoUrls.decode(one(102))).isInstanceOf(Decoded.class);
+    assertThat(registry.requests).containsOnlyOnce("/schemas/ids/100");
   }
 
   @Test
@@ -145,7 +164,11 @@ class RegistryDecoderTest {
   }
 
   private SchemaDecoder decoder(String urls, Optional<String> userInfo) {
-    return new RegistryDecoder(urls, userInfo, TIMEOUT, () -> nowNs);
+    return new RegistryDecoder(settings(urls, userInfo), TIMEOUT, () -> nowNs);
+  }
+
+  private static RegistrySettings settings(String urls, Optional<String> userInfo) {
+    return new RegistrySettings(urls, userInfo, Optional.empty(), List.of());
   }
 
   /** Returns the Avro integer 1 with the given schema ID. */

@@ -1,23 +1,24 @@
 package io.dure.cli.client;
 
+import io.dure.client.ClientTls;
 import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
 import io.dure.config.file.SettingValues;
 import io.dure.config.file.SettingsFile;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.common.security.JaasContext;
 
 /**
- * Reads a client's configuration file, and checks the settings whose errors a Kafka client reports
- * only as a timeout or without naming the setting.
+ * Reads the client files of all commands, and checks the settings whose errors a Kafka client
+ * reports only as a timeout or without naming the setting. No message contains a value, because a
+ * misplaced backslash can make a password part of any value.
  */
 public final class ClientSettings {
   private static final String PROTOCOL = "security.protocol";
   private static final String MECHANISM = "sasl.mechanism";
-  private static final String JAAS = "sasl.jaas.config";
+  private static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
+  private static final String JAAS = JaasEntry.KEY;
 
   private static final List<String> PROTOCOLS =
       List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
@@ -30,10 +31,11 @@ public final class ClientSettings {
 
   private ClientSettings() {}
 
-  /** Returns the settings of the file, with config providers applied. */
+  /** Returns the settings of the file, with config providers applied, as Kafka requires them. */
   public static Map<String, String> read(String file, Map<String, String> variables)
       throws ConfigException {
-    Map<String, String> settings = SettingValues.resolve(SettingsFile.read(file), variables);
+    Map<String, String> settings =
+        ClientTls.normalize(SettingValues.resolve(SettingsFile.read(file), variables));
     String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT");
     requireOneOf(PROTOCOL, protocol, PROTOCOLS);
     if (protocol.startsWith("SASL_")) {
@@ -45,23 +47,26 @@ public final class ClientSettings {
   private static void requireOneOf(String key, String value, List<String> allowed)
       throws ConfigException {
     if (!allowed.contains(value)) {
-      throw new ConfigException(
-          "%s=%s is invalid; use exactly one of %s"
-              .formatted(key, value, String.join(", ", allowed)));
+      throw new ConfigException(key + " must be one of " + String.join(", ", allowed));
     }
   }
 
   private static void checkLogin(String protocol, Map<String, String> settings)
       throws ConfigException {
+    String mechanism = settings.getOrDefault(MECHANISM, "").toUpperCase(Locale.ROOT);
     String jaas = settings.getOrDefault(JAAS, "");
     if (!jaas.isEmpty()) {
-      checkJaas(jaas);
+      settings.put(JAAS, parseJaas(jaas).text());
     } else if (settings.containsKey(JAAS) || System.getProperty(JaasEntry.FILE_PROPERTY) == null) {
-      throw new ConfigException(
-          "%s=%s requires %s, such as: %s".formatted(PROTOCOL, protocol, JAAS, JAAS_FORM));
+      if (!mechanism.equals("OAUTHBEARER") || !settings.containsKey(TOKEN_URL)) {
+        throw new ConfigException(
+            "%s=%s requires %s, such as: %s".formatted(PROTOCOL, protocol, JAAS, JAAS_FORM));
+      }
+      settings.put(JAAS, new JaasEntry(JaasEntry.moduleOf(mechanism), Map.of()).text());
     }
     if (settings.containsKey(MECHANISM)) {
-      requireOneOf(MECHANISM, settings.get(MECHANISM), MECHANISMS);
+      requireOneOf(MECHANISM, mechanism, MECHANISMS);
+      settings.put(MECHANISM, mechanism);
     } else if (!jaas.isEmpty() && !jaas.contains("Krb5")) {
       throw new ConfigException(
           "%s is missing, and its default is Kerberos; set it to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
@@ -69,12 +74,8 @@ public final class ClientSettings {
     }
   }
 
-  /**
-   * Validates a JAAS configuration. The parser's message is not shown because it can contain part
-   * of the password.
-   */
-  private static void checkJaas(String jaas) throws ConfigException {
-    String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"", "");
+  private static JaasEntry parseJaas(String jaas) throws ConfigException {
+    String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'", "");
     for (int i = 0; i < outsideQuotes.length(); i++) {
       char each = outsideQuotes.charAt(i);
       if (each > 0x7f && !Character.isLetterOrDigit(each)) {
@@ -83,13 +84,12 @@ public final class ClientSettings {
                 .formatted(JAAS, (int) each));
       }
     }
-    try {
-      JaasContext.loadClientContext(Map.of(JAAS, new Password(jaas)));
-    } catch (KafkaException | IllegalArgumentException e) {
-      throw new ConfigException(
-          ("%s cannot be parsed; it must contain one login module with quoted values and a"
-                  + " final semicolon, such as: %s")
-              .formatted(JAAS, JAAS_FORM));
-    }
+    return JaasEntry.parse(jaas)
+        .orElseThrow(() ->
+            new ConfigException(
+                ("%s cannot be parsed; it must contain one login module with quoted values and a"
+                        + " final semicolon, and a continued line must end with a backslash. For"
+                        + " example: %s")
+                    .formatted(JAAS, JAAS_FORM)));
   }
 }

@@ -1,40 +1,30 @@
 package io.dure.cli.client;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.client.ClientTls;
+import io.dure.client.KafkaExchange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
  * Opens broker connections for raw requests, using the same TLS and SASL settings as the command's
  * Kafka clients.
  */
 public final class ClientSockets {
-  private static final int CONNECT_MS = 1_500;
+  private final Optional<ClientTls> tls;
+  private final Optional<LoginModules> login;
 
-  private final Optional<SSLSocketFactory> tls;
-  private final String identification;
-
-  private final Optional<SaslLogin> login;
-
-  private ClientSockets(
-      Optional<SSLSocketFactory> tls, String identification, Optional<SaslLogin> login) {
+  private ClientSockets(Optional<ClientTls> tls, Optional<LoginModules> login) {
     this.tls = tls;
-    this.identification = identification;
     this.login = login;
   }
 
@@ -42,43 +32,23 @@ public final class ClientSockets {
    * @param client the Kafka client settings, as strings
    */
   public static ClientSockets of(Map<String, String> client) {
-    if (!client.getOrDefault("security.protocol", "PLAINTEXT").strip().endsWith("SSL")) {
-      return new ClientSockets(Optional.empty(), "", SaslLogin.of(client));
-    }
-    return withCertificates(
-        client,
-        "--command-config",
-        (factory, ssl) ->
-            new ClientSockets(
-                Optional.of(factory.sslContext().getSocketFactory()),
-                String.valueOf(ssl.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG)),
-                SaslLogin.of(client)));
+    boolean isTls = client.getOrDefault("security.protocol", "").strip().endsWith("SSL");
+    return new ClientSockets(
+        isTls ? Optional.of(loadTls(client, "--command-config")) : Optional.empty(),
+        LoginModules.of(client));
   }
 
   /**
-   * Applies a function to Kafka's SSL engine factory, which loads the key and trust stores, and to
-   * the parsed settings.
-   *
    * @param origin the option that specified the settings, for error messages
    */
-  static <T> T withCertificates(
-      Map<String, String> client,
-      String origin,
-      BiFunction<DefaultSslEngineFactory, Map<String, Object>, T> use) {
-    var keys = new ConfigDef();
-    SslConfigs.addClientSslSupport(keys);
-    try (var factory = new DefaultSslEngineFactory()) {
-      Map<String, Object> ssl = new HashMap<>(keys.parse(client));
-      ssl.put("ssl.client.auth", "none"); // a server-side setting that the factory requires
-      factory.configure(ssl);
-      return use.apply(factory, ssl);
+  static ClientTls loadTls(Map<String, String> client, String origin) {
+    try {
+      return ClientTls.load(client);
     } catch (KafkaException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new CommandException(
-          "cannot load the certificates specified in "
-              + origin
-              + ": "
-              + FailureText.message(cause));
+          "cannot load the certificates specified in %s: %s"
+              .formatted(origin, FailureText.message(cause)));
     }
   }
 
@@ -90,25 +60,18 @@ public final class ClientSockets {
     return login.isPresent();
   }
 
-  /**
-   * Authenticates a connection if SASL is configured. Before authentication, brokers report only
-   * API versions.
-   */
-  void authenticate(Socket socket) throws IOException {
-    if (login.isPresent()) {
-      login.get().perform(socket);
-    }
-  }
-
-  /** Connects without TLS, regardless of the settings. */
-  static Socket connectPlain(InetSocketAddress target, int timeoutMs) throws IOException {
-    var socket = new Socket();
+  /** Connects, performs the TLS handshake, and authenticates, as far as the settings require. */
+  public KafkaExchange open(InetSocketAddress target, int timeoutMs, String clientId)
+      throws IOException {
+    Socket plain = KafkaExchange.connect(target, timeoutMs);
     try {
-      socket.connect(target, CONNECT_MS);
-      socket.setSoTimeout(timeoutMs);
-      return socket;
-    } catch (IOException e) {
-      socket.close();
+      var connection = new KafkaExchange(secure(plain, target), clientId);
+      if (login.isPresent()) {
+        login.get().authenticate(connection);
+      }
+      return connection;
+    } catch (IOException | RuntimeException e) {
+      plain.close();
       throw e;
     }
   }
@@ -139,9 +102,14 @@ public final class ClientSockets {
       return plain;
     }
     var socket =
-        (SSLSocket) tls.get().createSocket(plain, target.getHostString(), target.getPort(), true);
+        (SSLSocket)
+            tls.get()
+                .factory()
+                .sslContext()
+                .getSocketFactory()
+                .createSocket(plain, target.getHostString(), target.getPort(), true);
     SSLParameters parameters = socket.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm(identification);
+    parameters.setEndpointIdentificationAlgorithm(tls.get().identification());
     socket.setSSLParameters(parameters);
     socket.startHandshake();
     return socket;

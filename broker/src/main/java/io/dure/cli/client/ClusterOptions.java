@@ -4,6 +4,7 @@ import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Milliseconds;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
 import io.dure.text.Json;
 import io.dure.text.ShellWord;
@@ -12,12 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.config.SaslConfigs;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -35,9 +33,6 @@ public final class ClusterOptions {
 
   /** Clients require their overall timeout to cover a request and the producer's linger time. */
   private static final int LINGER_MARGIN_MS = 100;
-
-  private static final Pattern LOGIN_NAME =
-      Pattern.compile("\\busername\\s*=\\s*(?:([\"'])((?:\\\\.|.)*?)\\1|([^\\s;]+))");
 
   public enum Format {
     TEXT,
@@ -164,12 +159,9 @@ public final class ClusterOptions {
 
   /** Returns the user that the command authenticates as, or empty if it does not use a password. */
   public Optional<String> loginName() {
-    Matcher name = LOGIN_NAME.matcher(connection().getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""));
-    if (!name.find()) {
-      return Optional.empty();
-    }
-    boolean isQuoted = name.group(1) != null;
-    return Optional.of(isQuoted ? name.group(2).replaceAll("\\\\(.)", "$1") : name.group(3));
+    return Optional.ofNullable(connection().get(JaasEntry.KEY))
+        .flatMap(JaasEntry::parse)
+        .map(entry -> entry.options().get("username"));
   }
 
   private Map<String, String> read(Path file) {

@@ -115,7 +115,7 @@ public final class ConnectionProbe {
   private Result sendApiVersions(InetSocketAddress target, int timeoutMs) {
     Socket plain;
     try {
-      plain = ClientSockets.connectPlain(target, timeoutMs);
+      plain = KafkaExchange.connect(target, timeoutMs);
     } catch (IOException e) {
       return new Result.Rejected(String.valueOf(e.getMessage()));
     }
@@ -154,7 +154,7 @@ public final class ConnectionProbe {
    * respond to a Kafka request because it waits for a line terminator.
    */
   private static boolean isWeb(InetSocketAddress target) {
-    try (Socket socket = ClientSockets.connectPlain(target, RESPONSE_TIMEOUT_MS)) {
+    try (Socket socket = KafkaExchange.connect(target, RESPONSE_TIMEOUT_MS)) {
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
       return new String(socket.getInputStream().readNBytes(5), US_ASCII).equals("HTTP/");
     } catch (IOException noResponse) {
@@ -163,7 +163,7 @@ public final class ConnectionProbe {
   }
 
   private static boolean isTls(InetSocketAddress target) {
-    try (Socket socket = ClientSockets.connectPlain(target, RESPONSE_TIMEOUT_MS)) {
+    try (Socket socket = KafkaExchange.connect(target, RESPONSE_TIMEOUT_MS)) {
       socket.getOutputStream().write(TLS_HELLO);
       return socket.getInputStream().read() == TLS_ALERT;
     } catch (IOException noResponse) {

@@ -8,7 +8,6 @@ import io.dure.wire.AdminFrame;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +91,7 @@ public final class DureAdmin {
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
     InetSocketAddress target = ConnectionProbe.resolve(address);
     String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));
-    try (Socket plain = ClientSockets.connectPlain(target, METADATA_TIMEOUT_MS);
-        Socket socket = sockets.secure(plain, target)) {
-      sockets.authenticate(socket);
-      var exchange = new KafkaExchange(socket, clientId);
+    try (KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId)) {
       // The Metadata request detects a frozen broker early and returns the brokers to fall back on.
       Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
       addresses =
@@ -103,7 +99,7 @@ public final class DureAdmin {
               .flatMap(it -> it)
               .distinct()
               .toList();
-      socket.setSoTimeout(Math.max(1, waitMs));
+      exchange.socket().setSoTimeout(Math.max(1, waitMs));
       if (withoutAdminApi.contains(address)) {
         throw new UnsupportedVersionException(
             ("The broker at %s does not support Dure's admin API: it runs Apache Kafka, or a release"

@@ -1,17 +1,15 @@
 package io.dure.cli.client;
 
 import io.dure.cli.client.ConnectionProbe.Result;
+import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.stream.Collectors;
 
 /**
  * Locates the admin client file that {@code dure start --secure} or {@code dure up --secure}
@@ -66,14 +64,11 @@ public final class LocalClientFile {
   }
 
   private static Map<String, String> settings(Path file) {
-    var settings = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      settings.load(in);
-    } catch (IOException | IllegalArgumentException e) {
+    try {
+      return ClientSettings.read(file.toString(), System.getenv());
+    } catch (ConfigException e) {
       return Map.of();
     }
-    return settings.stringPropertyNames().stream()
-        .collect(Collectors.toMap(key -> key, settings::getProperty));
   }
 
   private static List<String> addresses(Path file) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** Converts a client's key store and trust store of any type to settings in PEM format. */
 public final class PemStores {
@@ -29,25 +29,24 @@ public final class PemStores {
    * @param origin the option that specified the settings, for error messages
    */
   public static Map<String, String> inline(Map<String, String> client, String origin) {
-    return ClientSockets.withCertificates(
-        client,
-        origin,
-        (factory, ssl) -> {
-          Map<String, String> settings = new TreeMap<>();
-          try {
-            if (factory.truststore() != null) {
-              addTrustStore(factory.truststore(), origin, settings);
-            }
-            if (factory.keystore() != null) {
-              addKeyStore(factory.keystore(), keyPassword(ssl), origin, settings);
-            }
-          } catch (GeneralSecurityException e) {
-            throw new CommandException(
-                "cannot read the certificates specified in %s: %s"
-                    .formatted(origin, e.getMessage()));
-          }
-          return settings;
-        });
+    DefaultSslEngineFactory stores = ClientSockets.loadTls(client, origin).factory();
+    Map<String, String> settings = new TreeMap<>();
+    try {
+      if (stores.truststore() != null) {
+        addTrustStore(stores.truststore(), origin, settings);
+      }
+      if (stores.keystore() != null) {
+        String password =
+            client.getOrDefault(
+                SslConfigs.SSL_KEY_PASSWORD_CONFIG,
+                client.getOrDefault(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG, ""));
+        addKeyStore(stores.keystore(), password, origin, settings);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new CommandException(
+          "cannot read the certificates specified in %s: %s".formatted(origin, e.getMessage()));
+    }
+    return settings;
   }
 
   /** Java trusts the certificates of key entries as well as those of certificate entries. */
@@ -86,16 +85,6 @@ public final class PemStores {
     settings.put(
         SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG,
         certificates(List.of(store.getCertificateChain(aliases.getFirst()))));
-  }
-
-  private static String keyPassword(Map<String, Object> ssl) {
-    for (String key :
-        List.of(SslConfigs.SSL_KEY_PASSWORD_CONFIG, SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG)) {
-      if (ssl.get(key) instanceof Password password) {
-        return password.value();
-      }
-    }
-    return "";
   }
 
   static String certificates(List<Certificate> certificates) throws GeneralSecurityException {

@@ -4,7 +4,6 @@ import io.dure.client.KafkaExchange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
@@ -24,19 +23,29 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
   /** Fetches metadata, without topics, from the broker at the given address. */
   public static RawMetadata from(InetSocketAddress address, ClientSockets sockets)
       throws IOException {
-    try (Socket plain = ClientSockets.connectPlain(address, RESPONSE_TIMEOUT_MS);
-        Socket socket = sockets.secure(plain, address)) {
-      sockets.authenticate(socket);
-      KafkaExchange.Metadata metadata = new KafkaExchange(socket, "").metadata();
+    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+      KafkaExchange.Metadata metadata = connection.metadata();
       return new RawMetadata(
           metadata.clusterId(),
           metadata.brokers().stream().map(it -> new Member(it.id(), address(it))).toList(),
           metadata.controller());
     } catch (EOFException e) {
-      if (!sockets.usesSasl() && !SaslLogin.mechanisms(address, sockets).isEmpty()) {
+      if (!sockets.usesSasl() && !saslMechanisms(address, sockets).isEmpty()) {
         throw new AuthenticationRequiredException();
       }
       throw e;
+    }
+  }
+
+  /**
+   * Returns the mechanisms enabled on a listener, or an empty list if it does not use SASL.
+   *
+   * @param sockets must not use SASL
+   */
+  public static List<String> saslMechanisms(InetSocketAddress address, ClientSockets sockets)
+      throws IOException {
+    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+      return connection.saslMechanisms();
     }
   }
 

@@ -20,10 +20,8 @@ public final class TrustedCertificates {
    *     store
    */
   public static Optional<String> pem(Map<String, String> client) {
-    return ClientSockets.withCertificates(
-        client,
-        "--command-config",
-        (factory, _) -> Optional.ofNullable(factory.truststore()).map(store -> pem(store)));
+    KeyStore store = ClientSockets.loadTls(client, "--command-config").factory().truststore();
+    return Optional.ofNullable(store).map(TrustedCertificates::pem);
   }
 
   private static String pem(KeyStore store) {

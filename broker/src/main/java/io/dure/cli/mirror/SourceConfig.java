@@ -1,21 +1,22 @@
 package io.dure.cli.mirror;
 
+import io.dure.cli.client.ClientSettings;
 import io.dure.cli.client.PemStores;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
+import io.dure.client.ClientTls;
+import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
-import io.dure.config.file.SettingValues;
-import io.dure.config.file.SettingsFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,9 +35,9 @@ record SourceConfig(
 
   private static final String BOOTSTRAP = "bootstrap.servers";
   private static final String MECHANISM = "sasl.mechanism";
-  private static final String JAAS = "sasl.jaas.config";
-  private static final List<String> PROTOCOLS =
-      List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+  private static final String JAAS = JaasEntry.KEY;
+  private static final String JAAS_OPTIONS =
+      "username|password|tokenauth|clientId|clientSecret|scope|extension_.*";
   private static final String OAUTH_SECRET = "sasl.oauthbearer.client.credentials.client.secret";
 
   private static final Set<String> OAUTH_OPTIONS =
@@ -60,19 +61,6 @@ record SourceConfig(
           "ssl.enabled.protocols",
           "ssl.cipher.suites");
 
-  private static final Set<String> STORES =
-      Set.of(
-          "ssl.truststore.type",
-          "ssl.truststore.location",
-          "ssl.truststore.password",
-          "ssl.truststore.certificates",
-          "ssl.keystore.type",
-          "ssl.keystore.location",
-          "ssl.keystore.password",
-          "ssl.keystore.key",
-          "ssl.keystore.certificate.chain",
-          "ssl.key.password");
-
   private static final List<String> SASL_CLASSES =
       List.of(
           "sasl.login.class",
@@ -88,11 +76,12 @@ record SourceConfig(
   /**
    * Other keys are not shown, because a line that lacks its backslash turns a secret into a key.
    */
-  private static final Pattern SETTING_NAME = Pattern.compile("acks|retries|[a-z]+(\\.[a-z0-9]+)+");
+  private static final Pattern SETTING_NAME =
+      Pattern.compile("acks|retries|[a-z]+(\\.[a-z0-9]+)+( in " + JAAS + ")?");
 
   static SourceConfig read(Path file, Map<String, String> variables) {
     try {
-      return of(SettingValues.resolve(SettingsFile.read(file.toString()), variables));
+      return of(ClientSettings.read(file.toString(), variables));
     } catch (ConfigException e) {
       throw new CommandException(
           "cannot use --source-config %s: %s".formatted(file, e.getMessage()));
@@ -105,26 +94,17 @@ record SourceConfig(
     Optional<String> bootstrap =
         Optional.ofNullable(rest.remove(BOOTSTRAP)).filter(it -> !it.isEmpty());
     String protocol = Objects.requireNonNullElse(rest.remove(PROTOCOL), "PLAINTEXT");
-    if (!PROTOCOLS.contains(protocol)) {
-      throw new ConfigException(PROTOCOL + " must be one of " + String.join(", ", PROTOCOLS));
-    }
     settings.put(PROTOCOL, protocol);
     if (protocol.startsWith("SASL_")) {
       rest.values().removeIf(OAUTH_CLASS.asMatchPredicate());
-      checkLogin(rest);
-      if (rest.getOrDefault(MECHANISM, "").equals("OAUTHBEARER")) {
-        settings.putAll(take(rest, OAUTH_OPTIONS));
-      }
-      settings.putAll(take(rest, Set.of(MECHANISM, JAAS)));
+      takeLogin(rest, settings);
     }
     if (protocol.endsWith("SSL")) {
       rejectClasses(file, TLS_CLASSES);
-      settings.putAll(take(rest, TLS_OPTIONS));
-      Map<String, String> stores = take(rest, STORES);
-      stores.values().removeIf(String::isEmpty);
-      stores.replaceAll(
-          (key, value) -> key.endsWith(".type") ? value.toUpperCase(Locale.ROOT) : value);
-      settings.putAll(PemStores.inline(stores, "--source-config"));
+      settings.putAll(take(rest, TLS_OPTIONS::contains));
+      settings.putAll(
+          PemStores.inline(
+              take(rest, key -> key.matches(ClientTls.STORE_KEYS)), "--source-config"));
     }
     if (settings.values().stream().mapToInt(String::length).sum() > MAX_BYTES) {
       throw new ConfigException(
@@ -135,26 +115,37 @@ record SourceConfig(
     return new SourceConfig(bootstrap, settings, List.copyOf(rest.keySet()));
   }
 
-  private static Map<String, String> take(Map<String, String> from, Set<String> keys) {
+  private static Map<String, String> take(Map<String, String> from, Predicate<String> keys) {
     Map<String, String> taken = new TreeMap<>(from);
-    taken.keySet().retainAll(keys);
-    from.keySet().removeAll(keys);
+    taken.keySet().removeIf(keys.negate());
+    from.keySet().removeIf(keys);
     return taken;
   }
 
   /** Rejects what the brokers would not see or could not explain. They validate the rest. */
-  private static void checkLogin(Map<String, String> file) throws ConfigException {
-    String jaas = file.getOrDefault(JAAS, "");
-    if (file.getOrDefault(MECHANISM, "").equals("GSSAPI")
-        || jaas.startsWith("com.sun.security.auth.module.Krb5")) {
+  private static void takeLogin(Map<String, String> file, Map<String, String> settings)
+      throws ConfigException {
+    String mechanism = file.getOrDefault(MECHANISM, "GSSAPI");
+    if (mechanism.equals("GSSAPI")) {
       throw new ConfigException(
           "mirrors do not support Kerberos; use a listener of the source with PLAIN, SCRAM, OAUTHBEARER or client certificates");
     }
     rejectClasses(file, SASL_CLASSES);
-    if (!jaas.isEmpty() && !jaas.endsWith(";")) {
-      throw new ConfigException(
-          JAAS
-              + " must end with a semicolon, and a line that is continued must end with a backslash");
+    settings.putAll(take(file, MECHANISM::equals));
+    if (mechanism.equals("OAUTHBEARER")) {
+      settings.putAll(take(file, OAUTH_OPTIONS::contains));
+    }
+    Optional<JaasEntry> entry = Optional.ofNullable(file.remove(JAAS)).flatMap(JaasEntry::parse);
+    if (entry.isPresent()) {
+      // Brokers of release e10bb8d3 accept only the mechanism's module and the options it uses.
+      var options = new TreeMap<>(entry.get().options());
+      String module =
+          entry.get().isFor(mechanism) ? JaasEntry.moduleOf(mechanism) : entry.get().module();
+      settings.put(
+          JAAS, new JaasEntry(module, take(options, key -> key.matches(JAAS_OPTIONS))).text());
+      // Kafka's client would use these for the OAuth token endpoint.
+      take(options, key -> key.startsWith("ssl."))
+          .forEach((key, value) -> file.put(key + " in " + JAAS, value));
     }
   }
 

@@ -1,9 +1,12 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.schema.RegistryDecoder;
+import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import io.dure.text.RecordFilter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,9 +14,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code dure consume} that decode and filter records. */
 final class ConsumeFilterOptions {
-  private static final String REGISTRY_URL = "schema.registry.url";
-  private static final String USER_INFO = "basic.auth.user.info";
-
   @Option(names = "--key", paramLabel = "KEY", description = "Print only records with this key.")
   Optional<String> key = Optional.empty();
 
@@ -57,18 +57,22 @@ final class ConsumeFilterOptions {
   }
 
   SchemaDecoder decoder(Map<String, String> clientSettings) {
-    Optional<String> configured =
-        Optional.ofNullable(clientSettings.get(REGISTRY_URL)).filter(url -> !url.isBlank());
-    Optional<String> urls = registry.or(() -> configured);
-    if (raw || urls.isEmpty()) {
+    String configured = clientSettings.getOrDefault(RegistrySettings.URL, "");
+    if (raw || (registry.isEmpty() && configured.isBlank())) {
       return SchemaDecoder.NONE;
     }
-    // The password of the configured registry must not be sent to another one.
-    Optional<String> userInfo =
-        Optional.ofNullable(clientSettings.get(USER_INFO))
-            .filter(_ -> configured.isEmpty() || configured.equals(urls));
+    var given = new HashMap<>(clientSettings);
+    if (!configured.isBlank() && !registry.orElse(configured).equals(configured)) {
+      // The credentials for the configured registry must not be sent to another one.
+      given
+          .keySet()
+          .removeIf(name -> !name.startsWith(RegistrySettings.PREFIX + "ssl.truststore."));
+    }
+    given.put(RegistrySettings.URL, registry.orElse(configured));
     try {
-      return new RegistryDecoder(urls.get(), userInfo);
+      RegistrySettings settings = RegistrySettings.of(given);
+      settings.warning().ifPresent(text -> TerminalOutput.standardError().line("warning: " + text));
+      return new RegistryDecoder(settings);
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
     }

@@ -5,7 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.cli.client.ClientSockets;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
-import io.dure.cli.client.SaslLogin;
+import io.dure.cli.client.RawMetadata;
 import io.dure.cli.client.TrustedCertificates;
 import io.dure.cli.terminal.CommandException;
 import io.dure.pki.ClientLogin;
@@ -118,7 +118,7 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
     ClientSockets sockets = ClientSockets.of(settings);
     for (String address : bootstrap.split(",")) {
       try {
-        return Optional.of(SaslLogin.mechanisms(ConnectionProbe.resolve(address), sockets));
+        return Optional.of(RawMetadata.saslMechanisms(ConnectionProbe.resolve(address), sockets));
       } catch (IOException e) {
         // Try the next address.
       }

@@ -1,14 +1,13 @@
 package io.dure.mirror.link;
 
+import io.dure.client.SaslLogin;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -64,8 +63,13 @@ final class Handshake {
   Optional<SourceLink.Call> onResponse(ApiMessage body, long nowMs) throws LinkFailure {
     return switch (body) {
       case ApiVersionsResponseData response -> Optional.of(onVersions(response));
-      case SaslHandshakeResponseData response -> Optional.of(onMechanisms(response));
-      case SaslAuthenticateResponseData response -> Optional.of(onChallenge(response, nowMs));
+      case SaslHandshakeResponseData _ -> Optional.of(authenticate(body));
+      case SaslAuthenticateResponseData response -> {
+        if (response.sessionLifetimeMs() > 0) {
+          renewAtMs = nowMs + Math.min(response.sessionLifetimeMs(), Integer.MAX_VALUE) * 4 / 5;
+        }
+        yield Optional.of(authenticate(body));
+      }
       case MetadataResponseData response -> {
         verify(response);
         stage = ConnectionStage.READY;
@@ -88,45 +92,31 @@ final class Handshake {
       return identify();
     }
     stage = ConnectionStage.LOGIN;
-    return call(
-        ApiKeys.SASL_HANDSHAKE,
-        1,
-        1,
-        new SaslHandshakeRequestData().setMechanism(login.get().mechanism()));
+    return call(ApiKeys.SASL_HANDSHAKE, 1, 1, login.get().begin());
   }
 
-  private SourceLink.Call onMechanisms(SaslHandshakeResponseData response) throws LinkFailure {
-    if (response.errorCode() == WireError.UNSUPPORTED_SASL_MECHANISM.code()) {
+  @SuppressWarnings("UnusedException") // the source's message could quote the credentials
+  private SourceLink.Call authenticate(ApiMessage response) throws LinkFailure {
+    SaslLogin sasl = login.orElseThrow();
+    try {
+      return sasl.onResponse(response)
+          .map(request -> call(ApiKeys.SASL_AUTHENTICATE, 0, 2, request))
+          .orElseGet(this::identify);
+    } catch (SaslLogin.Failure e) {
       throw new LinkFailure(
-          "the source does not enable this SASL mechanism; set sasl.mechanism to one of %.200s"
-              .formatted(response.mechanisms()));
+          switch (e.reason()) {
+            case NO_SASL ->
+                "the listener does not use SASL; set security.protocol to SSL or PLAINTEXT";
+            case MECHANISM ->
+                "the source does not enable this SASL mechanism; set sasl.mechanism to one of "
+                    + e.getMessage();
+            case CREDENTIALS ->
+                sasl.mechanism().equals("OAUTHBEARER")
+                    ? "authentication failed: the source rejected the OAuth token; check its scope and audience"
+                    : "authentication failed: the source rejected the username or password";
+            case CHALLENGE -> "authentication failed: " + e.getMessage();
+          });
     }
-    if (response.errorCode() != WireError.NONE.code()) {
-      throw new LinkFailure(
-          "the listener does not use SASL; set security.protocol to SSL or PLAINTEXT");
-    }
-    return authenticate(login.orElseThrow().first());
-  }
-
-  private SourceLink.Call onChallenge(SaslAuthenticateResponseData response, long nowMs)
-      throws LinkFailure {
-    // The source's message is not shown, because it could quote the credentials.
-    if (response.errorCode() != WireError.NONE.code()) {
-      throw login.orElseThrow().rejected();
-    }
-    Optional<byte[]> next = login.orElseThrow().next(response.authBytes());
-    if (next.isPresent()) {
-      return authenticate(next.get());
-    }
-    if (response.sessionLifetimeMs() > 0) {
-      renewAtMs = nowMs + Math.min(response.sessionLifetimeMs(), Integer.MAX_VALUE) * 4 / 5;
-    }
-    return identify();
-  }
-
-  private static SourceLink.Call authenticate(byte[] token) {
-    return call(
-        ApiKeys.SASL_AUTHENTICATE, 0, 2, new SaslAuthenticateRequestData().setAuthBytes(token));
   }
 
   private SourceLink.Call identify() {

@@ -4,9 +4,6 @@ import java.util.Map;
 
 /** The SASL credentials for a mirror's source. Their text form omits all values. */
 public sealed interface SourceLogin {
-  /** Returns the name of the SASL mechanism. */
-  String mechanism();
-
   /**
    * The credentials for PLAIN or SCRAM.
    *
@@ -35,11 +32,6 @@ public sealed interface SourceLogin {
       boolean urlEncoded,
       Map<String, String> extensions)
       implements SourceLogin {
-    @Override
-    public String mechanism() {
-      return "OAUTHBEARER";
-    }
-
     @Override
     public String toString() {
       return "OAuth";

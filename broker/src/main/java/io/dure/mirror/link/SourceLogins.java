@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** Reads the SASL settings of a mirror's source. No message contains a value. */
 final class SourceLogins {
   private static final String MECHANISM = "sasl.mechanism";
-  private static final String JAAS = "sasl.jaas.config";
+  private static final String JAAS = JaasEntry.KEY;
   private static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
   private static final String CLIENT_ID = "sasl.oauthbearer.client.credentials.client.id";
   private static final String CLIENT_SECRET = "sasl.oauthbearer.client.credentials.client.secret";
@@ -21,13 +21,6 @@ final class SourceLogins {
   static final Set<String> KEYS =
       Set.of(MECHANISM, JAAS, TOKEN_URL, CLIENT_ID, CLIENT_SECRET, SCOPE, URL_ENCODE);
 
-  private static final String PACKAGE = "org.apache.kafka.common.security.";
-  private static final Map<String, String> MODULES =
-      Map.of(
-          "PLAIN", PACKAGE + "plain.PlainLoginModule",
-          "SCRAM-SHA-256", PACKAGE + "scram.ScramLoginModule",
-          "SCRAM-SHA-512", PACKAGE + "scram.ScramLoginModule",
-          "OAUTHBEARER", PACKAGE + "oauthbearer.OAuthBearerLoginModule");
   private static final String EXTENSION = "extension_";
   private static final Pattern URL = Pattern.compile("(?i)https?://[\\w.:\\[\\]-]++([/?][!-~]*+)?");
 
@@ -35,39 +28,26 @@ final class SourceLogins {
 
   /** Returns the reason for which {@link #read} must not be called, if there is one. */
   static Optional<String> rejection(Map<String, String> settings) {
-    String module = MODULES.get(mechanism(settings));
-    if (module == null) {
+    String mechanism = mechanism(settings);
+    if (!mechanism.matches("PLAIN|SCRAM-SHA-(256|512)|OAUTHBEARER")) {
       return Optional.of(
           MECHANISM + " must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER.");
     }
-    if (settings.containsKey(JAAS)
-        && jaas(settings).filter(it -> it.module().equals(module)).isEmpty()) {
-      return Optional.of(
-          ("%s must have the format %s required NAME=\"VALUE\" ...; with this login module,"
-                  + " double quotes around each value, and a trailing semicolon.")
-              .formatted(JAAS, module));
+    if (settings.containsKey(JAAS) && jaas(settings).filter(it -> it.isFor(mechanism)).isEmpty()) {
+      return Optional.of(JaasEntry.advice(JAAS, mechanism) + ".");
     }
-    Set<String> options = options(settings).keySet();
     return switch (read(settings)) {
-      case SourceLogin.Password login -> rejection(login, options);
-      case SourceLogin.OAuth login -> rejection(login, options);
+      case SourceLogin.Password login ->
+          login.user().isEmpty() || login.password().isEmpty()
+              ? Optional.of(JAAS + " must specify a username and a password.")
+              : Optional.empty();
+      case SourceLogin.OAuth login -> rejection(login);
     };
   }
 
-  private static Optional<String> rejection(SourceLogin.Password login, Set<String> options) {
-    if (!Set.of("username", "password", "tokenauth").containsAll(options)) {
-      return Optional.of(JAAS + " supports only the options username, password and tokenauth.");
-    }
-    return login.user().isEmpty() || login.password().isEmpty()
-        ? Optional.of(JAAS + " must specify a username and a password.")
-        : Optional.empty();
-  }
-
-  private static Optional<String> rejection(SourceLogin.OAuth login, Set<String> options) {
-    if (!options.stream()
-        .allMatch(it -> it.matches("clientId|clientSecret|scope|extension_[A-Za-z]+"))) {
-      return Optional.of(
-          JAAS + " supports only the options clientId, clientSecret, scope and extension_NAME.");
+  private static Optional<String> rejection(SourceLogin.OAuth login) {
+    if (!login.extensions().keySet().stream().allMatch(name -> name.matches("[A-Za-z]+"))) {
+      return Optional.of("The names of the extensions in " + JAAS + " must consist of letters.");
     }
     if (!login.extensions().values().stream().allMatch(PrintableText::isPrintable)) {
       return Optional.of("The extensions in " + JAAS + " must not contain control characters.");
@@ -81,7 +61,7 @@ final class SourceLogins {
   }
 
   static SourceLogin read(Map<String, String> settings) {
-    Map<String, String> options = options(settings);
+    Map<String, String> options = jaas(settings).map(JaasEntry::options).orElse(Map.of());
     if (!mechanism(settings).equals("OAUTHBEARER")) {
       return new SourceLogin.Password(
           mechanism(settings),
@@ -110,9 +90,5 @@ final class SourceLogins {
 
   private static Optional<JaasEntry> jaas(Map<String, String> settings) {
     return JaasEntry.parse(settings.getOrDefault(JAAS, ""));
-  }
-
-  private static Map<String, String> options(Map<String, String> settings) {
-    return jaas(settings).map(JaasEntry::options).orElse(Map.of());
   }
 }

@@ -1,15 +1,12 @@
 package io.dure.net.login;
 
+import io.dure.client.JaasEntry;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import javax.security.auth.login.AppConfigurationEntry;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.security.JaasContext;
 
 /** The options of a {@code sasl.jaas.config}. Only the JAAS syntax is used, not JAAS itself. */
 record Jaas(Map<String, String> options) {
@@ -18,14 +15,6 @@ record Jaas(Map<String, String> options) {
 
   /** The prefix of PLAIN user names. */
   private static final String USER = "user_";
-
-  private static final Map<Mechanism, String> MODULES =
-      Map.of(
-          Mechanism.PLAIN, "org.apache.kafka.common.security.plain.PlainLoginModule",
-          Mechanism.SCRAM_SHA_256, "org.apache.kafka.common.security.scram.ScramLoginModule",
-          Mechanism.SCRAM_SHA_512, "org.apache.kafka.common.security.scram.ScramLoginModule",
-          Mechanism.OAUTHBEARER,
-              "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule");
 
   /** An instance without options. */
   static final Jaas EMPTY = new Jaas(Map.of());
@@ -37,7 +26,7 @@ record Jaas(Map<String, String> options) {
   /** Returns the options as a JAAS configuration entry, as required by the library. */
   AppConfigurationEntry entry() {
     return new AppConfigurationEntry(
-        MODULES.getOrDefault(Mechanism.OAUTHBEARER, ""),
+        JaasEntry.moduleOf(Mechanism.OAUTHBEARER.saslName()),
         AppConfigurationEntry.LoginModuleControlFlag.REQUIRED,
         options);
   }
@@ -45,32 +34,19 @@ record Jaas(Map<String, String> options) {
   /**
    * @throws GeneralSecurityException with a message for the operator that contains no password
    */
-  @SuppressWarnings("UnusedException") // it may quote a password
   static Jaas read(Mechanism mechanism, String text) throws GeneralSecurityException {
     String key = mechanism.saslName().toLowerCase(Locale.ROOT) + ".sasl.jaas.config";
-    AppConfigurationEntry entry;
-    try {
-      entry =
-          JaasContext.loadServerContext(
-                  new ListenerName("login"), mechanism.saslName(), Map.of(key, new Password(text)))
-              .configurationEntries()
-              .getFirst();
-    } catch (KafkaException | IllegalArgumentException e) {
-      // Do not propagate the parser's message or exception, because they quote parts of the text.
-      throw new GeneralSecurityException(
-          ("%s is invalid; use the format %s required NAME=\"VALUE\" …; with one login module,"
-                  + " double quotes around each value, and a trailing semicolon")
-              .formatted(key, MODULES.getOrDefault(mechanism, "")));
-    }
-    String module = MODULES.getOrDefault(mechanism, "");
-    if (!entry.getLoginModuleName().equals(module)) {
+    JaasEntry entry =
+        JaasEntry.parse(text)
+            .orElseThrow(
+                () -> new GeneralSecurityException(JaasEntry.advice(key, mechanism.saslName())));
+    String module = JaasEntry.moduleOf(mechanism.saslName());
+    if (!entry.module().equals(module)) {
       throw new GeneralSecurityException(
           "%s specifies %s, but custom login modules are not supported; use %s required …;"
-              .formatted(key, sanitize(entry.getLoginModuleName()), module));
+              .formatted(key, sanitize(entry.module()), module));
     }
-    var options = new HashMap<String, String>();
-    entry.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
-    return new Jaas(options);
+    return new Jaas(entry.options());
   }
 
   /**

@@ -1,13 +1,12 @@
 package io.dure.server.bootstrap;
 
 import io.dure.base.Endpoint;
+import io.dure.client.KafkaExchange;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.login.OutgoingLogin;
 import io.dure.net.peer.PeerRejections;
 import io.dure.net.tls.Tls;
 import io.dure.wire.PeerHello;
-import io.dure.wire.RequestFrame;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,8 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerSocket implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerSocket.class);
-  private static final int CONNECT_TIMEOUT_MS = 1_500;
   private static final int RESPONSE_TIMEOUT_MS = 3_000;
-  private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
   /** Thrown if the other node is running but either side rejects the other's credentials. */
   static final class Rejected extends IOException {
@@ -40,7 +35,7 @@ final class PeerSocket implements AutoCloseable {
     }
   }
 
-  private Socket socket = new Socket();
+  private Socket socket;
 
   /** Whether the remote end has sent data, which rules out a proxy in front of a stopped node. */
   private boolean hasReceived;
@@ -48,13 +43,14 @@ final class PeerSocket implements AutoCloseable {
   private final Endpoint address;
   private final long openedNs = System.nanoTime();
 
-  private PeerSocket(Endpoint address) {
+  private PeerSocket(Endpoint address) throws IOException {
     this.address = address;
+    this.socket = open(address, RESPONSE_TIMEOUT_MS);
   }
 
   /** Connects and performs the TLS handshake and authentication that {@code security} requires. */
   static PeerSocket connect(Endpoint to, BrokerSecurity security) throws IOException {
-    PeerSocket connection = open(to);
+    var connection = new PeerSocket(to);
     Optional<Tls> tls = security.tls();
     try {
       if (tls.isPresent()) {
@@ -64,7 +60,7 @@ final class PeerSocket implements AutoCloseable {
     } catch (IOException e) {
       connection.close();
       if (tls.filter(Tls::allowsPlaintext).isPresent()) {
-        return open(to);
+        return new PeerSocket(to);
       }
       throw connection.classifyClose(classifyTlsError(e));
     }
@@ -79,16 +75,8 @@ final class PeerSocket implements AutoCloseable {
     }
   }
 
-  private static PeerSocket open(Endpoint to) throws IOException {
-    var connection = new PeerSocket(to);
-    try {
-      connection.socket.connect(new InetSocketAddress(to.host(), to.port()), CONNECT_TIMEOUT_MS);
-      connection.socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
-      return connection;
-    } catch (IOException e) {
-      connection.close();
-      throw e;
-    }
+  private static Socket open(Endpoint to, int timeoutMs) throws IOException {
+    return KafkaExchange.connect(new InetSocketAddress(to.host(), to.port()), timeoutMs);
   }
 
   private static IOException classifyTlsError(IOException e) {
@@ -112,23 +100,15 @@ final class PeerSocket implements AutoCloseable {
    * the request during startup; a proxy in front of a stopped server closes the connection.
    */
   static boolean isServerRunning(Endpoint address) {
-    ByteBuffer body =
-        RequestFrame.encode(ApiKeys.API_VERSIONS, (short) 0, 0, "", new ApiVersionsRequestData());
-    ByteBuffer frame =
-        ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body);
-    try (PeerSocket connection = open(address)) {
-      return connection.keepsOpen(frame.flip());
+    try (var server = new KafkaExchange(open(address, 2 * PeerRejections.IMMEDIATE_CLOSE_MS), "")) {
+      try {
+        server.apiVersions();
+      } catch (SocketTimeoutException e) {
+        // The server is holding the request.
+      }
+      return true;
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  private boolean keepsOpen(ByteBuffer request) throws IOException {
-    socket.setSoTimeout(2 * PeerRejections.IMMEDIATE_CLOSE_MS);
-    try {
-      return exchange(request).hasRemaining();
-    } catch (SocketTimeoutException e) {
-      return true;
     }
   }
 
@@ -169,18 +149,7 @@ final class PeerSocket implements AutoCloseable {
   /** Sends a frame, length included, and returns the response without its length. */
   ByteBuffer exchange(ByteBuffer frame) throws IOException {
     try {
-      var request = new byte[frame.remaining()];
-      frame.get(request);
-      socket.getOutputStream().write(request);
-      socket.getOutputStream().flush();
-      var in = new DataInputStream(socket.getInputStream());
-      int bytes = in.readInt();
-      if (bytes < 0 || bytes > MAX_RESPONSE_BYTES) {
-        throw new IOException("invalid response size of " + bytes + " bytes");
-      }
-      var body = new byte[bytes];
-      in.readFully(body);
-      return ByteBuffer.wrap(body);
+      return new KafkaExchange(socket, "").exchange(frame);
     } catch (SSLException e) {
       throw classifyTlsError(e);
     }

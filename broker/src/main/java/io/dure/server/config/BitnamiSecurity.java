@@ -1,5 +1,6 @@
 package io.dure.server.config;
 
+import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SaslKeys;
@@ -36,7 +37,6 @@ final class BitnamiSecurity {
 
   private static final String MECHANISMS = SaslKeys.ENABLED_MECHANISMS.key();
   private static final String JAAS_FILE = "kafka_jaas.conf";
-  private static final String MODULES = "org.apache.kafka.common.security.";
 
   private final ImageVariables image;
 
@@ -161,9 +161,9 @@ final class BitnamiSecurity {
       if (mechanism.equals("plain")) {
         clients.forEach((user, password) -> options.put("user_" + user, password));
         own.forEach((user, password) -> options.put("user_" + user, password));
-        settings.putIfAbsent(key, JaasFile.text(MODULES + "plain.PlainLoginModule", options));
+        settings.putIfAbsent(key, new JaasEntry(JaasEntry.moduleOf("PLAIN"), options).text());
       } else if (mechanism.startsWith("scram-")) {
-        settings.putIfAbsent(key, JaasFile.text(MODULES + "scram.ScramLoginModule", options));
+        settings.putIfAbsent(key, new JaasEntry(JaasEntry.moduleOf("SCRAM"), options).text());
       }
     }
   }

@@ -274,6 +274,13 @@ public final class Config {
     }
   }
 
+  /** Returns the configured settings with this prefix, including unknown ones and passwords. */
+  public Map<String, String> withPrefix(String prefix) {
+    var settings = new HashMap<>(given);
+    settings.keySet().removeIf(key -> !key.startsWith(prefix));
+    return settings;
+  }
+
   public boolean isGiven(Setting<?> setting) {
     return given.containsKey(setting.key());
   }

@@ -11,7 +11,6 @@ import java.security.URIParameter;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
@@ -41,8 +40,8 @@ final class JaasFile {
     var texts = new EnumMap<Mechanism, String>(Mechanism.class);
     for (AppConfigurationEntry module : modules) {
       for (Mechanism mechanism : Mechanism.values()) {
-        if (module.getLoginModuleName().endsWith(moduleName(mechanism))) {
-          texts.putIfAbsent(mechanism, text(module));
+        if (module.getLoginModuleName().equals(JaasEntry.moduleOf(mechanism.saslName()))) {
+          texts.putIfAbsent(mechanism, JaasEntry.of(module).text());
         }
       }
     }
@@ -69,32 +68,6 @@ final class JaasFile {
           file,
           "invalid syntax; values must be quoted, and modules and sections must end with ';'");
     }
-  }
-
-  private static String moduleName(Mechanism mechanism) {
-    return switch (mechanism) {
-      case PLAIN -> ".PlainLoginModule";
-      case SCRAM_SHA_256, SCRAM_SHA_512 -> ".ScramLoginModule";
-      case OAUTHBEARER -> ".OAuthBearerLoginModule";
-    };
-  }
-
-  private static String text(AppConfigurationEntry module) {
-    var options = new TreeMap<String, String>();
-    module.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
-    return text(module.getLoginModuleName(), options);
-  }
-
-  /** Formats a login module as a value of {@code sasl.jaas.config}. */
-  static String text(String module, Map<String, String> options) {
-    var text = new StringBuilder(module).append(" required");
-    options.forEach(
-        (name, value) -> text.append(' ').append(quoted(name)).append('=').append(quoted(value)));
-    return text.append(';').toString();
-  }
-
-  private static String quoted(String text) {
-    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
   }
 
   private static ConfigException rejected(String file, String reason) {

@@ -1,13 +1,13 @@
 package io.dure.server.console;
 
-import io.dure.config.NodeKeys;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordWriter;
 import io.dure.schema.RegistryDecoder;
+import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import io.dure.server.config.Config;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,23 +18,18 @@ public record InProcessRecords(LocalRecordReader reader, RecordWriter writer, Sc
   private static final Logger log = LoggerFactory.getLogger(InProcessRecords.class);
 
   /**
-   * Returns the decoder for the configured schema registry. An invalid URL is reported in the log
-   * and in the console. It does not prevent startup, because earlier releases ignored the setting.
+   * Returns the decoder for the configured schema registry. An invalid setting is reported in the
+   * log and in the console. It does not prevent startup, because earlier releases ignored it.
    */
   public static SchemaDecoder decoderOf(Config config) {
-    String urls =
-        config.isGiven(NodeKeys.SCHEMA_REGISTRY_URL)
-            ? config.get(NodeKeys.SCHEMA_REGISTRY_URL)
-            : "";
-    if (urls.isEmpty()) {
+    Map<String, String> given = config.withPrefix(RegistrySettings.PREFIX);
+    if (given.getOrDefault(RegistrySettings.URL, "").isEmpty()) {
       return SchemaDecoder.NONE;
     }
-    Optional<String> userInfo =
-        Optional.of(NodeKeys.SCHEMA_REGISTRY_USER_INFO).filter(config::isGiven).map(config::get);
     try {
-      return new RegistryDecoder(urls, userInfo.filter(text -> !text.isEmpty()));
+      return new RegistryDecoder(RegistrySettings.of(given));
     } catch (IllegalArgumentException e) {
-      String reason = "the broker setting schema.registry.url is invalid: " + e.getMessage();
+      String reason = "the broker's schema.registry settings are invalid: " + e.getMessage();
       log.warn("the console cannot decode records: {}", reason);
       return data -> {
         OptionalInt id = SchemaDecoder.schemaId(data);

@@ -46,6 +46,31 @@ class ClientSettingsTest {
   }
 
   @Test
+  void valuesAreReturnedInTheFormThatKafkaRequires() throws Exception {
+    String file =
+        """
+        security.protocol=sasl_ssl
+        sasl.mechanism=plain
+        sasl.jaas.config=M optional username='a"b' password=123;
+        ssl.keystore.type=pkcs12
+        ssl.keystore.location=
+        ssl.truststore.certificates=text
+        ssl.endpoint.identification.algorithm=
+        """;
+
+    assertThat(read(file.getBytes(StandardCharsets.UTF_8)))
+        .isEqualTo(
+            Map.of(
+                "security.protocol", "SASL_SSL",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", "M required password=\"123\" username=\"a\\\"b\";",
+                "ssl.keystore.type", "PKCS12",
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.certificates", "text",
+                "ssl.endpoint.identification.algorithm", ""));
+  }
+
+  @Test
   void invalidJaasConfigIsReported() {
     assertRejected(PLAIN, "requires sasl.jaas.config");
     assertRejected(PLAIN + "sasl.jaas.config=\n", "requires sasl.jaas.config");
@@ -56,9 +81,8 @@ class ClientSettingsTest {
 
   @Test
   void unknownMechanismOrProtocolIsReported() {
-    assertRejected(PLAIN + JAAS + "sasl.mechanism=plain", "sasl.mechanism=plain is invalid");
-    assertRejected(PLAIN + JAAS + "sasl.mechanism=PLAIN.", "sasl.mechanism=PLAIN. is invalid");
+    assertRejected(PLAIN + JAAS + "sasl.mechanism=PLAIN\\\n hid", "sasl.mechanism must be one of");
     assertRejected("security.protocol=SASL_SSL\n" + JAAS, "sasl.mechanism is missing");
-    assertRejected("security.protocol=TLS", "security.protocol=TLS is invalid");
+    assertRejected("security.protocol=TLS", "security.protocol must be one of");
   }
 }

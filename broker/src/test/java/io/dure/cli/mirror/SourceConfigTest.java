@@ -15,6 +15,8 @@ import java.security.KeyStore.PrivateKeyEntry;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +54,32 @@ class SourceConfigTest {
     assertThat(config.note()).isEmpty();
     assertThat(config.hasCredentials()).isTrue();
     assertThat(config.toString()).doesNotContain(SECRET);
+  }
+
+  /** Kafka's client, and therefore {@code topic list}, accepts each of these. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        MODULE + " serviceName=\"kafka\" username=\"u\" password=\"s3cr3t\" debug=true;",
+        MODULE + " /* don't share */ username='u' password='s3cr3t'; // a comment",
+        MODULE + " \"username\"=u \"password\"=s3cr3t;",
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=u password=s3cr3t;"
+      })
+  void loginThatKafkaAcceptsIsSentInAFormThatEveryReleaseAccepts(String jaas) throws Exception {
+    JaasContext.loadClientContext(Map.of("sasl.jaas.config", new Password(jaas)));
+
+    SourceConfig config = read(SCRAM + "sasl.jaas.config=" + jaas);
+
+    assertThat(config.settings())
+        .containsEntry("sasl.jaas.config", MODULE + " password=\"s3cr3t\" username=\"u\";");
+    assertThat(SourceSettings.rejection(new MirrorSource("127.0.0.1:1", config.settings())))
+        .isEmpty();
+  }
+
+  @Test
+  void tlsOptionsOfTheLoginModuleAreNamedAsIgnored() throws Exception {
+    assertThat(read(LOGIN.replace(";", " ssl.truststore.location=\"/a\";")).note().orElseThrow())
+        .endsWith(": ssl.truststore.location in sasl.jaas.config");
   }
 
   @Test

@@ -96,20 +96,37 @@ class SourceSettingsTest {
   }
 
   @Test
-  void onlyTheLoginModuleOfTheMechanismIsAccepted() {
+  void onlyKafkasLoginModulesForTheMechanismAreAccepted() {
     String valid = SCRAM + "username=u password=\"" + SECRET + "\";";
     assertRejected(sasl("GSSAPI", valid, Map.of()), "sasl.mechanism must be");
-    assertRejected(sasl("PLAIN", valid, Map.of()), "PlainLoginModule");
+    assertRejected(sasl("OAUTHBEARER", valid, Map.of()), "OAuthBearerLoginModule");
     for (String jaas :
         List.of(
             "com.sun.security.auth.module.JndiLoginModule required;",
             valid + valid,
             valid.replace(";", ""),
             SECRET)) {
-      assertRejected(sasl("SCRAM-SHA-256", jaas, Map.of()), "must have the format");
+      assertRejected(sasl("SCRAM-SHA-256", jaas, Map.of()), "use the format");
     }
-    assertRejected(sasl("SCRAM-SHA-256", SCRAM + SECRET + "=x;", Map.of()), "only the options");
     assertRejected(sasl("SCRAM-SHA-256", SCRAM + "username=u;", Map.of()), "a password");
+  }
+
+  @Test
+  void unusedOptionsAreIgnoredAndPlaceholdersAreNotResolved() {
+    String jaas = SCRAM + "serviceName=kafka username=\"${java.home}\" password=\"${env:PATH}\";";
+    MirrorSource source = sasl("PLAIN", jaas, Map.of());
+
+    assertThat(SourceSettings.rejection(source)).isEmpty();
+    assertThat(SourceSettings.login(source))
+        .contains(new SourceLogin.Password("PLAIN", "${java.home}", "${env:PATH}", false));
+  }
+
+  /** Kafka's parser rejects these, but existing mirrors may have stored them. */
+  @Test
+  void unquotedValuesMayResembleNumbers() {
+    assertThat(
+            SourceSettings.login(sasl("PLAIN", SCRAM + "username='a=1' password=0.1x;", Map.of())))
+        .contains(new SourceLogin.Password("PLAIN", "a=1", "0.1x", false));
   }
 
   @Test
