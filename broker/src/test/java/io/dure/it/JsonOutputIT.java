@@ -58,6 +58,15 @@ class JsonOutputIT {
         {'group':'q','dryRun':false,'partitions':[
          {'topic':'t','partition':0,'offset':1,'previous':0,'lag':2,'previousLag':3}]}
         """);
+    String counts =
+        "'lag':2,'waiting':2,'inFlight':0,'delayed':0,'blocked':0,'archiving':0,'dead':0,'deleted':0";
+    assertJson(
+        json("queue describe q"),
+        """
+        [{'id':'q','state':'Empty','members':0,%s,'deadLetterTopic':'dlq.q','problems':[],'workers':[],
+         'partitions':[{'topic':'t','partition':0,'start':1,'end':3,%s,'nextDueInMs':null,'holders':[]}]}]
+        """
+            .formatted(counts, counts));
   }
 
   @Test
