@@ -2,7 +2,6 @@ package io.dure.controller.election;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.state.Backlog;
 import io.dure.controller.state.ControllerContext;
@@ -13,18 +12,13 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
-import io.dure.metadata.VotingSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,11 +31,6 @@ import java.util.stream.Collectors;
  * based on the image and on the results of {@link StaleFenceProbes}.
  */
 public final class PartitionElections {
-  /**
-   * How long an election for a partition with a live leader waits for more than the required
-   * responses, so that the preferred replica can win.
-   */
-  private static final long PLANNED_WAIT_MS = 300;
 
   /**
    * On each tick, a new controller checks this many partitions, or the total divided by this number
@@ -68,6 +57,8 @@ public final class PartitionElections {
   private final ControllerContext context;
   private final StaleFenceProbes probes;
   private final MissingReplicaWaits waits;
+  private final Appointments appointments;
+  private final ElectionFences fences;
   private final BrokerScans lostScans;
   private final BrokerScans liveScans;
   private final Backlog.Pass tickPass;
@@ -86,6 +77,8 @@ public final class PartitionElections {
     this.context = context;
     this.probes = new StaleFenceProbes(context);
     this.waits = new MissingReplicaWaits(context);
+    this.appointments = new Appointments(context, waits, this::close);
+    this.fences = new ElectionFences(context, appointments);
     lostScans = new BrokerScans(context, this::scanLost);
     liveScans = new BrokerScans(context, this::scanLive);
     tickPass = context.backlog().pass(Backlog.Lane.ELECTIONS, this::tickJob);
@@ -207,71 +200,10 @@ public final class PartitionElections {
               + pending.stream().map(node -> "" + node.value()).collect(Collectors.joining(", "))
               + ". Retry in a moment.");
     }
-    return appointMostAdvanced(
+    return appointments.appointMostAdvanced(
             partitionElection, partition, partitionElection.positions(context, partition))
         ? Optional.empty()
         : Optional.of("No live broker has a readable replica.");
-  }
-
-  /**
-   * Appoints the most advanced of the responding replicas as the leader, with only those replicas
-   * as voters. Returns false if no replica has responded.
-   */
-  private boolean appointMostAdvanced(
-      PartitionElection partitionElection,
-      PartitionImage partition,
-      Map<NodeId, FenceResponses.FenceResponse> responses) {
-    Set<NodeId> left = new LinkedHashSet<>(partition.replicas());
-    partition.earlier().forEach(set -> left.addAll(set.replicas()));
-    left.retainAll(responses.keySet());
-    Set<NodeId> candidates = new LinkedHashSet<>(left);
-    candidates.addAll(responses.keySet());
-    Optional<NodeId> mostAdvanced =
-        candidates.stream()
-            .max(
-                Comparator.comparing(
-                    node -> Objects.requireNonNull(responses.get(node)),
-                    FenceResponses.FenceResponse.UNCLEAN_ORDER));
-    mostAdvanced.ifPresent(left::add);
-    Optional<TopicImage> topic = context.image().topic(partition.id().topic());
-    if (mostAdvanced.isEmpty() || topic.isEmpty()) {
-      return false;
-    }
-    close(partition.id());
-    BrokerImage leader = context.image().broker(mostAdvanced.get()).orElseThrow();
-    VotingSet set = context.votingSet(topic.get().configs(), List.copyOf(left));
-    FenceResponses.FenceResponse fenceResponse =
-        Objects.requireNonNull(responses.get(leader.node()));
-    // Deleted records beyond the new leader's log end offset are lost with the rest, and their
-    // offsets are reused.
-    long start = FenceResponses.logStart(responses.values());
-    long logStart = Math.min(start, fenceResponse.end());
-    context.enqueue(appointment(partition.id(), partitionElection.epoch(), leader, set, logStart));
-    RequestedReplicationFactor.recordIfReduced(
-        context, partition, partition.replicas().size(), left.size());
-    return true;
-  }
-
-  /**
-   * Elects a leader for a partition of a topic with {@code durability=replicated} after a majority
-   * of its replicas have lost unflushed data at about the same time. Once every replica has
-   * reported its remaining log, waiting longer cannot recover any more records.
-   */
-  private boolean decideAfterUnflushedLoss(
-      PartitionElection partitionElection, PartitionImage partition) {
-    Map<NodeId, FenceResponses.FenceResponse> responses =
-        partitionElection.positions(context, partition);
-    boolean allAnswered =
-        partition.votingSets().stream()
-            .allMatch(set -> responses.keySet().containsAll(set.replicas()));
-    return allAnswered
-        && context
-            .image()
-            .topic(partition.id().topic())
-            .filter(topic ->
-                context.effectiveSettings(topic.configs()).acknowledgesUnflushed(topic.internal()))
-            .isPresent()
-        && appointMostAdvanced(partitionElection, partition, responses);
   }
 
   /**
@@ -328,7 +260,7 @@ public final class PartitionElections {
     if (partitionElection == null) {
       probes.requestFences(partition, nodes);
     } else {
-      nodes.forEach(node -> requestFence(partitionElection, node));
+      nodes.forEach(node -> fences.requestFence(partitionElection, node));
       probes.await(partition, nodes);
     }
   }
@@ -397,7 +329,7 @@ public final class PartitionElections {
       return;
     }
     if (partition.get().leader().filter(event.from()::equals).isPresent()) {
-      fenceDeferred(partitionElection);
+      fences.fenceDeferred(partitionElection);
     }
     if (response.epoch() == ControllerEvent.FenceResponse.DISK_FAILED) {
       partitionElection.onDiskFailed(event.from(), event.incarnation(), event.imageEnd());
@@ -417,9 +349,9 @@ public final class PartitionElections {
         new FenceResponses.FenceResponse(response.joinedEpoch(), response.start(), response.end()),
         response.assurance());
     if (raised) {
-      requestMissingFences(partitionElection, partition.get());
+      fences.requestMissingFences(partitionElection, partition.get());
     }
-    decide(partitionElection, partition.get());
+    appointments.decide(partitionElection, partition.get());
   }
 
   /**
@@ -449,16 +381,16 @@ public final class PartitionElections {
       close(partitionElection.partition());
       return;
     }
-    if (!isWithinPlannedWait(partitionElection)) {
-      fenceDeferred(partitionElection);
+    if (!appointments.isWithinPlannedWait(partitionElection)) {
+      fences.fenceDeferred(partitionElection);
     }
-    if (decide(partitionElection, partition.get())) {
+    if (appointments.decide(partitionElection, partition.get())) {
       return;
     }
     long nowMs = context.nowMs();
     if (nowMs - partitionElection.requestedMs()
         >= context.responseTimeoutMs(context.settings().fenceResendMs()) + graceMs) {
-      requestMissingFences(partitionElection, partition.get());
+      fences.requestMissingFences(partitionElection, partition.get());
     }
     if (nowMs - partitionElection.startedMs()
             >= context.responseTimeoutMs(context.settings().leaderLostAfterMs()) + graceMs
@@ -487,7 +419,7 @@ public final class PartitionElections {
       image
           .topic(partition.id().topic())
           .map(topic ->
-              firstLeader(
+              Appointments.firstLeader(
                   image, partition.id(), context.votingSet(topic.configs(), partition.replicas())))
           .ifPresent(records -> records.forEach(context::enqueue));
     } else {
@@ -498,44 +430,6 @@ public final class PartitionElections {
     return true;
   }
 
-  /**
-   * Returns the records of a partition's first appointment, which needs no election: nothing was
-   * ever appended, so no replica has to be queried. All live replicas are considered in sync until
-   * the leader reports otherwise. Returns an empty list if no replica is live.
-   */
-  public static List<MetadataRecord> firstLeader(
-      ClusterImage image, PartitionId id, VotingSet votingSet) {
-    List<BrokerImage> live =
-        votingSet.replicas().stream()
-            .flatMap(node -> image.broker(node).stream())
-            .filter(BrokerImage::live)
-            .toList();
-    List<MetadataRecord> records = new ArrayList<>(2);
-    live.stream()
-        .min(
-            Comparator.comparing((BrokerImage broker) -> image.isDrained(broker.node()))
-                .thenComparingInt(broker -> image.leaderRank(broker.node())))
-        .ifPresent(leader -> records.add(appointment(id, 0, leader, votingSet, 0)));
-    if (live.size() > 1) {
-      records.add(
-          new MetadataRecord.InSyncChanged(
-              id, 0, live.stream().map(BrokerImage::node).collect(Collectors.toSet())));
-    }
-    return records;
-  }
-
-  private static MetadataRecord appointment(
-      PartitionId id, int epoch, BrokerImage leader, VotingSet votingSet, long logStart) {
-    return new MetadataRecord.LeaderAppointed(
-        id,
-        epoch,
-        leader.node(),
-        leader.incarnation(),
-        votingSet.replicas(),
-        votingSet.commitQuorum(),
-        logStart);
-  }
-
   private PartitionElection start(PartitionImage partition, int epoch, boolean planned) {
     return start(partition, new PartitionElection(partition.id(), epoch, planned, context.nowMs()));
   }
@@ -544,39 +438,10 @@ public final class PartitionElections {
     context.backlog().spend(Work.LOOKUP);
     open.put(partition.id(), partitionElection);
     if (partitionElection.isPlanned()) {
-      deferDistantSuccessor(partitionElection, partition);
+      fences.deferDistantSuccessor(partitionElection, partition);
     }
-    requestMissingFences(partitionElection, partition);
+    fences.requestMissingFences(partitionElection, partition);
     return partitionElection;
-  }
-
-  /**
-   * An intended leader in another rack is fenced only after the current leader has responded, so
-   * that it still accepts the records in flight. Otherwise it would lack them in every election
-   * while clients write.
-   */
-  private void deferDistantSuccessor(
-      PartitionElection partitionElection, PartitionImage partition) {
-    context.backlog().spend(Work.ELECTION);
-    ClusterImage image = context.image();
-    NodeId successor =
-        candidates(partitionElection, partition, VotingSetChanges.wanted(context, partition))
-            .getFirst();
-    if (partition
-        .leader()
-        .filter(leader -> !image.rack(leader).equals(image.rack(successor)))
-        .isPresent()) {
-      partitionElection.defer(successor);
-    }
-  }
-
-  private void fenceDeferred(PartitionElection partitionElection) {
-    partitionElection
-        .deferred()
-        .ifPresent(node -> {
-          partitionElection.endDeferral(context.nowMs());
-          requestFence(partitionElection, node);
-        });
   }
 
   private List<PartitionElection> nextToExamine() {
@@ -599,107 +464,5 @@ public final class PartitionElections {
   private void close(PartitionId partition) {
     open.remove(partition);
     waits.forget(partition);
-  }
-
-  private void requestMissingFences(PartitionElection partitionElection, PartitionImage partition) {
-    partitionElection.onFencesRequested(context.nowMs());
-    partition.members().forEach(node -> requestFence(partitionElection, node));
-  }
-
-  private void requestFence(PartitionElection partitionElection, NodeId node) {
-    if (!partitionElection.deferred().equals(Optional.of(node))
-        && context
-            .image()
-            .broker(node)
-            .filter(broker -> broker.live() && !partitionElection.hasResponseFrom(broker, context))
-            .isPresent()) {
-      context.fence(
-          node,
-          new ControllerEffect.PartitionFence(
-              partitionElection.partition(), partitionElection.epoch()));
-    }
-  }
-
-  /** Appoints the leader if there are enough responses, and returns whether it did. */
-  private boolean decide(PartitionElection partitionElection, PartitionImage partition) {
-    context.backlog().spend(Work.ELECTION);
-    FenceResponses responses = partitionElection.countedResponses(context, partition);
-    if (!responses.isEnough()) {
-      return decideAfterUnflushedLoss(partitionElection, partition);
-    }
-    if (waits.checkAndStartWait(partitionElection, partition)) {
-      return false;
-    }
-    ElectionResult electionResult;
-    Optional<NodeId> mostAdvanced = partitionElection.mostAdvancedWithLostTail(context, partition);
-    if (mostAdvanced.isPresent()) {
-      electionResult = ElectionResult.ledBy(mostAdvanced.get(), partition);
-    } else if (partitionElection.isPlanned()) {
-      VotingSet wanted = VotingSetChanges.wanted(context, partition);
-      List<NodeId> candidates = candidates(partitionElection, partition, wanted);
-      FenceResponses verified = partitionElection.verifiedResponses(context, partition);
-      electionResult =
-          ElectionResult.planned(partition, verified, wanted, candidates, context::byLeadership);
-      if (!electionResult.isDesired(wanted, candidates.getFirst())
-          && mayImprove(partitionElection, responses, partition)) {
-        return false;
-      }
-    } else {
-      electionResult =
-          ElectionResult.unplanned(
-              partition, responses, partitionElection.stuck(), context::byLeadership);
-      if (partitionElection.stuck().contains(electionResult.leader())
-          && mayImprove(partitionElection, responses, partition)) {
-        return false;
-      }
-    }
-    close(partition.id());
-    BrokerImage leader = context.image().broker(electionResult.leader()).orElseThrow();
-    // A deletion in the image may not be durable yet on the replicas that responded.
-    long logStart = Math.max(partition.logStart(), responses.logStart());
-    context.enqueue(
-        appointment(
-            partition.id(),
-            partitionElection.epoch(),
-            leader,
-            electionResult.votingSet(),
-            logStart));
-    if (electionResult.isRollback(partition)) {
-      context.enqueue(new MetadataRecord.TargetSet(partition.id(), partition.replicas()));
-    }
-    return true;
-  }
-
-  /**
-   * Returns the replicas of the target voting set in order of preference: the requested leader, the
-   * preferred leader and the current leader, if they can lead, followed by the others {@link
-   * ControllerContext#byLeadership}. The current leader has no precedence over a replica with a
-   * better leader rank.
-   */
-  private List<NodeId> candidates(
-      PartitionElection partitionElection, PartitionImage partition, VotingSet wanted) {
-    Set<NodeId> candidates = new LinkedHashSet<>();
-    List<NodeId> byLeadership = context.byLeadership(wanted.replicas());
-    int bestRank = context.image().leaderRank(byLeadership.getFirst());
-    partitionElection.desiredLeader().ifPresent(candidates::add);
-    candidates.add(context.image().preferredLeader(wanted.replicas()));
-    partition
-        .leader()
-        .filter(node -> context.image().leaderRank(node) == bestRank)
-        .ifPresent(candidates::add);
-    candidates.removeIf(node -> !wanted.contains(node) || !context.canLead(node));
-    candidates.addAll(byLeadership);
-    return List.copyOf(candidates);
-  }
-
-  private boolean mayImprove(
-      PartitionElection partitionElection, FenceResponses responses, PartitionImage partition) {
-    long live = partition.members().stream().filter(context.image()::isLive).count();
-    return responses.responses().size() < live && isWithinPlannedWait(partitionElection);
-  }
-
-  private boolean isWithinPlannedWait(PartitionElection partitionElection) {
-    return context.nowMs() - partitionElection.waitStartMs()
-        < context.responseTimeoutMs(PLANNED_WAIT_MS);
   }
 }

@@ -4,7 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.controller.election.PartitionElections;
+import io.dure.controller.election.Appointments;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
@@ -142,7 +142,7 @@ public final class PartitionCreations {
       }
       if (i < context.settings().maxRecordsPerBatch()) { // as in TopicCreations
         VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
-        records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));
+        records.addAll(Appointments.firstLeader(context.image(), id, votingSet));
       }
     }
     return records;

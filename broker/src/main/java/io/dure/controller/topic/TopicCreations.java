@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.election.Appointments;
 import io.dure.controller.election.PartitionElections;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
@@ -226,7 +227,7 @@ public final class TopicCreations {
       }
       if (i < context.settings().maxRecordsPerBatch()) {
         records.addAll(
-            PartitionElections.firstLeader(
+            Appointments.firstLeader(
                 context.image(), id, context.votingSet(overrides, replicas.get(i))));
       }
     }
