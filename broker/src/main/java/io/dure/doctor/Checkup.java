@@ -1,14 +1,10 @@
 package io.dure.doctor;
 
-import static io.dure.text.ProgramName.DURE;
-
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Reachability;
-import io.dure.text.PrintableText;
-import io.dure.text.QuotaWait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,18 +40,6 @@ public final class Checkup {
   private static final long VOTER_BEHIND_RECORDS = 1_000;
   private static final int MAX_NAMES = 5;
 
-  /** The minimum throttle time within ten minutes that is reported. Clients barely notice less. */
-  private static final long MIN_THROTTLE_MS = 1_000;
-
-  /** A throttle time of at least this duration is reported even after the throttling has ended. */
-  private static final long LONG_THROTTLE_MS = 30_000;
-
-  /**
-   * The time after its last delay for which a client still counts as throttled, because it runs
-   * briefly between delays.
-   */
-  private static final long STILL_THROTTLED_MS = 10_000;
-
   private final Observations observations;
   private final Set<Integer> live;
   private final List<Finding> findings = new ArrayList<>();
@@ -80,7 +64,7 @@ public final class Checkup {
     checkup.followers();
     checkup.disks();
     checkup.distribution();
-    checkup.quotas();
+    checkup.findings.addAll(QuotaCheck.of(observations));
     checkup.unflushed();
     checkup.openAccess();
     checkup.findings.addAll(RackCheck.of(observations));
@@ -405,40 +389,6 @@ public final class Checkup {
           String.valueOf(Math.round(100 * (1 - free))),
           "folder",
           disk.directory());
-    }
-  }
-
-  private void quotas() {
-    Map<String, Map<Integer, QuotaWait>> byClient = new TreeMap<>();
-    observations
-        .waits()
-        .forEach((broker, waits) -> {
-          for (QuotaWait each : waits) {
-            byClient
-                .computeIfAbsent(each.client() + " " + each.options(1), _ -> new TreeMap<>())
-                .put(broker, each);
-          }
-        });
-    for (Map<Integer, QuotaWait> waits : byClient.values()) {
-      long waitedMs = waits.values().stream().mapToLong(QuotaWait::waitedMs).sum();
-      boolean waitsNow =
-          waits.values().stream().anyMatch(each -> each.overForMs() < STILL_THROTTLED_MS);
-      if (waitedMs >= (waitsNow ? MIN_THROTTLE_MS : LONG_THROTTLE_MS)) {
-        QuotaWait one = waits.values().iterator().next();
-        add(
-            Code.CLIENT_THROTTLED,
-            Severity.LOW,
-            "client",
-            PrintableText.escape(one.client()),
-            "brokers",
-            numbers(List.copyOf(waits.keySet())),
-            "seconds",
-            String.valueOf(Math.round(waitedMs / 1e3)),
-            "quota",
-            one.options(1),
-            "command",
-            DURE + " quota set " + one.options(2));
-      }
     }
   }
 

@@ -1,0 +1,339 @@
+package io.dure.doctor;
+
+import static io.dure.text.ProgramName.DURE;
+
+import io.dure.doctor.Finding.Code;
+
+/** The English texts of findings. */
+final class EnglishFindings {
+  private EnglishFindings() {}
+
+  static FindingText of(Code code) {
+    return switch (code) {
+      case BOOTSTRAP_UNRESOLVED ->
+          new FindingText(
+              "Cannot resolve the host name in {address}.",
+              "Check the host name passed to -b, or add it to DNS or /etc/hosts.");
+      case BOOTSTRAP_REFUSED ->
+          new FindingText(
+              "Cannot connect to {address}: {why}.",
+              "Start a broker at that address ("
+                  + DURE
+                  + " start or "
+                  + DURE
+                  + " up), check the port passed to -b, or open the port in the firewall.");
+      case BOOTSTRAP_NOT_KAFKA ->
+          new FindingText(
+              "{address} is not a Kafka port.",
+              "Another program is listening on that port. Connect to the broker's port, not"
+                  + " to the console's (9080 by default).");
+      case BOOTSTRAP_NEEDS_TLS ->
+          new FindingText(
+              "The broker at {address} requires TLS.",
+              "Configure the client with security.protocol=SSL and the CA that signed the"
+                  + " broker's certificate (for this command, use --command-config FILE).");
+      case BOOTSTRAP_TLS_FAILED ->
+          new FindingText(
+              "The TLS handshake with {address} failed: {why}.",
+              "Common causes: the client does not trust the broker's CA, the certificate has"
+                  + " expired or does not match the host name, the broker requires a client"
+                  + " certificate, or the broker does not use TLS. See the broker's log for"
+                  + " details.");
+      case LOGIN_REFUSED ->
+          new FindingText(
+              "Authentication with the broker at {address} failed: {why}.",
+              "Pass a user's client file with --command-config FILE. An administrator can"
+                  + " create one with "
+                  + DURE
+                  + " user create NAME.");
+      case METADATA_SILENT ->
+          new FindingText(
+              "{address} accepts connections but does not return cluster metadata: {why}.",
+              "The broker may still be starting, may be frozen, or may be unable to reach a"
+                  + " majority. Its log shows what it is waiting for.");
+      case RIGHTS_MISSING ->
+          new FindingText(
+              "Only connectivity was checked, because this user is not authorized to"
+                  + " describe the cluster.",
+              "Pass an administrator's client file with --command-config FILE.");
+      case NO_CONTROLLER ->
+          new FindingText(
+              "The cluster has no controller, so topics, settings, and partition assignments"
+                  + " cannot be changed.",
+              "The metadata quorum ({voters:broker|brokers} {voters}) needs {majority}"
+                  + " running and connected {majority:voter|voters}. Start the offline brokers;"
+                  + " the logs show which brokers are missing. After an unclean shutdown, a bare"
+                  + " majority waits up to unclean.restart.wait.ms for another broker.");
+      case BROKER_AWAY ->
+          new FindingText(
+              "Broker {broker} ({address}) is offline.",
+              "If it is still running, it may have withdrawn because of a stalled disk. Its log and"
+                  + " /health/ready then show this, and it returns by itself when the disk responds."
+                  + " Otherwise, restart it with its data directory, and it will catch up automatically. If it"
+                  + " is permanently lost, "
+                  + DURE
+                  + " broker decommission {broker} moves its replicas to other brokers.");
+      case PARTITION_OFFLINE ->
+          new FindingText(
+              "{count} {count:partition has|partitions have} no leader: {partitions}.",
+              "A leader election requires a majority of a partition's replicas. Start the"
+                  + " {brokers:broker|brokers} with the missing replicas: {brokers}. After an"
+                  + " unclean shutdown, a bare majority waits up to unclean.restart.wait.ms for"
+                  + " another replica.");
+      case WRITES_REFUSED ->
+          new FindingText(
+              "{count} {count:partition is|partitions are} rejecting writes because too few"
+                  + " replicas are online: {partitions}.",
+              "Start {brokers:broker|brokers} {brokers}. Committed records can still be"
+                  + " read.");
+      case ADDRESS_UNRESOLVED ->
+          new FindingText(
+              "Broker {broker} advertises {address}, but that host name cannot be resolved"
+                  + " from this machine.",
+              "Restart the broker with --advertise set to a name or address that clients can"
+                  + " resolve, or add the name to their DNS.");
+      case ADDRESS_SILENT ->
+          new FindingText(
+              "Broker {broker} advertises {address}, but that address is unreachable: {why}.",
+              "If the broker is running, set --advertise HOST:PORT to an address that"
+                  + " clients can reach, or open the port in the firewall. Otherwise, start the"
+                  + " broker.");
+      case ADDRESS_LOOPBACK ->
+          new FindingText(
+              "Broker {broker} advertises the loopback address {address}, which remote"
+                  + " clients cannot reach: {why}.",
+              "Restart the broker with --listen on a network address, or set --advertise"
+                  + " HOST:PORT to an address that clients can reach.");
+      case ADDRESS_OF_ANOTHER ->
+          new FindingText(
+              "Broker {broker} advertises {address}, but a different server responds at that"
+                  + " address: {who}.",
+              "Two brokers may have the same --advertise value, or a proxy or port mapping"
+                  + " may point to the wrong broker. Each broker needs a unique address.");
+      case ADDRESS_TWICE ->
+          new FindingText(
+              "Brokers {brokers} advertise the same address, {address}.",
+              "Give each broker a unique --advertise value. Brokers that share a host name"
+                  + " need different ports.");
+      case PROBE_FAILED ->
+          new FindingText(
+              "A test record could not be written to {topic} and read back: {why}.",
+              "Resolve the findings above first. If there are none, check the broker logs"
+                  + " for the time of the failure.");
+      case REPLICA_FAILED ->
+          new FindingText(
+              "{count} {count:replica|replicas} on broker {broker} {count:is|are} excluded"
+                  + " from elections and commits because of a disk failure or missing data:"
+                  + " {folders}.",
+              "The other replicas continue to serve clients. A replica that is only missing"
+                  + " records recovers automatically. Otherwise, check the disk (dmesg, smartctl)"
+                  + " and restart the broker once the disk is healthy; the broker then verifies"
+                  + " its replicas and fetches the missing records. If the disk must be replaced,"
+                  + " run "
+                  + DURE
+                  + " broker decommission {broker}.");
+      case DISK_LOW ->
+          new FindingText(
+              "Broker {broker} is rejecting writes, or soon will, because its disk has only"
+                  + " {mib} MiB free ({folder}).",
+              "Producers retry, reads continue, and acknowledged records are safe. Free up"
+                  + " space (lower retention.ms or retention.bytes, use DeleteRecords, or delete"
+                  + " topics) or add capacity; writes then resume automatically. In the meantime, "
+                  + DURE
+                  + " broker drain {broker} moves its leaders to other brokers. disk.reserve.bytes"
+                  + " sets how much space is kept free.");
+      case DISK_FULL ->
+          new FindingText(
+              "The disk of broker {broker} is {percent}% full ({folder}).",
+              "Lower retention.ms or retention.bytes for the largest topics, delete unused"
+                  + " topics, or add capacity. The console shows the size of each topic's"
+                  + " partitions.");
+      case MAJORITY_AT_RISK ->
+          new FindingText(
+              "{brokers:Broker|Brokers} {brokers} of the metadata quorum {brokers:is|are}"
+                  + " offline. One more failure would leave the cluster without a controller.",
+              "Restart {brokers:the broker|at least one of these brokers}.");
+      case LINK_BROKEN ->
+          new FindingText(
+              "Brokers {brokers} have been unable to reach each other for {seconds} s,"
+                  + " although both are running and can reach the controller.",
+              "Check the network between the two machines: firewalls, routes, cables, and"
+                  + " each broker's advertised address (--advertise). Leadership moves to brokers"
+                  + " that can reach enough replicas, and the affected replicas catch up"
+                  + " automatically once the link is restored.");
+      case LINK_ONE_WAY ->
+          new FindingText(
+              "Broker {from} has been unable to reach broker {to} for {seconds} s, although"
+                  + " both are running and can reach the controller.",
+              "Check the network path from broker {from} to broker {to}: firewalls, routes,"
+                  + " and each broker's advertised address (--advertise). Leadership moves to"
+                  + " brokers that can reach enough replicas, and the affected replicas catch up"
+                  + " automatically once the link is restored.");
+      case UNDER_REPLICATED ->
+          new FindingText(
+              "{count} {count:partition is|partitions are} under-replicated: {partitions}.",
+              "Replicas on {brokers:broker|brokers} {brokers} are out of sync. No data is"
+                  + " lost as long as a majority of the replicas remains. If"
+                  + " the {brokers:broker is|brokers are} running, check the disks"
+                  + " and network.");
+      case SLOW_FOLLOWER ->
+          new FindingText(
+              "Broker {broker} is running but lagging: {behind} of its {copies} follower"
+                  + " {copies:replica|replicas} {behind:is|are} out of sync.",
+              "Its disk or network is slow; check its dure_flush_seconds metric. Writes are"
+                  + " not delayed. "
+                  + DURE
+                  + " broker drain {broker} reduces its load.");
+      case SLOW_DISK ->
+          new FindingText(
+              "The disk of broker {broker} is slow: its p99 flush time is {ms} ms.",
+              "Check for other processes that use the disk. Writes are committed by the"
+                  + " fastest majority, so they are affected only if most disks are slow.");
+      case CLOCK_SKEW ->
+          new FindingText(
+              "The clock of broker {broker} differs from this broker's by {seconds} s"
+                  + " (positive is ahead, negative is behind).",
+              "Synchronize all machines with a time server (chrony, systemd-timesyncd)."
+                  + " Retention, timestamp lookups, and time lag depend on these clocks. No data"
+                  + " is at risk.");
+      case CERTIFICATE_EXPIRES ->
+          new FindingText(
+              "The certificate of broker {broker} expires in {days} {days:day|days} (a"
+                  + " negative value means that it has expired).",
+              "Replace the certificate at the broker's ssl.keystore.location. The broker"
+                  + " reloads it within seconds, without a restart.");
+      case VOTER_BEHIND ->
+          new FindingText(
+              "Broker {broker} lags the metadata log by {records} records.",
+              "It cannot become the controller until it has caught up. Check its disk and"
+                  + " network.");
+      case ONE_VOTER ->
+          new FindingText(
+              "Broker {voters} is the only voter of the metadata quorum, although the"
+                  + " cluster has three or more live brokers.",
+              "The controller adds voters automatically once other brokers have caught up"
+                  + " with the metadata log. Until then, the metadata cannot change while broker"
+                  + " {voters} is offline. If this persists, check that the other brokers are not"
+                  + " lagging or being decommissioned ("
+                  + DURE
+                  + " broker list).");
+      case LEADERS_UNEVEN ->
+          new FindingText(
+              "{count} {count:partition is not led by its|partitions are not led by their}"
+                  + " preferred leader.",
+              "Leadership returns to the preferred leader automatically within seconds of a"
+                  + " restart. If this persists, run kafka-leader-election.sh or "
+                  + DURE
+                  + " broker balance.");
+      case BROKER_EMPTY ->
+          new FindingText(
+              "Broker {broker} has no replicas.",
+              "Replicas move to a new broker automatically. "
+                  + DURE
+                  + " broker balance --dry-run shows the planned moves.");
+      case SINGLE_COPY ->
+          new FindingText(
+              "{count} {count:topic has|topics have} only one replica: {topics}. Losing a"
+                  + " broker loses the partitions that it stores.",
+              "Increase the replication factor to 3 with kafka-reassign-partitions.sh, or"
+                  + " recreate the {count:topic|topics} with the default replication factor.");
+      case RACK_HAS_MAJORITY ->
+          new FindingText(
+              "Rack {rack} holds a majority of the replicas of {count} {count:partition|partitions}: {partitions}. If this rack fails, {count:the partition is|they are} unavailable, and acknowledged records may exist only there.",
+              "The balancer spreads the replicas if the other racks (broker.rack) have enough brokers: three replicas need three racks, and five also need three brokers outside the largest rack. Add brokers or reduce the replication factor. Move manually assigned partitions with "
+                  + DURE
+                  + " topic reassign.");
+      case RACK_HAS_VOTER_MAJORITY ->
+          new FindingText(
+              "Rack {rack} holds a majority of the voters of the metadata quorum. If this rack fails, the cluster has no controller, and partitions cannot fail over.",
+              "The controller spreads the voters automatically when brokers in at least three racks (broker.rack) are online and in sync.");
+      case LEADER_RACK_EMPTY ->
+          new FindingText(
+              "leader.racks contains rack {rack}, but no broker is in that rack.",
+              "Start a broker with broker.rack={rack}, or change the list with "
+                  + DURE
+                  + " config set broker all leader.racks=RACKS.");
+      case ACKNOWLEDGED_UNFLUSHED ->
+          new FindingText(
+              "{count} {count:topic acknowledges|topics acknowledge} records before they are"
+                  + " flushed to disk: {topics}.",
+              "This is the effect of durability=replicated. If a majority of the replicas"
+                  + " loses power within a few seconds of each other, the most recent records are"
+                  + " lost. If that is not acceptable, run: "
+                  + DURE
+                  + " config set topic TOPIC durability=flushed");
+      case OPEN_TO_ALL ->
+          new FindingText(
+              "Any remote client that can reach {brokers:broker|brokers} {brokers} can read,"
+                  + " modify, and delete all data.",
+              "This may be acceptable on a trusted network. Otherwise, secure the cluster,"
+                  + " which requires no downtime: see docs/security.md.");
+      case MEMORY_NEARLY_FULL ->
+          new FindingText(
+              "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"
+                  + " {share}. Requests that need more are rejected ({rejections} since startup).",
+              "Delete unused groups, topics, or ACLs, and check for a client that keeps"
+                  + " creating group IDs or transactional IDs. Otherwise, increase the heap of"
+                  + " every broker with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case MEMORY_BUSY ->
+          new FindingText(
+              "Broker {broker} is using {percent}% of the {mib} MiB of heap reserved for"
+                  + " {share} ({rejections} {rejections:rejection|rejections} and {evictions}"
+                  + " {evictions:eviction|evictions} since startup).",
+              "The broker frees memory by delaying clients or evicting idle entries. If this"
+                  + " persists, increase its heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case MIRROR_SOURCE_AHEAD ->
+          new FindingText(
+              "The source of mirror {mirror} has {count} {count:offset|offsets} that this cluster lacks, for example in {partition}, which is now writable here.",
+              "These records were written after the switch, or were not copied before a failover. Move the remaining producers to this cluster, and recover the records if you need them. The source is watched until the mirror is deleted.");
+      case MIRROR_STOPPED ->
+          new FindingText(
+              "Mirror {mirror} has stopped copying {count} {count:partition:|partitions, including} {partition}.",
+              "{detail}");
+      case MIRROR_SOURCE_UNREACHABLE ->
+          new FindingText(
+              "Mirror {mirror} cannot reach its source, so its lag is unknown.",
+              "{detail} Copying resumes when the source responds. If the source is lost, run: "
+                  + DURE
+                  + " mirror failover {mirror}");
+      case MIRROR_WAITING ->
+          new FindingText(
+              "Mirror {mirror} cannot copy {count} {count:partition:|partitions, including} {partition}.",
+              "{detail} The mirror keeps retrying.");
+      case MIRROR_BEHIND ->
+          new FindingText(
+              "Mirror {mirror} is {count} minutes behind its source on partition {partition}.",
+              "This is expected during the initial copy. If the lag does not decrease, check the network and the quotas of the source, or raise the limit: "
+                  + DURE
+                  + " mirror alter {mirror} --rate-limit SIZE");
+      case MIRROR_PROMOTION_BLOCKED ->
+          new FindingText(
+              "The promotion of mirror {mirror} is blocked by {count} {count:condition|conditions}{count:.|. The first follows; the mirror's status lists all.}",
+              "{detail}");
+      case MIRROR_NOT_COPIED ->
+          new FindingText(
+              "Mirror {mirror} has {count} {count:problem|problems} with topics, settings, offsets or ACLs{count:.|. The first follows; the mirror's status lists all.}",
+              "{detail}");
+      case MIRROR_PAUSED ->
+          new FindingText(
+              "Mirror {mirror} is paused.",
+              "Resume it before the source deletes records that have not been copied: "
+                  + DURE
+                  + " mirror resume {mirror}");
+      case QUEUE_PROBLEM ->
+          new FindingText(
+              "Share group {group} has a problem on partition {partition}.", "{problem}");
+      case QUEUE_RECORDS_DELETED ->
+          new FindingText(
+              "{count} {count:record was|records were} deleted before share group {group} completed"
+                  + " {count:it|them}.",
+              "Increase the retention of the group's topics, or add consumers so that the group"
+                  + " keeps up.");
+      case CLIENT_THROTTLED ->
+          new FindingText(
+              "{client} exceeded its quota: its connections were throttled for a total of"
+                  + " {seconds} s in the last ten minutes on {brokers:broker|brokers} {brokers}.",
+              "The quota is {quota}. To double it, run: {command}");
+    };
+  }
+}

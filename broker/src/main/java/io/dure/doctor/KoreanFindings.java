@@ -1,0 +1,297 @@
+package io.dure.doctor;
+
+import static io.dure.text.ProgramName.DURE;
+
+import io.dure.doctor.Finding.Code;
+
+/** The Korean texts of findings. */
+final class KoreanFindings {
+  private KoreanFindings() {}
+
+  static FindingText of(Code code) {
+    return switch (code) {
+      case BOOTSTRAP_UNRESOLVED ->
+          new FindingText(
+              "{address}의 호스트 이름을 확인할 수 없습니다.", "-b에 지정한 호스트 이름을 확인하거나 DNS 또는 /etc/hosts에 추가하세요.");
+      case BOOTSTRAP_REFUSED ->
+          new FindingText(
+              "{address}에 연결할 수 없습니다: {why}.",
+              "해당 주소에서 브로커를 시작하거나("
+                  + DURE
+                  + " start 또는 "
+                  + DURE
+                  + " up), -b에 지정한 포트를 확인하거나, 방화벽에서 포트를 여세요.");
+      case BOOTSTRAP_NOT_KAFKA ->
+          new FindingText(
+              "{address}은(는) Kafka 포트가 아닙니다.",
+              "다른 프로그램이 그 포트를 사용하고 있습니다. 콘솔 포트(기본값 9080)가 아닌 브로커" + " 포트에 연결하세요.");
+      case BOOTSTRAP_NEEDS_TLS ->
+          new FindingText(
+              "{address}의 브로커는 TLS를 요구합니다.",
+              "클라이언트에 security.protocol=SSL과 브로커 인증서를 서명한 CA를"
+                  + " 설정하세요(이 명령에서는 --command-config FILE).");
+      case BOOTSTRAP_TLS_FAILED ->
+          new FindingText(
+              "{address}와(과)의 TLS 핸드셰이크에 실패했습니다: {why}.",
+              "주요 원인: 클라이언트가 브로커의 CA를 신뢰하지 않거나, 인증서가 만료되었거나 호스트"
+                  + " 이름과 일치하지 않거나, 브로커가 클라이언트 인증서를 요구하거나, 브로커가 TLS를"
+                  + " 사용하지 않습니다. 자세한 내용은 브로커 로그를 확인하세요.");
+      case LOGIN_REFUSED ->
+          new FindingText(
+              "{address}의 브로커 인증에 실패했습니다: {why}.",
+              "--command-config FILE로 사용자의 클라이언트 파일을 지정하세요. 관리자는 "
+                  + DURE
+                  + " user create NAME 명령으로 파일을 만들 수 있습니다.");
+      case METADATA_SILENT ->
+          new FindingText(
+              "{address}에 연결되지만 클러스터 메타데이터를 반환하지 않습니다: {why}.",
+              "브로커가 아직 시작 중이거나, 멈췄거나, 과반수에 연결하지 못했을 수 있습니다. 무엇을" + " 기다리는지는 브로커 로그에서 확인하세요.");
+      case RIGHTS_MISSING ->
+          new FindingText(
+              "이 사용자에게 클러스터 조회 권한이 없어 연결만 확인했습니다.", "--command-config FILE로 관리자의 클라이언트 파일을 지정하세요.");
+      case NO_CONTROLLER ->
+          new FindingText(
+              "클러스터에 컨트롤러가 없어 토픽, 설정, 파티션 할당을 변경할 수 없습니다.",
+              "메타데이터 쿼럼(브로커 {voters})에서 투표자 {majority}개가 실행 중이고"
+                  + " 서로 연결되어야 합니다. 오프라인 브로커를 시작하세요. 어느 브로커가 빠졌는지는 로그에서"
+                  + " 확인할 수 있습니다. 비정상 종료 후에는 과반수만 모인 경우 다른 브로커를 최대"
+                  + " unclean.restart.wait.ms 동안 기다립니다.");
+      case BROKER_AWAY ->
+          new FindingText(
+              "브로커 {broker}({address})이(가) 오프라인입니다.",
+              "아직 실행 중이라면 디스크가 응답하지 않아 스스로 물러난 것일 수 있습니다. 이 경우 브로커의 로그와"
+                  + " /health/ready에 표시되며, 디스크가 응답하면 자동으로 복귀합니다. 그렇지 않으면"
+                  + " 기존 데이터 디렉터리로 다시 시작하세요. 자동으로 동기화됩니다. 영구적으로 손실되었다면 "
+                  + DURE
+                  + " broker decommission {broker} 명령으로 복제본을 다른 브로커로"
+                  + " 옮기세요.");
+      case PARTITION_OFFLINE ->
+          new FindingText(
+              "파티션 {count}개에 리더가 없습니다: {partitions}.",
+              "리더를 선출하려면 파티션 복제본의 과반수가 필요합니다. 빠진 복제본이 있는 브로커를"
+                  + " 시작하세요: {brokers}. 비정상 종료 후에는 과반수만 모인 경우 다른 복제본을"
+                  + " 최대 unclean.restart.wait.ms 동안 기다립니다.");
+      case WRITES_REFUSED ->
+          new FindingText(
+              "온라인 복제본이 부족해 파티션 {count}개가 쓰기를 거부합니다:" + " {partitions}.",
+              "브로커 {brokers}을(를) 시작하세요. 커밋된 레코드는 계속 읽을 수 있습니다.");
+      case ADDRESS_UNRESOLVED ->
+          new FindingText(
+              "브로커 {broker}의 공개 주소는 {address}이지만 이 컴퓨터에서 호스트 이름을" + " 확인할 수 없습니다.",
+              "클라이언트가 확인할 수 있는 이름이나 주소를 --advertise에 지정해 브로커를 다시"
+                  + " 시작하거나, 그 이름을 클라이언트의 DNS에 추가하세요.");
+      case ADDRESS_SILENT ->
+          new FindingText(
+              "브로커 {broker}의 공개 주소 {address}에 연결할 수 없습니다: {why}.",
+              "브로커가 실행 중이라면 클라이언트가 연결할 수 있는 주소를 --advertise"
+                  + " HOST:PORT에 지정하거나 방화벽에서 포트를 여세요. 실행 중이 아니라면 브로커를"
+                  + " 시작하세요.");
+      case ADDRESS_LOOPBACK ->
+          new FindingText(
+              "브로커 {broker}의 공개 주소 {address}은(는) 루프백 주소여서 원격" + " 클라이언트가 연결할 수 없습니다: {why}.",
+              "--listen에 네트워크 주소를 지정해 브로커를 다시 시작하거나, 클라이언트가 연결할 수"
+                  + " 있는 주소를 --advertise HOST:PORT에 지정하세요.");
+      case ADDRESS_OF_ANOTHER ->
+          new FindingText(
+              "브로커 {broker}의 공개 주소 {address}에서 다른 서버가 응답합니다:" + " {who}.",
+              "두 브로커의 --advertise 값이 같거나, 프록시 또는 포트 매핑이 다른 브로커를"
+                  + " 가리킬 수 있습니다. 브로커마다 고유한 주소가 필요합니다.");
+      case ADDRESS_TWICE ->
+          new FindingText(
+              "브로커 {brokers}의 공개 주소가 같습니다: {address}.",
+              "브로커마다 고유한 --advertise 값을 지정하세요. 호스트 이름이 같다면 포트가" + " 달라야 합니다.");
+      case PROBE_FAILED ->
+          new FindingText(
+              "{topic}에 테스트 레코드를 쓰고 다시 읽지 못했습니다: {why}.",
+              "위의 문제를 먼저 해결하세요. 다른 문제가 없다면 실패한 시각의 브로커 로그를 확인하세요.");
+      case REPLICA_FAILED ->
+          new FindingText(
+              "디스크 장애 또는 데이터 누락으로 브로커 {broker}의 복제본 {count}개가 선출과" + " 커밋에서 제외되었습니다: {folders}.",
+              "다른 복제본이 계속 요청을 처리합니다. 레코드만 누락된 복제본은 자동으로 복구됩니다. 그"
+                  + " 밖의 경우에는 디스크를 점검하고(dmesg, smartctl) 정상으로 돌아오면 브로커를"
+                  + " 다시 시작하세요. 브로커가 복제본을 검증하고 누락된 레코드를 가져옵니다. 디스크를"
+                  + " 교체해야 한다면 "
+                  + DURE
+                  + " broker decommission {broker} 명령을 실행하세요.");
+      case DISK_LOW ->
+          new FindingText(
+              "디스크 여유 공간이 {mib} MiB뿐이어서 브로커 {broker}이(가) 쓰기를 거부하고" + " 있거나 곧 거부합니다({folder}).",
+              "프로듀서는 재시도하고, 읽기는 계속되며, 확인 응답된 레코드는 안전합니다. 공간을"
+                  + " 확보하거나(retention.ms 또는 retention.bytes 축소,"
+                  + " DeleteRecords, 토픽 삭제) 용량을 늘리면 쓰기가 자동으로 재개됩니다. 그동안"
+                  + " "
+                  + DURE
+                  + " broker drain {broker} 명령으로 리더를 다른 브로커로 옮길 수 있습니다."
+                  + " 남겨 둘 여유 공간은 disk.reserve.bytes로 설정합니다.");
+      case DISK_FULL ->
+          new FindingText(
+              "브로커 {broker}의 디스크 사용률이 {percent}%입니다({folder}).",
+              "큰 토픽의 retention.ms 또는 retention.bytes를 줄이거나, 사용하지"
+                  + " 않는 토픽을 삭제하거나, 용량을 늘리세요. 토픽별 파티션 크기는 콘솔에서 확인할 수"
+                  + " 있습니다.");
+      case MAJORITY_AT_RISK ->
+          new FindingText(
+              "메타데이터 쿼럼의 브로커 {brokers}이(가) 오프라인입니다. 장애가 하나만 더" + " 발생하면 클러스터에 컨트롤러가 없어집니다.",
+              "{brokers:이 브로커를|이 브로커 중 하나 이상을} 다시 시작하세요.");
+      case LINK_BROKEN ->
+          new FindingText(
+              "브로커 {brokers}이(가) {seconds}초째 서로 연결되지 않습니다. 두 브로커" + " 모두 실행 중이며 컨트롤러에는 연결됩니다.",
+              "두 컴퓨터 사이의 네트워크를 점검하세요: 방화벽, 라우팅, 케이블, 각 브로커의 공개"
+                  + " 주소(--advertise). 충분한 복제본에 연결되는 브로커가 리더를 맡으며, 연결이"
+                  + " 복구되면 영향을 받은 복제본은 자동으로 동기화됩니다.");
+      case LINK_ONE_WAY ->
+          new FindingText(
+              "브로커 {from}에서 브로커 {to}(으)로 {seconds}초째 연결되지 않습니다. 두" + " 브로커 모두 실행 중이며 컨트롤러에는 연결됩니다.",
+              "브로커 {from}에서 브로커 {to}(으)로 가는 네트워크 경로를 점검하세요: 방화벽,"
+                  + " 라우팅, 각 브로커의 공개 주소(--advertise). 충분한 복제본에 연결되는"
+                  + " 브로커가 리더를 맡으며, 연결이 복구되면 영향을 받은 복제본은 자동으로 동기화됩니다.");
+      case UNDER_REPLICATED ->
+          new FindingText(
+              "파티션 {count}개에 동기화되지 않은 복제본이 있습니다: {partitions}.",
+              "브로커 {brokers}의 복제본이 동기화되지 않았습니다. 복제본의 과반수가 남아 있는 한"
+                  + " 데이터는 손실되지 않습니다. 브로커가 실행 중이라면 디스크와 네트워크를 점검하세요.");
+      case SLOW_FOLLOWER ->
+          new FindingText(
+              "브로커 {broker}이(가) 실행 중이지만 복제가 지연되고 있습니다. 팔로워 복제본"
+                  + " {copies}개 중 {behind}개가 동기화되지 않았습니다.",
+              "디스크나 네트워크가 느립니다. 이 브로커의 dure_flush_seconds 메트릭을"
+                  + " 확인하세요. 쓰기는 지연되지 않습니다. "
+                  + DURE
+                  + " broker drain {broker} 명령으로 부하를 줄일 수 있습니다.");
+      case SLOW_DISK ->
+          new FindingText(
+              "브로커 {broker}의 디스크가 느립니다. 플러시 시간 p99가 {ms} ms입니다.",
+              "이 디스크를 사용하는 다른 프로세스가 있는지 확인하세요. 쓰기는 가장 빠른 과반수로"
+                  + " 커밋되므로 대부분의 디스크가 느릴 때만 영향을 받습니다.");
+      case CLOCK_SKEW ->
+          new FindingText(
+              "브로커 {broker}의 시계가 이 브로커와 {seconds}초 차이 납니다(양수면 빠름," + " 음수면 느림).",
+              "모든 컴퓨터를 시간 서버와 동기화하세요(chrony, systemd-timesyncd)."
+                  + " 보존 기간, 타임스탬프 검색, 시간 지연은 이 시계를 기준으로 합니다. 데이터는"
+                  + " 안전합니다.");
+      case CERTIFICATE_EXPIRES ->
+          new FindingText(
+              "브로커 {broker}의 인증서가 {days}일 후에 만료됩니다(음수면 이미 만료됨).",
+              "브로커의 ssl.keystore.location에 있는 인증서를 교체하세요. 다시 시작하지" + " 않아도 몇 초 안에 적용됩니다.");
+      case VOTER_BEHIND ->
+          new FindingText(
+              "브로커 {broker}의 메타데이터 로그가 레코드 {records}개만큼 뒤처져 있습니다.",
+              "동기화될 때까지 컨트롤러가 될 수 없습니다. 디스크와 네트워크를 점검하세요.");
+      case ONE_VOTER ->
+          new FindingText(
+              "실행 중인 브로커가 3개 이상이지만 메타데이터 쿼럼의 투표자는 브로커" + " {voters}뿐입니다.",
+              "다른 브로커의 메타데이터 로그가 동기화되면 컨트롤러가 자동으로 투표자를 추가합니다."
+                  + " 그때까지는 브로커 {voters}이(가) 오프라인이면 메타데이터를 변경할 수 없습니다."
+                  + " 이 상태가 계속되면 다른 브로커가 뒤처져 있거나 제거 중이 아닌지 확인하세요("
+                  + DURE
+                  + " broker list).");
+      case LEADERS_UNEVEN ->
+          new FindingText(
+              "파티션 {count}개의 리더가 선호 리더가 아닙니다.",
+              "재시작 후 몇 초 안에 자동으로 선호 리더로 돌아갑니다. 이 상태가 계속되면"
+                  + " kafka-leader-election.sh 또는 "
+                  + DURE
+                  + " broker balance 명령을 실행하세요.");
+      case BROKER_EMPTY ->
+          new FindingText(
+              "브로커 {broker}에 복제본이 없습니다.",
+              "새 브로커에는 복제본이 자동으로 이동합니다. "
+                  + DURE
+                  + " broker balance --dry-run 명령으로 이동 계획을 확인할 수 있습니다.");
+      case SINGLE_COPY ->
+          new FindingText(
+              "토픽 {count}개의 복제본이 하나뿐입니다: {topics}. 브로커가 손실되면 그" + " 브로커의 파티션도 손실됩니다.",
+              "kafka-reassign-partitions.sh로 복제 팩터를 3으로 늘리거나, 기본" + " 복제 팩터로 토픽을 다시 만드세요.");
+      case RACK_HAS_MAJORITY ->
+          new FindingText(
+              "파티션 {count}개의 복제본 과반수가 랙 {rack}에 있습니다: {partitions}. 이 랙에 장애가"
+                  + " 발생하면 해당 파티션을 사용할 수 없고, 확인 응답된 레코드가 이 랙에만 있을 수 있습니다.",
+              "다른 랙(broker.rack)에 브로커가 충분하면 복제본이 자동으로 분산됩니다. 복제본이 3개이면 랙이"
+                  + " 3개 필요하고, 5개이면 가장 큰 랙 밖에 브로커도 3개 있어야 합니다. 브로커를 추가하거나"
+                  + " 복제본 수를 줄이세요."
+                  + " 수동으로 할당한 파티션은 "
+                  + DURE
+                  + " topic reassign 명령으로 옮기세요.");
+      case RACK_HAS_VOTER_MAJORITY ->
+          new FindingText(
+              "메타데이터 쿼럼의 투표자 과반수가 랙 {rack}에 있습니다. 이 랙에 장애가 발생하면" + " 컨트롤러가 없어 파티션의 리더를 교체할 수 없습니다.",
+              "세 개 이상의 랙(broker.rack)에서 브로커가 실행 중이고 동기화되어 있으면 컨트롤러가" + " 투표자를 자동으로 분산합니다.");
+      case LEADER_RACK_EMPTY ->
+          new FindingText(
+              "leader.racks에 랙 {rack}이(가) 있지만 이 랙에는 브로커가 없습니다.",
+              "broker.rack={rack} 설정으로 브로커를 시작하거나 "
+                  + DURE
+                  + " config set broker all leader.racks=RACKS 명령으로 목록을 변경하세요.");
+      case ACKNOWLEDGED_UNFLUSHED ->
+          new FindingText(
+              "토픽 {count}개가 레코드를 디스크에 플러시하기 전에 확인 응답합니다:" + " {topics}.",
+              "durability=replicated 설정 때문입니다. 과반수 복제본의 전원이 몇 초"
+                  + " 안에 함께 꺼지면 최근 레코드가 손실됩니다. 이를 허용할 수 없다면 다음 명령을"
+                  + " 실행하세요: "
+                  + DURE
+                  + " config set topic TOPIC durability=flushed");
+      case OPEN_TO_ALL ->
+          new FindingText(
+              "브로커 {brokers}에 연결할 수 있는 모든 원격 클라이언트가 모든 데이터를 읽고," + " 변경하고, 삭제할 수 있습니다.",
+              "신뢰할 수 있는 네트워크라면 괜찮을 수 있습니다. 그렇지 않다면 클러스터에 보안을"
+                  + " 적용하세요. 중단 없이 적용할 수 있습니다. docs/security.md를 참고하세요.");
+      case MEMORY_NEARLY_FULL ->
+          new FindingText(
+              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중"
+                  + " {percent}%를 사용합니다. 메모리가 더 필요한 요청은 거부됩니다(시작 후"
+                  + " {rejections}건).",
+              "더 이상 필요 없는 그룹, 토픽, ACL을 삭제하고, 그룹 ID나 트랜잭션 ID를 계속"
+                  + " 만드는 클라이언트가 있는지 확인하세요. 그래도 부족하면 DURE_JVM_OPTS의"
+                  + " -Xmx로 모든 브로커의 힙을 늘리세요. docs/sizing.md를 참고하세요.");
+      case MEMORY_BUSY ->
+          new FindingText(
+              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중"
+                  + " {percent}%를 사용합니다(시작 후 거부 {rejections}건, 제거"
+                  + " {evictions}건).",
+              "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
+                  + " 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
+                  + " docs/sizing.md를 참고하세요.");
+      case MIRROR_SOURCE_AHEAD ->
+          new FindingText(
+              "미러 {mirror}의 소스에 이 클러스터에 없는 오프셋이 {count}개 있습니다(예: 이미 쓰기 가능한 {partition}).",
+              "전환 후에 기록되었거나 장애 조치 전에 복사되지 않은 레코드입니다. 남은 프로듀서를 이 클러스터로 옮기고, 필요하면 이 레코드를 복구하세요. 미러를 삭제할 때까지 소스를 계속 감시합니다.");
+      case MIRROR_STOPPED ->
+          new FindingText("미러 {mirror}이(가) 파티션 {count}개의 복사를 중지했습니다(예: {partition}).", "{detail}");
+      case MIRROR_SOURCE_UNREACHABLE ->
+          new FindingText(
+              "미러 {mirror}이(가) 소스에 연결할 수 없어 지연(lag)을 알 수 없습니다.",
+              "{detail} 소스가 응답하면 복사가 재개됩니다. 소스를 복구할 수 없다면 다음 명령을 실행하세요: "
+                  + DURE
+                  + " mirror failover {mirror}");
+      case MIRROR_WAITING ->
+          new FindingText(
+              "미러 {mirror}이(가) 파티션 {count}개를 복사하지 못하고 있습니다(예: {partition}).",
+              "{detail} 미러는 계속 재시도합니다.");
+      case MIRROR_BEHIND ->
+          new FindingText(
+              "미러 {mirror}의 파티션 {partition}이(가) 소스보다 {count}분 뒤처져 있습니다.",
+              "최초 복사 중에는 정상입니다. 지연이 줄지 않으면 네트워크와 소스의 쿼터를 확인하거나 속도 제한을 높이세요: "
+                  + DURE
+                  + " mirror alter {mirror} --rate-limit SIZE");
+      case MIRROR_PROMOTION_BLOCKED ->
+          new FindingText("미러 {mirror}의 승격을 막는 조건이 {count}개 있습니다.", "{detail}");
+      case MIRROR_NOT_COPIED ->
+          new FindingText("미러 {mirror}에 토픽, 설정, 오프셋 또는 ACL 문제가 {count}개 있습니다.", "{detail}");
+      case MIRROR_PAUSED ->
+          new FindingText(
+              "미러 {mirror}이(가) 일시 중지되어 있습니다.",
+              "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
+      case QUEUE_PROBLEM ->
+          new FindingText("공유 그룹 {group}의 파티션 {partition}에 문제가 있습니다.", "{problem}");
+      case QUEUE_RECORDS_DELETED ->
+          new FindingText(
+              "공유 그룹 {group}이(가) 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
+              "그룹이 읽는 토픽의 보존 기간을 늘리거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
+      case CLIENT_THROTTLED ->
+          new FindingText(
+              "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"
+                  + " {brokers}에서 연결이 총 {seconds}초 스로틀링되었습니다.",
+              "현재 쿼터는 {quota}입니다. 두 배로 늘리려면 다음 명령을 실행하세요:" + " {command}");
+    };
+  }
+}
