@@ -3,22 +3,16 @@ package io.dure.net;
 import io.dure.base.Endpoint;
 import io.dure.net.listener.IncomingHandshake;
 import io.dure.net.login.Session;
-import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
-import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
 import io.dure.wire.RequestSink;
-import io.dure.wire.ResponseFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.network.PlaintextTransportLayer;
 import org.apache.kafka.common.network.TransportLayer;
@@ -42,29 +36,14 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final SendQueue unsent;
   private final ResponseAccount responses;
   private final RequestPipeline requests;
+  private final RemoteEnd remoteEnd;
+  private final ClientAdmission admission;
 
   /** Acquires memory for requests whose decoded form is much larger than their frame. */
   private final MemoryClaim decodedClaim;
 
   /** Empty if the listener does not require SASL authentication. */
   private final Optional<ConnectionLogin> login;
-
-  /** Whether the listener accepts inter-broker connections. */
-  private final boolean forBrokers;
-
-  /**
-   * Whether the pre-authentication limits apply: a smaller frame size and a separate memory pool.
-   */
-  private boolean limited;
-
-  /**
-   * Delivers the frame that is held until this broker accepts requests. May be called on any
-   * thread.
-   */
-  private final Runnable whenOpen = this::onOpen;
-
-  private final ConnectionSlots.Slot slot;
-  private final List<ConnectionRate> rates;
 
   /** The remote broker; empty for a client. */
   private Optional<PeerHello> peer = Optional.empty();
@@ -78,16 +57,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   /** Whether the last read happened while the client was throttled. */
   private boolean readInPause;
 
-  /** Whether the connection has been counted against the connection rates. */
-  private boolean counted;
-
-  /** Whether a join request has been received. It is the last request on its connection. */
-  private boolean joining;
-
   private boolean closed;
-
-  /** Present if the peer is identified by its certificate. */
-  private Optional<TrustWatch> trust = Optional.empty();
 
   /** Takes ownership of an accepted socket. Called on the event loop. */
   public static void adopt(Accepted accepted) throws IOException {
@@ -110,7 +80,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
         .call(
             connection,
             () -> {
-              connection.identify(accepted.security());
+              connection.remoteEnd.identify(connection.requests::setPrincipal, connection::reject);
               if (connection.closed) {
                 return;
               }
@@ -130,8 +100,6 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     var local = (InetSocketAddress) accepted.socket().getLocalAddress();
     var arrivedAt = new Endpoint(local.getAddress().getHostAddress(), local.getPort());
     this.lastTrafficMs = inbound.nowMs();
-    this.slot = accepted.slot();
-    this.rates = accepted.rates();
     this.transport =
         transport.apply(sockets.register(accepted.socket(), SelectionKey.OP_READ, this));
     this.unsent = new SendQueue(sockets, this);
@@ -146,44 +114,13 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
             .map(logins ->
                 new ConnectionLogin(
                     logins, inbound, sockets, unsent, remote.getAddress(), new LoginHost()));
-    this.forBrokers = accepted.security().forBrokers();
-    this.limited = login.isPresent();
+    this.remoteEnd = new RemoteEnd(accepted, remote.getAddress(), this.transport, unsent, login);
     this.frames =
-        new InboundFrames(
-            this.transport,
-            sockets,
-            this,
-            accepted
-                .security()
-                .logins()
-                .map(logins -> preAuthLimits(logins.settings().maxFrameBytes()))
-                .orElseGet(this::defaultLimits));
+        new InboundFrames(this.transport, sockets, this, ClientAdmission.firstLimits(accepted));
+    this.admission = new ClientAdmission(accepted, remote.getAddress(), frames, () -> close(""));
     this.requests =
         new RequestPipeline(remote, arrivedAt, sockets, inbound, unsent, this::afterResponses);
     sockets.traffic().connected(1);
-  }
-
-  private FrameLimits defaultLimits() {
-    return new FrameLimits(inbound.settings().maxFrameBytes(), inbound.memory());
-  }
-
-  private FrameLimits preAuthLimits(int maxFrameBytes) {
-    return new FrameLimits(maxFrameBytes, inbound.loginMemory());
-  }
-
-  /** Sets the client's principal from its certificate. SASL authentication replaces it. */
-  private void identify(ListenerSecurity security) {
-    if (transport instanceof TlsTransport secure && !secure.isAnonymous()) {
-      trust = security.tls().map(tls -> new TrustWatch(tls, secure));
-    }
-    security
-        .principal(transport)
-        .ifPresentOrElse(
-            requests::setPrincipal,
-            () ->
-                reject(
-                    "no rule in ssl.principal.mapping.rules matches the client certificate;"
-                        + " add DEFAULT as the last rule"));
   }
 
   public SocketLoop sockets() {
@@ -258,7 +195,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   @Override
   public boolean isFull() {
     return unsent.closeReason().isPresent()
-        || joining
+        || remoteEnd.isJoining()
         || requests.isFull()
         || responses.isOverdrawn()
         || (login.isPresent() && login.get().isBusy());
@@ -275,11 +212,14 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   @Override
   public void onFrame(ByteBuffer frame) {
-    if (trust.isPresent() && !trust.get().verify()) {
+    if (!remoteEnd.isTrusted()) {
       frames.free(frame);
       close(TrustWatch.WITHDRAWN);
     } else if (peer.isPresent()) {
-      onPeerFrame(peer.get(), frame);
+      frames.free(frame);
+      if (!inbound.peers().onFrame(peer.get(), this, frame)) {
+        close("broker " + peer.get().node().value() + " sent a malformed frame");
+      }
     } else if (!requests.mayStart(frame)) {
       frames.hold(frame);
       requests.onRequestWaits(frame);
@@ -289,48 +229,17 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   private boolean tryHandleAuthentication(ByteBuffer frame, ConnectionLogin to) {
-    if (to.isFirstClientFrame(frame)) {
-      if (slot.excess().isPresent()) {
-        frames.free(frame);
-        close("");
-        return true;
-      }
-      Optional<RequestSink> sink = inbound.sink();
-      if (sink.isEmpty()) {
-        frames.hold(frame);
-        inbound.whenOpen(whenOpen);
-        return true;
-      }
-      if (throttleConnection(sink.get())) {
-        frames.hold(frame);
-        return true;
-      }
+    if (to.isFirstClientFrame(frame) && !admission.tryAdmit(frame, inbound.sink())) {
+      return true;
     }
     if (to.tryHandle(frame)) {
       return true;
     }
     if (!to.isFirst()) {
-      countAsRequest(frame);
-      liftPreAuthLimits();
+      admission.countAsRequest(frame);
+      admission.liftPreAuthLimits();
     }
     return false;
-  }
-
-  /**
-   * Moves a pre-authentication request to the regular request memory pool, to which its memory will
-   * be released.
-   */
-  private void countAsRequest(ByteBuffer frame) {
-    if (limited) {
-      frames.moveTo(inbound.memory(), frame);
-    }
-  }
-
-  private void liftPreAuthLimits() {
-    if (limited) {
-      limited = false;
-      frames.limit(defaultLimits());
-    }
   }
 
   private void onRequest(ByteBuffer frame) {
@@ -343,39 +252,34 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     switch (request) {
       case RequestFrame.Hello(int correlationId, PeerHello hello) -> {
         frames.free(frame);
-        rejection().ifPresentOrElse(this::reject, () -> onHello(correlationId, hello));
+        remoteEnd.rejection().ifPresentOrElse(this::reject, () -> onHello(correlationId, hello));
       }
       case RequestFrame.IncompatibleHello(int correlationId, short version) -> {
         frames.free(frame);
-        rejection()
+        remoteEnd
+            .rejection()
             .ifPresentOrElse(
                 this::reject,
-                () -> sendHelloResponse(correlationId, inbound.peers().onOtherVersion(version)));
+                () ->
+                    remoteEnd.sendHelloResponse(
+                        correlationId, inbound.peers().onOtherVersion(version)));
       }
       case RequestFrame.Join(int correlationId, String token) -> {
         frames.free(frame);
-        onJoin(correlationId, token);
+        remoteEnd.onJoin(correlationId, token);
       }
-      case RequestFrame _ when slot.excess().isPresent() -> {
-        frames.free(frame);
-        close("");
-      }
-      case RequestFrame _ when sink.isEmpty() -> {
-        frames.hold(frame);
-        inbound.whenOpen(whenOpen);
-      }
-      case RequestFrame _ when throttleConnection(sink.get()) -> frames.hold(frame);
+      case RequestFrame _ when !admission.tryAdmit(frame, sink) -> {}
       case RequestFrame.Decoded decoded when !acquireMemoryFor(decoded) -> frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
-        countAsRequest(frame);
+        admission.countAsRequest(frame);
         requests.start(decoded, frame, sink.get());
       }
       case RequestFrame.Admin admin -> {
-        countAsRequest(frame);
+        admission.countAsRequest(frame);
         requests.start(admin, frame, sink.get());
       }
       case RequestFrame.FutureApiVersions apiVersions -> {
-        countAsRequest(frame);
+        admission.countAsRequest(frame);
         requests.start(apiVersions, frame);
       }
       case RequestFrame.Rejected(String reason) -> {
@@ -392,6 +296,20 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     }
   }
 
+  private void onHello(int correlationId, PeerHello hello) {
+    PeerHello.Response response = inbound.peers().onHello(hello, this);
+    remoteEnd.sendHelloResponse(correlationId, response);
+    if (response instanceof PeerHello.Response.Welcome) {
+      peer = Optional.of(hello);
+      admission.exempt();
+      remoteEnd.watchBrokerCertificate();
+      sockets.traffic().connected(-1);
+      frames.limit(
+          new FrameLimits(
+              NetSettings.PEER_FRAME_BYTES, new RequestMemory(2L * NetSettings.PEER_FRAME_BYTES)));
+    }
+  }
+
   private boolean acquireMemoryFor(RequestFrame.Decoded request) {
     long bytes = RequestPipeline.decodedBytes(request);
     return bytes == 0
@@ -402,32 +320,6 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     if (unsent.closeReason().isEmpty()) {
       frames.release();
     }
-  }
-
-  /**
-   * Delays the first request of a client that exceeds a connection rate, or closes the connection
-   * if the delay is too long. Returns true in both cases. The accept itself is not delayed, because
-   * the connection may be from a broker.
-   */
-  private boolean throttleConnection(RequestSink sink) {
-    if (counted) {
-      return false;
-    }
-    counted = true;
-    OptionalLong delayMs = inbound.delayMs(sockets, remote.getAddress(), rates);
-    if (delayMs.isEmpty()) {
-      sockets.loop().execute(() -> close("")); // after the caller has held the frame
-      return true;
-    }
-    long waitMs = Math.max(delayMs.getAsLong(), sink.connectionWaitMs(remote.getAddress()));
-    if (waitMs > 0) {
-      sockets.loop().schedule(waitMs, frames::release);
-    }
-    return waitMs > 0;
-  }
-
-  private void onOpen() {
-    sockets.loop().execute(frames::release);
   }
 
   private void afterResponses() {
@@ -443,83 +335,6 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     }
   }
 
-  // ---- peers
-
-  /** Returns the reason the peer is not accepted as a broker, or empty if it is accepted. */
-  private Optional<String> rejection() {
-    if (!forBrokers) {
-      return Optional.of(
-          "the peer connected as a broker to a client listener; configure it to use the"
-              + " listener specified by inter.broker.listener.name");
-    }
-    return inbound
-        .brokers()
-        .rejection(
-            transport,
-            login.flatMap(ConnectionLogin::session),
-            remote.getAddress().getHostAddress());
-  }
-
-  private void onHello(int correlationId, PeerHello hello) {
-    PeerHello.Response response = inbound.peers().onHello(hello, this);
-    sendHelloResponse(correlationId, response);
-    if (response instanceof PeerHello.Response.Welcome) {
-      peer = Optional.of(hello);
-      slot.exempt();
-      watchBrokerCertificate();
-      sockets.traffic().connected(-1);
-      frames.limit(
-          new FrameLimits(
-              NetSettings.PEER_FRAME_BYTES, new RequestMemory(2L * NetSettings.PEER_FRAME_BYTES)));
-    }
-  }
-
-  /** Watches a broker's certificate, even if the handshake does not verify client certificates. */
-  private void watchBrokerCertificate() {
-    if (trust.isEmpty() && transport instanceof TlsTransport secure) {
-      trust = inbound.brokers().watch(secure, login.flatMap(ConnectionLogin::session));
-    }
-  }
-
-  private void sendHelloResponse(int correlationId, PeerHello.Response response) {
-    unsent.add(new ResponseFrame.Bytes(PeerHello.responseFrame(correlationId, response)));
-    if (response instanceof PeerHello.Response.Rejection(String reason, var _)) {
-      unsent.closeWhenSent("rejected: " + reason);
-    }
-  }
-
-  private void onJoin(int correlationId, String token) {
-    joining = true;
-    Consumer<JoinRequest.Response> done =
-        response -> sockets.loop().execute(() -> sendJoinResponse(correlationId, response));
-    if (transport instanceof TlsTransport) {
-      inbound.peers().onJoin(token, remote.getAddress().getHostAddress(), done);
-    } else {
-      done.accept(new JoinRequest.Response.Rejected("a join token was sent without TLS"));
-    }
-  }
-
-  private void sendJoinResponse(int correlationId, JoinRequest.Response response) {
-    switch (response) {
-      case JoinRequest.Response.Accepted _ -> {}
-      case JoinRequest.Response.Rejected(String reason) ->
-          inbound.rejections().failedLogin(remote.getAddress(), reason);
-      case JoinRequest.Response.Undecided(String reason) ->
-          inbound.rejections().failedLogin(remote.getAddress(), reason);
-    }
-    if (!closed) {
-      unsent.add(new ResponseFrame.Bytes(JoinRequest.responseFrame(correlationId, response)));
-      unsent.closeWhenSent("");
-    }
-  }
-
-  private void onPeerFrame(PeerHello from, ByteBuffer frame) {
-    frames.free(frame);
-    if (!inbound.peers().onFrame(from, this, frame)) {
-      close("broker " + from.node().value() + " sent a malformed frame");
-    }
-  }
-
   // ---- closing
 
   /** Returns the time since the last traffic, in milliseconds. May be called on any thread. */
@@ -529,16 +344,11 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   @Override
   public void rejectFrame(int announcedBytes) {
-    if (slot.excess().isPresent() && peer.isEmpty() && FirstBytes.isTls(announcedBytes)) {
+    if (admission.isExcess() && peer.isEmpty() && FirstBytes.isTls(announcedBytes)) {
       close(""); // logs the limit; the commands probe for TLS after a connection was closed
     } else if (FirstBytes.isTls(announcedBytes)) {
-      reject(
-          ("the client uses TLS, but this listener does not; set security.protocol=%s on the"
-                      + " client, or")
-                  .formatted(login.isPresent() ? "SASL_PLAINTEXT" : "PLAINTEXT")
-              + " listeners=%s://HOST:PORT on this broker"
-                  .formatted(login.isPresent() ? "SASL_SSL" : "SSL"));
-    } else if (!limited
+      reject(FirstBytes.unexpectedTls(login.isPresent()));
+    } else if (!admission.hasPreAuthLimits()
         && announcedBytes > 0
         && announcedBytes <= inbound.settings().maxFrameBytes()) {
       closeFor(
@@ -580,7 +390,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
 
   @Override
   public void check() {
-    if (trust.isPresent() && !trust.get().verify()) {
+    if (!remoteEnd.isTrusted()) {
       close(TrustWatch.WITHDRAWN);
       return;
     }
@@ -592,7 +402,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
           inbound.nowMs(); // the client is not idle; the broker is not reading its socket
     }
     long idleMs = idleMs();
-    if (slot.excess().isPresent() && idleMs > NetSettings.RESERVED_IDLE_MS) {
+    if (admission.isExcess() && idleMs > NetSettings.RESERVED_IDLE_MS) {
       close("");
     } else if (!frames.checkWait() || !decodedClaim.checkProgress()) {
       onNoMemory();
@@ -625,17 +435,14 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     sockets.unregister(this);
     if (peer.isEmpty()) {
       sockets.traffic().connected(-1);
-      slot.excess()
-          .filter(_ -> !joining)
-          .ifPresent(excess -> inbound.onExcess(sockets, remote.getAddress(), excess));
     }
-    slot.release();
-    inbound.cancelWhenOpen(whenOpen);
+    admission.close(peer.isEmpty() && !remoteEnd.isJoining());
     frames.close();
     decodedClaim.close();
     unsent.clear();
     responses.update();
     login.ifPresent(ConnectionLogin::close);
+    remoteEnd.close();
     try {
       transport.close();
     } catch (IOException e) {
@@ -649,18 +456,13 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final class LoginHost implements ConnectionLogin.Host {
     @Override
     public boolean isCertifiedBroker() {
-      if (!(transport instanceof TlsTransport secure) || rejection().isPresent()) {
-        return false;
-      }
-      inbound.brokers().tls().flatMap(tls -> tls.trusted(secure)).ifPresent(requests::setPrincipal);
-      watchBrokerCertificate();
-      return true;
+      return remoteEnd.certifyBroker(requests::setPrincipal);
     }
 
     @Override
     public void onAuthenticated(Session session) {
       requests.setPrincipal(session.principal());
-      liftPreAuthLimits();
+      admission.liftPreAuthLimits();
     }
 
     @Override

@@ -19,6 +19,13 @@ public final class FirstBytes {
     return first.get(first.position()) == HANDSHAKE;
   }
 
+  /** Returns the reason for rejecting a client that uses TLS on a listener without it. */
+  static String unexpectedTls(boolean hasSasl) {
+    return ("the client uses TLS, but this listener does not; set security.protocol=%s on the"
+            + " client, or listeners=%s://HOST:PORT on this broker")
+        .formatted(hasSasl ? "SASL_PLAINTEXT" : "PLAINTEXT", hasSasl ? "SASL_SSL" : "SSL");
+  }
+
   /** Returns whether the bytes read as a Kafka frame length are the start of a TLS handshake. */
   public static boolean isTls(int frameLength) {
     return frameLength >>> 16 == HANDSHAKE_VERSION;
