@@ -1,29 +1,20 @@
 package io.dure.runtime;
 
 import io.dure.base.DataDirectoryHistory;
-import io.dure.base.Disk;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.Feature;
-import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerSettings;
-import io.dure.durability.JournalLimits;
-import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
-import io.dure.runtime.durability.DurabilityContext;
-import io.dure.runtime.durability.Journal;
-import io.dure.runtime.durability.JournaledLogs;
-import io.dure.runtime.durability.RecoveryBacklog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataMemory;
@@ -42,12 +33,7 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.states.ReplicaStates;
-import io.dure.runtime.storage.DirectoryLocks;
-import io.dure.runtime.storage.DiskSpaceGuard;
-import io.dure.runtime.storage.NewDirectories;
-import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
-import io.dure.runtime.tail.TailCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,18 +55,18 @@ import java.util.function.Consumer;
  * loops share only immutable and published objects.
  */
 public final class Node {
+  private static final long REQUEST_TICK_MS = 20;
   private static final long STRAY_CHECK_MS = 60_000;
 
   private final NodeSettings settings;
   private final NodeEnvironment environment;
   private final ReplicaStates states;
-  private final Journal journal;
   private final PeerLiveness peerLiveness;
-  private final DiskSpaceGuard diskSpace;
   private final MetadataHost metadata;
   private final BrokerLifecycle brokerLifecycle;
   private final List<LoopReplicas> replicasByLoop = new ArrayList<>();
-  private final List<LoopContext> contexts = new ArrayList<>();
+  private final LoopContexts shared;
+  private final List<LoopContext> contexts;
   private final PartitionRouter partitions;
   private final ControllerRpcClient controllerRpcClient;
   private final BrokerRpcClient brokerRpcClient;
@@ -113,41 +99,14 @@ public final class Node {
             peerLiveness,
             this::peerEvents,
             () -> metadata().voters());
-    PartitionDirectories.deleteAllRetired(environment.disk());
-    this.diskSpace =
-        new DiskSpaceGuard(
-            environment.disk(), settings.get(StorageKeys.DISK_RESERVE_BYTES), this::unwrittenBytes);
-    this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
-    this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
-    DirectoryLocks directories = new DirectoryLocks();
-    NewDirectories newDirectories = new NewDirectories(environment.disk());
-    ReplicationThrottle replicationThrottle = new ReplicationThrottle();
-    for (Loop loop : environment.loops()) {
-      PeerSender sender = new PeerSender(settings.self(), loop, gate, this::onPeerMessage);
-      contexts.add(
-          new LoopContext(
-              settings,
-              loop,
-              environment.loops().size(),
-              sender,
-              environment.flushes(),
-              environment.reads(),
-              environment.backgroundTasks(),
-              environment.planning(),
-              environment.disk(),
-              environment.clock(),
-              peerLiveness,
-              states,
-              durabilityContext(loop),
-              directories,
-              newDirectories,
-              new MemoryBudget(
-                  LoopContext.tailLimit(environment.memory(), environment.loops().size())),
-              replicationThrottle,
-              diskSpace,
-              environment.memory(),
-              environment.fatal()));
-    }
+    this.shared =
+        new LoopContexts(
+            settings,
+            environment,
+            peerLiveness,
+            loop -> new PeerSender(settings.self(), loop, gate, this::onPeerMessage));
+    this.contexts = shared.contexts();
+    this.states = contexts.getFirst().states();
     this.metadata =
         new MetadataHost(
             contexts.getFirst(),
@@ -190,34 +149,9 @@ public final class Node {
     images.addListener(new MetadataMemory(contexts.getFirst())::onImage);
   }
 
-  private DurabilityContext durabilityContext(Loop loop) {
-    return new DurabilityContext(
-        loop,
-        environment.disk(),
-        environment.flushes(),
-        states,
-        journal,
-        new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
-        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold),
-        new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
-        settings.direct().limits(),
-        new TailCache(
-            environment.disk(),
-            settings.direct(),
-            settings.direct().cacheBytes() / environment.loops().size(),
-            environment.flushes(),
-            environment.asyncWrites().apply(loop)));
-  }
-
-  private long unwrittenBytes() {
-    return contexts.stream()
-        .mapToLong(context -> context.durability().tails().unwrittenBytes())
-        .sum();
-  }
-
   /** Returns the number of logs whose appends bypass the page cache. */
   public int directLogs() {
-    return contexts.stream().mapToInt(context -> context.durability().tails().logs()).sum();
+    return shared.directLogs();
   }
 
   /** Returns the heap accounting of this node. */
@@ -232,28 +166,34 @@ public final class Node {
         .run(() -> {
           metadata.start();
           brokerLifecycle.start();
-          tickRequests();
-          expireStrayDirectories();
-          reclaimDeletedTopics(new DeletedTopicReclaimer(contexts.getFirst(), requests));
+          repeat(REQUEST_TICK_MS, this::tickRequests);
+          repeat(STRAY_CHECK_MS, this::expireStrayDirectories);
+          var reclaimer = new DeletedTopicReclaimer(contexts.getFirst(), requests);
+          repeat(
+              DeletedTopicReclaimer.INTERVAL_MS,
+              () -> {
+                if (isCurrent()) {
+                  reclaimer.check(completeImage(), metadata.controller().isActive());
+                }
+              });
         });
   }
 
-  private void reclaimDeletedTopics(DeletedTopicReclaimer reclaimer) {
-    if (closed) {
-      return;
+  /** Runs {@code task} on the metadata loop, now and at every interval until the node closes. */
+  private void repeat(long intervalMs, Runnable task) {
+    if (!closed) {
+      task.run();
+      metadataLoop().schedule(intervalMs, () -> repeat(intervalMs, task));
     }
-    if (isCurrent()) {
-      reclaimer.check(completeImage(), metadata.controller().isActive());
-    }
-    metadataLoop()
-        .schedule(DeletedTopicReclaimer.INTERVAL_MS, () -> reclaimDeletedTopics(reclaimer));
+  }
+
+  private void tickRequests() {
+    controllerRpcClient.onTick(environment.clock().nowMs());
+    brokerRpcClient.onTick(environment.clock().nowMs());
   }
 
   private void expireStrayDirectories() {
-    if (closed) {
-      return;
-    }
-    journal.shrinkIfIdle();
+    shared.journal().shrinkIfIdle();
     // If the metadata on this node is incomplete, a stray directory may hold the only copy of its
     // records.
     if (isServing() && !metadata.isIncomplete()) {
@@ -261,11 +201,10 @@ public final class Node {
       environment
           .backgroundTasks()
           .submit(
-              () -> StrayDirectories.expire(environment.disk(), wallMs, diskSpace.isLow()),
+              () -> StrayDirectories.expire(environment.disk(), wallMs, diskIsLow()),
               metadataLoop(),
               () -> {});
     }
-    metadataLoop().schedule(STRAY_CHECK_MS, this::expireStrayDirectories);
   }
 
   private Loop metadataLoop() {
@@ -347,7 +286,7 @@ public final class Node {
 
   /** Returns true if this node rejects produce requests because its disk is nearly full. */
   public boolean diskIsLow() {
-    return diskSpace.isLow();
+    return contexts.getFirst().diskSpace().isLow();
   }
 
   // ---- metadata ----
@@ -365,11 +304,6 @@ public final class Node {
    */
   public void setStorageUpgradeGate(Executor gate) {
     storageUpgradeGate = gate;
-  }
-
-  /** Returns the processes that have used a data directory that is not currently in use. */
-  public static DataDirectoryHistory directoryHistory(Disk disk) {
-    return ReplicaStates.directoryHistory(disk);
   }
 
   /** Returns the processes that have used this node's data directory, including the current one. */
@@ -466,25 +400,9 @@ public final class Node {
         });
   }
 
-  /** Collects the metrics of all partitions on this node, one event loop at a time. */
+  /** Collects the metrics of all partitions on this node. */
   public void collectMetrics(Executor caller, Consumer<PartitionMetrics> done) {
-    addMetrics(0, new PartitionMetrics(), caller, done);
-  }
-
-  private void addMetrics(
-      int index, PartitionMetrics sum, Executor caller, Consumer<PartitionMetrics> done) {
-    if (index == replicasByLoop.size()) {
-      caller.execute(() -> done.accept(sum));
-      return;
-    }
-    LoopReplicas loopReplicas = replicasByLoop.get(index);
-    loopReplicas
-        .loop()
-        .execute(() -> {
-          loopReplicas.metrics().setReplicaCount(loopReplicas.hosts().size());
-          sum.add(loopReplicas.metrics());
-          addMetrics(index + 1, sum, caller, done);
-        });
+    partitions.collectMetrics(caller, done);
   }
 
   /**
@@ -551,15 +469,6 @@ public final class Node {
                 .step());
   }
 
-  private void tickRequests() {
-    if (closed) {
-      return;
-    }
-    controllerRpcClient.onTick(environment.clock().nowMs());
-    brokerRpcClient.onTick(environment.clock().nowMs());
-    metadataLoop().schedule(20, this::tickRequests);
-  }
-
   /**
    * Stops the node and closes all files, then runs {@code then} on the metadata loop. The event
    * loops and flush queues must keep running until then.
@@ -573,7 +482,7 @@ public final class Node {
           if (left.decrementAndGet() == 0) {
             metadataLoop()
                 .run(() -> {
-                  journal.close();
+                  shared.journal().close();
                   states.close(metadataLoop(), then);
                 });
           }

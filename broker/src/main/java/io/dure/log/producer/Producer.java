@@ -111,4 +111,14 @@ final class Producer {
           : Integer.MAX_VALUE - (offsetDelta - lastSequence) + 1;
     }
   }
+
+  static int nextSequence(int sequence) {
+    return sequence == Integer.MAX_VALUE ? 0 : sequence + 1;
+  }
+
+  static int lastSequence(int first, int delta) {
+    return first > Integer.MAX_VALUE - delta
+        ? delta - (Integer.MAX_VALUE - first) - 1
+        : first + delta;
+  }
 }

@@ -66,7 +66,7 @@ public final class ProducerTable implements EvictableProducers {
     Optional<Producer> known = Optional.ofNullable(producers.get(id));
     short epoch = BatchFormat.producerEpoch(batches, at);
     int first = BatchFormat.baseSequence(batches, at);
-    int last = lastSequence(first, BatchFormat.lastOffsetDelta(batches, at));
+    int last = Producer.lastSequence(first, BatchFormat.lastOffsetDelta(batches, at));
     if (known.isPresent() && known.get().epoch == epoch) {
       for (Batch batch : known.get().batches) {
         if (batch.firstSequence() == first && batch.lastSequence() == last) {
@@ -159,7 +159,7 @@ public final class ProducerTable implements EvictableProducers {
     int expected =
         epoch > producer.epoch || producer.batches.isEmpty()
             ? 0
-            : next(producer.batches.getLast().lastSequence());
+            : Producer.nextSequence(producer.batches.getLast().lastSequence());
     return first == expected ? Optional.empty() : outOfOrder(id, first, expected, epoch);
   }
 
@@ -242,16 +242,6 @@ public final class ProducerTable implements EvictableProducers {
     onResized();
   }
 
-  private static int next(int sequence) {
-    return sequence == Integer.MAX_VALUE ? 0 : sequence + 1;
-  }
-
-  private static int lastSequence(int first, int delta) {
-    return first > Integer.MAX_VALUE - delta
-        ? delta - (Integer.MAX_VALUE - first) - 1
-        : first + delta;
-  }
-
   // ---- appends ----
 
   /**
@@ -292,7 +282,7 @@ public final class ProducerTable implements EvictableProducers {
     int delta = BatchFormat.lastOffsetDelta(bytes, at);
     producer.add(
         new Batch(
-            lastSequence(BatchFormat.baseSequence(bytes, at), delta),
+            Producer.lastSequence(BatchFormat.baseSequence(bytes, at), delta),
             BatchFormat.endOffset(bytes, at) - 1,
             delta,
             producer.lastTimestampMs));

@@ -10,6 +10,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
@@ -418,5 +419,26 @@ public final class PartitionRouter implements Partitions {
                               host.partition().ledEpoch(),
                               loopReplicas.producerAdmission())));
     }
+  }
+
+  /** Collects the metrics of all partitions on this node, one event loop at a time. */
+  public void collectMetrics(Executor caller, Consumer<PartitionMetrics> done) {
+    addMetrics(0, new PartitionMetrics(), caller, done);
+  }
+
+  private void addMetrics(
+      int index, PartitionMetrics sum, Executor caller, Consumer<PartitionMetrics> done) {
+    if (index == replicasByLoop.size()) {
+      caller.execute(() -> done.accept(sum));
+      return;
+    }
+    LoopReplicas loopReplicas = replicasByLoop.get(index);
+    loopReplicas
+        .loop()
+        .execute(() -> {
+          loopReplicas.metrics().setReplicaCount(loopReplicas.hosts().size());
+          sum.add(loopReplicas.metrics());
+          addMetrics(index + 1, sum, caller, done);
+        });
   }
 }

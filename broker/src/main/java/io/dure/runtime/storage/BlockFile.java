@@ -71,7 +71,7 @@ final class BlockFile implements DiskFile {
       }
     } catch (IOException rejected) {
       if (!ERRORS.isDeclined(rejected)) {
-        throw FileDisk.failed("write to", path, rejected);
+        throw FileErrors.failed("write to", path, rejected);
       }
       closeDirect();
     }

@@ -110,7 +110,7 @@ final class DirectFile implements StoredFile {
       }
       return sum;
     } catch (IOException rejected) {
-      throw FileDisk.failed("read", path, rejected);
+      throw FileErrors.failed("read", path, rejected);
     }
   }
 
@@ -151,7 +151,7 @@ final class DirectFile implements StoredFile {
     try {
       channel.close();
     } catch (IOException rejected) {
-      throw FileDisk.failed("close", path, rejected);
+      throw FileErrors.failed("close", path, rejected);
     }
   }
 }

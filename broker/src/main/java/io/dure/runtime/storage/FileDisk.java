@@ -1,25 +1,21 @@
 package io.dure.runtime.storage;
 
+import static io.dure.runtime.storage.FileErrors.ERRORS;
+import static io.dure.runtime.storage.FileErrors.failed;
+import static io.dure.runtime.storage.FileErrors.reason;
+
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
-import io.dure.base.FileSink;
 import io.dure.base.StoredFile;
-import io.dure.runtime.loop.SystemErrorNumbers;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -35,7 +31,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -48,13 +43,6 @@ import java.util.concurrent.TimeUnit;
 public final class FileDisk implements Disk, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
   private static final String PROBE_NAME = ".direct-probe";
-  private static final SystemErrorNumbers ERRORS = new SystemErrorNumbers();
-
-  /**
-   * If a file cannot be created although this many bytes are free, the cause is not a lack of
-   * space.
-   */
-  private static final long MIN_BYTES_FOR_NEW_FILE = 1 << 20;
 
   private static final int DEFAULT_BLOCK_BYTES = 4_096;
 
@@ -436,171 +424,5 @@ public final class FileDisk implements Disk, AutoCloseable {
       throw new DiskException("invalid file name: " + name, invalid);
     }
     throw new DiskException("the file name " + name + " is outside the data directory " + root);
-  }
-
-  /** Returns the exception for a write that failed with an error number of the system. */
-  public static DiskException writeFailed(Path path, int errorNumber) {
-    return failed("write to", path, ERRORS.exception(errorNumber));
-  }
-
-  static DiskException failed(String what, Path path, IOException cause) {
-    return new DiskException(
-        "cannot " + what + " " + path + ": " + reason(cause, path), cause, kind(cause));
-  }
-
-  private static DiskException.Kind kind(IOException cause) {
-    if (ERRORS.isOutOfFiles(cause)) {
-      return DiskException.Kind.OUT_OF_FILES;
-    }
-    return ERRORS.isNoSpace(cause) || ERRORS.isOverQuota(cause)
-        ? DiskException.Kind.FULL
-        : DiskException.Kind.FAILURE;
-  }
-
-  private static String reason(IOException cause, Path path) {
-    String message = describe(cause);
-    if (ERRORS.isOutOfFiles(cause)) {
-      return message + "; raise the open file limit (ulimit -n)";
-    }
-    if (ERRORS.isNoSpace(cause)) {
-      return message + "; " + remedy(cause, path.resolveSibling("."));
-    }
-    if (ERRORS.isOverQuota(cause)) {
-      return message
-          + "; free some of this user's disk space or raise the quota, then restart the broker";
-    }
-    return message;
-  }
-
-  /** Describes an error in words. For some errors the JDK's message is only the file name. */
-  private static String describe(IOException cause) {
-    return switch (cause) {
-      case AccessDeniedException e ->
-          "permission denied for user %s: %s"
-              .formatted(System.getProperty("user.name"), e.getMessage());
-      case FileAlreadyExistsException e -> e.getMessage() + " exists but is not a directory";
-      case FileSystemException e when e.getReason() != null -> e.getReason();
-      case NoSuchFileException e -> "no such file or directory: " + e.getMessage();
-      case NotDirectoryException e -> "not a directory: " + e.getMessage();
-      case DirectoryNotEmptyException e -> "directory not empty: " + e.getMessage();
-      case ClosedChannelException _ -> "the file is closed";
-      default -> Objects.requireNonNullElse(cause.getMessage(), "I/O error");
-    };
-  }
-
-  /**
-   * Returns the hint for an out-of-space error. A file system may have free space but no free
-   * inodes, in which case files cannot be created.
-   */
-  private static String remedy(IOException cause, Path directory) {
-    long usable = directory.toFile().getUsableSpace();
-    return cause instanceof FileSystemException && usable >= MIN_BYTES_FOR_NEW_FILE
-        ? ("%d MiB are free, but no inodes are left (see df -i); delete files on this file"
-                + " system, preferably many small ones, then restart the broker")
-            .formatted(usable >> 20)
-        : "free some space on this file system, then restart the broker";
-  }
-
-  /**
-   * A file on this disk. All reads and writes are positional, so that threads do not share a file
-   * position.
-   */
-  private record OpenFile(String name, Path path, FileChannel channel) implements DiskFile {
-    @Override
-    public long size() {
-      try {
-        return channel.size();
-      } catch (IOException rejected) {
-        throw failed("get the size of", path, rejected);
-      }
-    }
-
-    @Override
-    public void write(long position, ByteBuffer source) {
-      try {
-        long at = position;
-        while (source.hasRemaining()) {
-          at += channel.write(source, at);
-        }
-      } catch (IOException rejected) {
-        throw failed("write to", path, rejected);
-      }
-    }
-
-    @Override
-    public int read(long position, ByteBuffer target) {
-      try {
-        int sum = 0;
-        while (target.hasRemaining()) {
-          int count = channel.read(target, position + sum);
-          if (count < 0) {
-            break;
-          }
-          sum += count;
-        }
-        return sum;
-      } catch (IOException rejected) {
-        DiskException failed = failed("read", path, rejected);
-        throw ERRORS.isDeviceError(rejected)
-            ? DiskException.unreadable(name, String.valueOf(failed.getMessage()), rejected)
-            : failed;
-      }
-    }
-
-    @Override
-    public long transferTo(long position, long count, WritableByteChannel target) {
-      try {
-        return target instanceof FileSink sink
-            ? sink.transferFrom(channel, position, count)
-            : channel.transferTo(position, count, target);
-      } catch (IOException rejected) {
-        throw new UncheckedIOException(
-            "cannot send " + path + ": " + rejected.getMessage(), rejected);
-      }
-    }
-
-    /** Maps the range without accessing it, which is the JDK's only way to query the page cache. */
-    @Override
-    public boolean isCached(long position, long count) {
-      try (Arena mapping = Arena.ofConfined()) {
-        long inFile = Math.min(count, channel.size() - position);
-        return inFile <= 0
-            || channel.map(FileChannel.MapMode.READ_ONLY, position, inFile, mapping).isLoaded();
-      } catch (IOException | UncheckedIOException | UnsupportedOperationException unknown) {
-        return true;
-      }
-    }
-
-    @Override
-    public void resize(long size) {
-      try {
-        long now = channel.size();
-        if (size < now) {
-          channel.truncate(size);
-        } else if (size > now) {
-          channel.write(ByteBuffer.allocate(1), size - 1);
-        }
-      } catch (IOException rejected) {
-        throw failed("resize", path, rejected);
-      }
-    }
-
-    @Override
-    public void flush() {
-      try {
-        channel.force(false);
-      } catch (IOException rejected) {
-        throw failed("flush", path, rejected);
-      }
-    }
-
-    @Override
-    public void close() {
-      try {
-        channel.close();
-      } catch (IOException rejected) {
-        throw failed("close", path, rejected);
-      }
-    }
   }
 }

@@ -3,6 +3,7 @@ package io.dure.runtime.uring;
 import io.dure.runtime.loop.AsyncWrites;
 import io.dure.runtime.loop.IoSource;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.FileErrors;
 import io.dure.runtime.storage.LinuxCalls;
 import io.dure.runtime.storage.WritesLock;
 import java.nio.ByteBuffer;
@@ -184,7 +185,7 @@ public final class RingWrites implements AsyncWrites, IoSource {
         written = result.getAsInt();
       }
       if (written < 0 && !DECLINED.contains(written)) {
-        throw FileDisk.writeFailed(file.path, -written);
+        throw FileErrors.writeFailed(file.path, -written);
       }
       return written == bytes;
     }

@@ -8,7 +8,7 @@ import io.dure.config.ConfigException;
 import io.dure.config.Feature;
 import io.dure.config.NodeKeys;
 import io.dure.net.BrokerSecurity;
-import io.dure.runtime.Node;
+import io.dure.runtime.states.ReplicaStates;
 import io.dure.server.config.Config;
 import io.dure.server.config.VoterConfig;
 import io.dure.server.directory.DataDirectory;
@@ -53,7 +53,7 @@ public final class NodeIdentity {
     NodeId self = meta.node();
     founders =
         config.voters().map(list -> list.founders(self)).orElse(config.list(NodeKeys.CLUSTER));
-    dataDirectoryHistory = Node.directoryHistory(disk).with(process);
+    dataDirectoryHistory = ReplicaStates.directoryHistory(disk).with(process);
     hello = helloFrom(listen);
   }
 

@@ -1,0 +1,115 @@
+package io.dure.runtime;
+
+import io.dure.config.StorageKeys;
+import io.dure.durability.JournalLimits;
+import io.dure.memory.MemoryBudget;
+import io.dure.runtime.durability.DurabilityContext;
+import io.dure.runtime.durability.Journal;
+import io.dure.runtime.durability.JournaledLogs;
+import io.dure.runtime.durability.RecoveryBacklog;
+import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.host.ReplicationThrottle;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.peer.PeerLiveness;
+import io.dure.runtime.peer.PeerSender;
+import io.dure.runtime.settings.NodeSettings;
+import io.dure.runtime.states.ReplicaStates;
+import io.dure.runtime.storage.DirectoryLocks;
+import io.dure.runtime.storage.DiskSpaceGuard;
+import io.dure.runtime.storage.NewDirectories;
+import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.runtime.tail.TailCache;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Opens what the event loops of a node share, and creates the context of each loop. */
+final class LoopContexts {
+  private final NodeSettings settings;
+  private final NodeEnvironment environment;
+  private final ReplicaStates states;
+  private final Journal journal;
+  private final List<LoopContext> contexts = new ArrayList<>();
+
+  /** Reads the node's durable state from disk. This call blocks. */
+  LoopContexts(
+      NodeSettings settings,
+      NodeEnvironment environment,
+      PeerLiveness peerLiveness,
+      Function<Loop, PeerSender> senders) {
+    this.settings = settings;
+    this.environment = environment;
+    PartitionDirectories.deleteAllRetired(environment.disk());
+    var diskSpace =
+        new DiskSpaceGuard(
+            environment.disk(), settings.get(StorageKeys.DISK_RESERVE_BYTES), this::unwrittenBytes);
+    this.states = ReplicaStates.open(environment.disk(), environment.flushes(), settings);
+    this.journal = Journal.open(environment.disk(), environment.flushes(), settings.journal());
+    DirectoryLocks directories = new DirectoryLocks();
+    NewDirectories newDirectories = new NewDirectories(environment.disk());
+    ReplicationThrottle replicationThrottle = new ReplicationThrottle();
+    for (Loop loop : environment.loops()) {
+      contexts.add(
+          new LoopContext(
+              settings,
+              loop,
+              environment.loops().size(),
+              senders.apply(loop),
+              environment.flushes(),
+              environment.reads(),
+              environment.backgroundTasks(),
+              environment.planning(),
+              environment.disk(),
+              environment.clock(),
+              peerLiveness,
+              states,
+              durabilityContext(loop),
+              directories,
+              newDirectories,
+              new MemoryBudget(
+                  LoopContext.tailLimit(environment.memory(), environment.loops().size())),
+              replicationThrottle,
+              diskSpace,
+              environment.memory(),
+              environment.fatal()));
+    }
+  }
+
+  List<LoopContext> contexts() {
+    return contexts;
+  }
+
+  Journal journal() {
+    return journal;
+  }
+
+  private DurabilityContext durabilityContext(Loop loop) {
+    return new DurabilityContext(
+        loop,
+        environment.disk(),
+        environment.flushes(),
+        states,
+        journal,
+        new JournalLimits(settings.journal().minAppends(), settings.journal().entryBytes()),
+        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::flushThreshold),
+        new RecoveryBacklog(settings.recoveryBacklogBytes() / environment.loops().size()),
+        settings.direct().limits(),
+        new TailCache(
+            environment.disk(),
+            settings.direct(),
+            settings.direct().cacheBytes() / environment.loops().size(),
+            environment.flushes(),
+            environment.asyncWrites().apply(loop)));
+  }
+
+  private long unwrittenBytes() {
+    return contexts.stream()
+        .mapToLong(context -> context.durability().tails().unwrittenBytes())
+        .sum();
+  }
+
+  /** Returns the number of logs whose appends bypass the page cache. */
+  int directLogs() {
+    return contexts.stream().mapToInt(context -> context.durability().tails().logs()).sum();
+  }
+}
