@@ -52,8 +52,15 @@ record IndexFiles(Disk disk, String stem) {
         load(
                 OFFSETS,
                 minOffsets,
-                file -> both.offsets().load(file, minOffsets, maxOffsets, sizeBytes))
-            && load(TIMES, minTimes, file -> both.times().load(file, minTimes, maxTimes));
+                file ->
+                    both.offsets()
+                        .entries
+                        .load(
+                            file, minOffsets, maxOffsets, it -> OffsetIndex.isValid(it, sizeBytes)))
+            && load(
+                TIMES,
+                minTimes,
+                file -> both.times().entries.load(file, minTimes, maxTimes, TimeIndex::isValid));
     return loaded ? Optional.of(both) : Optional.empty();
   }
 
@@ -104,12 +111,12 @@ record IndexFiles(Disk disk, String stem) {
 
   /** Updates both files without flushing. */
   void write(Indexes both) {
-    if (both.offsets().isStale() || both.times().isStale()) {
+    if (both.offsets().entries.isStale() || both.times().entries.isStale()) {
       try (DiskFile to = disk.open(stem + OFFSETS)) {
-        both.offsets().write(to);
+        both.offsets().entries.write(to);
       }
       try (DiskFile to = disk.open(stem + TIMES)) {
-        both.times().write(to);
+        both.times().entries.write(to);
       }
     }
   }

@@ -1,41 +1,26 @@
 package io.dure.log.segment;
 
 import io.dure.base.DiskFile;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * A segment's sparse index from offsets to file positions, in Kafka's format. Each 8-byte entry
  * contains the offset of a batch's last record relative to the segment's base offset, and the
- * position of that batch. The index is held in memory while in use. Entries are written lazily and
- * not flushed, because they can be rebuilt from the segment.
+ * position of that batch.
  */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
+  private static final int OFFSET = 0;
+  private static final int POSITION = 4;
 
   private final long base;
-  private int[] offsets = new int[0];
-  private int[] positions = new int[0];
-  private int count;
-  private int written;
-  private boolean truncate;
+  final IndexEntries entries = new IndexEntries(ENTRY_BYTES);
 
   OffsetIndex(long base) {
     this.base = base;
   }
 
-  int count() {
-    return count;
-  }
-
   void add(long lastOffset, int position) {
-    if (count == offsets.length) {
-      int room = Math.max(8, count * 2);
-      offsets = Arrays.copyOf(offsets, room);
-      positions = Arrays.copyOf(positions, room);
-    }
-    offsets[count] = (int) (lastOffset - base);
-    positions[count++] = position;
+    entries.append().putInt((int) (lastOffset - base)).putInt(position);
   }
 
   /**
@@ -43,8 +28,8 @@ final class OffsetIndex {
    * {@code offset}.
    */
   int positionBefore(long offset) {
-    int i = lastAtOrBelow(offsets, offset - base);
-    return i < 0 ? 0 : positions[i];
+    int i = lastAtOrBelow(offset);
+    return i < 0 ? 0 : entries.intAt(i, POSITION);
   }
 
   /**
@@ -52,24 +37,15 @@ final class OffsetIndex {
    * expected offset.
    */
   BatchCursor cursorBefore(long offset, DiskFile batches, int sizeBytes) {
-    int i = lastAtOrBelow(offsets, offset - base);
+    int i = lastAtOrBelow(offset);
     return i < 0
         ? new BatchCursor(batches, 0, sizeBytes, base)
-        : BatchCursor.atIndexEntry(batches, positions[i], sizeBytes, base + offsets[i]);
+        : BatchCursor.atIndexEntry(
+            batches, entries.intAt(i, POSITION), sizeBytes, base + entries.intAt(i, OFFSET));
   }
 
-  private int lastAtOrBelow(int[] keys, long wanted) {
-    int low = 0;
-    int high = count;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (keys[middle] <= wanted) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low - 1;
+  private int lastAtOrBelow(long offset) {
+    return entries.lastAtOrBelow(i -> entries.intAt(i, OFFSET), offset - base);
   }
 
   /**
@@ -77,64 +53,17 @@ final class OffsetIndex {
    * indexed.
    */
   int lastPosition() {
-    return count == 0 ? 0 : positions[count - 1];
+    return entries.count() == 0 ? 0 : entries.intAt(entries.count() - 1, POSITION);
   }
 
   void truncate(long endOffset) {
-    int kept = lastAtOrBelow(offsets, endOffset - 1 - base) + 1;
-    count = kept;
-    truncate = true;
-    written = Math.min(written, kept);
+    entries.truncate(lastAtOrBelow(endOffset - 1) + 1);
   }
 
-  /**
-   * Loads the first entries of a file.
-   *
-   * @return false, leaving the index unchanged, if there are fewer than {@code minEntries} entries
-   *     or they are invalid
-   */
-  boolean load(DiskFile file, int minEntries, int maxEntries, long segmentBytes) {
-    int entries = (int) Math.min(file.size() / ENTRY_BYTES, maxEntries);
-    if (entries < minEntries) {
-      return false;
-    }
-    ByteBuffer bytes = ByteBuffer.allocate(entries * ENTRY_BYTES);
-    if (file.read(0, bytes) < bytes.capacity()) {
-      return false;
-    }
-    int[] o = new int[entries];
-    int[] p = new int[entries];
-    for (int i = 0; i < entries; i++) {
-      o[i] = bytes.getInt(i * ENTRY_BYTES);
-      p[i] = bytes.getInt(i * ENTRY_BYTES + 4);
-      boolean grows = i == 0 ? o[i] >= 0 && p[i] >= 0 : o[i] > o[i - 1] && p[i] > p[i - 1];
-      if (!grows || p[i] >= segmentBytes) {
-        return false;
-      }
-    }
-    offsets = o;
-    positions = p;
-    count = entries;
-    written = entries;
-    return true;
-  }
-
-  /** Returns whether the file is out of date. */
-  boolean isStale() {
-    return written < count || truncate;
-  }
-
-  /** Writes the entries that are missing from the file, without flushing. */
-  void write(DiskFile file) {
-    ByteBuffer bytes = ByteBuffer.allocate((count - written) * ENTRY_BYTES);
-    for (int i = written; i < count; i++) {
-      bytes.putInt(offsets[i]).putInt(positions[i]);
-    }
-    file.write((long) written * ENTRY_BYTES, bytes.flip());
-    if (file.size() > (long) count * ENTRY_BYTES) {
-      file.resize((long) count * ENTRY_BYTES);
-    }
-    written = count;
-    truncate = false;
+  /** Returns whether both fields of the entries ascend, and the positions are in the segment. */
+  static boolean isValid(IndexEntries read, long segmentBytes) {
+    return read.ascends(i -> read.intAt(i, OFFSET))
+        && read.ascends(i -> read.intAt(i, POSITION))
+        && (read.count() == 0 || read.intAt(read.count() - 1, POSITION) < segmentBytes);
   }
 }

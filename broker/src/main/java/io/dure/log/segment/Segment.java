@@ -177,11 +177,11 @@ public final class Segment {
   }
 
   public int offsetEntries() {
-    return indexes.map(i -> i.offsets().count()).orElse(trust.offsetEntries());
+    return indexes.map(i -> i.offsets().entries.count()).orElse(trust.offsetEntries());
   }
 
   public int timeEntries() {
-    return indexes.map(i -> i.times().count()).orElse(trust.timeEntries());
+    return indexes.map(i -> i.times().entries.count()).orElse(trust.timeEntries());
   }
 
   public DiskFile file() {
@@ -519,8 +519,9 @@ public final class Segment {
   /** Frees the memory of the indexes; they are loaded again when needed. */
   public void unloadIndexes() {
     writeIndexes();
-    indexes.ifPresent(
-        both -> trust = IndexFiles.Trust.exactly(both.offsets().count(), both.times().count()));
+    indexes.ifPresent(both ->
+        trust =
+            IndexFiles.Trust.exactly(both.offsets().entries.count(), both.times().entries.count()));
     aborted.ifPresent(index -> abortedSum = index.sum());
     indexes = Optional.empty();
     aborted = Optional.empty();
