@@ -9,6 +9,7 @@ import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
+import io.dure.broker.config.IncrementalAlterConfigsApi;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
 import io.dure.broker.config.ListConfigResourcesHandler;
 import io.dure.broker.config.StoreReloads;
@@ -240,10 +241,13 @@ public record ApiHandlers(
         .on(ApiKeys.DESCRIBE_CONFIGS, new AdminResourceHandler(configs, admin, cluster))
         .on(
             ApiKeys.ALTER_CONFIGS,
-            reloads.replacing(ForwardingHandler.of(new AlterConfigsApi(), cluster)))
+            reloads.wrap(
+                new AlterConfigsApi(), ForwardingHandler.of(new AlterConfigsApi(), cluster)))
         .on(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            reloads.incremental(new IncrementalAlterConfigsHandler(cluster, broker.loggers())))
+            reloads.wrap(
+                new IncrementalAlterConfigsApi(),
+                new IncrementalAlterConfigsHandler(cluster, broker.loggers())))
         .on(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster))
         .on(ApiKeys.UPDATE_FEATURES, ForwardingHandler.of(new UpdateFeaturesApi(), cluster));
     // Replicas and brokers

@@ -37,6 +37,10 @@ public final class ConfigTypes {
     static RequestedChange rejected(byte type, String name, String rejection) {
       return new RequestedChange(type, name, Optional.empty(), rejection);
     }
+
+    Key key() {
+      return new Key(type, name);
+    }
   }
 
   record Key(byte type, String name) {}
@@ -79,25 +83,19 @@ public final class ConfigTypes {
     Set<Key> seen = new HashSet<>();
     Set<Key> repeated = new HashSet<>();
     for (RequestedChange each : requested) {
-      Key key = new Key(each.type(), each.name());
-      if (!seen.add(key)) {
-        repeated.add(key);
+      if (!seen.add(each.key())) {
+        repeated.add(each.key());
       }
     }
     List<RequestedChange> result = new ArrayList<>();
     for (RequestedChange each : requested) {
       result.add(
-          repeated.contains(new Key(each.type(), each.name()))
+          repeated.contains(each.key())
               ? RequestedChange.rejected(
                   each.type(), each.name(), "Each resource must appear at most once.")
               : each);
     }
     return result;
-  }
-
-  static Command command(List<RequestedChange> requested, boolean validateOnly) {
-    return new Command.AlterConfigs(
-        requested.stream().flatMap(each -> each.alteration().stream()).toList(), validateOnly);
   }
 
   /** Returns one result for each entry of {@code requested}, in the same order. */

@@ -1,21 +1,16 @@
 package io.dure.broker.config;
 
 import io.dure.broker.config.ConfigTypes.RequestedChange;
-import io.dure.broker.forward.AccessRule;
-import io.dure.broker.forward.EntryRule;
-import io.dure.broker.forward.ForwardedApi;
-import io.dure.broker.request.Access;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
-import io.dure.metadata.ClusterImage;
-import io.dure.security.AclOperation;
-import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -25,29 +20,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** IncrementalAlterConfigs (API key 44), for settings that the controller stores. */
 public final class IncrementalAlterConfigsApi
-    implements ForwardedApi<
-        IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
-  private static final int TIMEOUT_MS = 30_000;
-
+    extends ConfigChangeApi<
+        IncrementalAlterConfigsRequestData,
+        IncrementalAlterConfigsResponseData,
+        AlterConfigsResource,
+        AlterConfigsResourceResponse> {
   @Override
   public ApiKeys key() {
     return ApiKeys.INCREMENTAL_ALTER_CONFIGS;
   }
 
   @Override
-  public Command command(IncrementalAlterConfigsRequestData request) {
-    return ConfigTypes.command(requested(request), request.validateOnly());
-  }
-
-  private static List<RequestedChange> requested(IncrementalAlterConfigsRequestData request) {
-    List<RequestedChange> requested = new ArrayList<>();
-    for (AlterConfigsResource resource : request.resources()) {
-      requested.add(requested(resource));
-    }
-    return ConfigTypes.rejectDuplicates(requested);
-  }
-
-  private static RequestedChange requested(AlterConfigsResource resource) {
+  RequestedChange change(AlterConfigsResource resource) {
     byte type = resource.resourceType();
     String name = resource.resourceName();
     Optional<String> rejection = validateKeys(resource);
@@ -97,20 +81,22 @@ public final class IncrementalAlterConfigsApi
   }
 
   @Override
-  public IncrementalAlterConfigsResponseData response(
-      IncrementalAlterConfigsRequestData request, CommandResult commandResult, short version) {
-    List<RequestedChange> requested = requested(request);
-    List<CommandResult.Result> results = ConfigTypes.results(requested, commandResult);
-    var response = new IncrementalAlterConfigsResponseData();
-    for (int i = 0; i < results.size(); i++) {
-      response
-          .responses()
-          .add(result(requested.get(i).type(), requested.get(i).name(), results.get(i)));
-    }
-    return response;
+  Collection<AlterConfigsResource> resources(IncrementalAlterConfigsRequestData request) {
+    return request.resources();
   }
 
-  static AlterConfigsResourceResponse result(byte type, String name, CommandResult.Result result) {
+  @Override
+  boolean isValidateOnly(IncrementalAlterConfigsRequestData request) {
+    return request.validateOnly();
+  }
+
+  @Override
+  List<AlterConfigsResourceResponse> results(IncrementalAlterConfigsResponseData response) {
+    return response.responses();
+  }
+
+  @Override
+  AlterConfigsResourceResponse result(byte type, String name, CommandResult.Result result) {
     return new AlterConfigsResourceResponse()
         .setResourceType(type)
         .setResourceName(name)
@@ -119,55 +105,17 @@ public final class IncrementalAlterConfigsApi
   }
 
   @Override
-  public IncrementalAlterConfigsResponseData rejected(
-      IncrementalAlterConfigsRequestData request, WireError error, String reason) {
-    return response(
-        request,
-        new CommandResult.Rejected(new CommandResult.Result(error, Optional.of(reason))),
-        (short) 0);
-  }
-
-  /** Requires ALTER_CONFIGS on each topic and group, and on the cluster for all other resources. */
-  @Override
-  public AccessRule<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
-      accessRule() {
-    return new EntryRule<>(
-        IncrementalAlterConfigsRequestData::resources,
-        resource -> new ConfigTypes.Key(resource.resourceType(), resource.resourceName()),
-        IncrementalAlterConfigsApi::denial,
-        IncrementalAlterConfigsResponseData::responses);
-  }
-
-  /** Authorizes an entry. Malformed entries are skipped because they are rejected anyway. */
-  private static Optional<AlterConfigsResourceResponse> denial(
-      AlterConfigsResource resource, Access access) {
-    byte type = resource.resourceType();
-    String name = resource.resourceName();
-    return requested(resource)
-        .alteration()
-        .flatMap(_ -> ConfigTypes.denial(access, AclOperation.ALTER_CONFIGS, type, name))
-        .map(denial ->
-            result(
-                type, name, new CommandResult.Result(denial.error(), Optional.of(denial.text()))));
+  short errorCode(AlterConfigsResourceResponse result) {
+    return result.errorCode();
   }
 
   @Override
-  public int timeoutMs(IncrementalAlterConfigsRequestData request) {
-    return TIMEOUT_MS;
-  }
-
-  @Override
-  public boolean isVisible(
-      IncrementalAlterConfigsRequestData request,
-      IncrementalAlterConfigsResponseData response,
-      ClusterImage image) {
-    List<RequestedChange> requested = requested(request);
-    for (int i = 0; i < requested.size() && !request.validateOnly(); i++) {
-      boolean done = response.responses().get(i).errorCode() == WireError.NONE.code();
-      if (done && !ConfigTypes.isVisible(requested.get(i), image)) {
-        return false;
-      }
-    }
-    return true;
+  void removeIf(AlterConfigsResource resource, BiPredicate<String, String> matches) {
+    resource
+        .configs()
+        .removeIf(it ->
+            it.configOperation() == Command.Change.SET.ordinal()
+                && it.value() != null
+                && matches.test(it.name(), it.value()));
   }
 }

@@ -30,6 +30,7 @@ public final class IncrementalAlterConfigsHandler
     implements Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
   private static final String ROOT = "root";
 
+  private final IncrementalAlterConfigsApi api = new IncrementalAlterConfigsApi();
   private final Cluster cluster;
   private final ForwardingHandler<
           IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
@@ -38,7 +39,7 @@ public final class IncrementalAlterConfigsHandler
 
   public IncrementalAlterConfigsHandler(Cluster cluster, Loggers loggers) {
     this.cluster = cluster;
-    this.controller = ForwardingHandler.of(new IncrementalAlterConfigsApi(), cluster);
+    this.controller = ForwardingHandler.of(api, cluster);
     this.loggers = loggers;
   }
 
@@ -67,9 +68,7 @@ public final class IncrementalAlterConfigsHandler
           repeated
               ? rejected(WireError.INVALID_REQUEST, "Each resource must appear at most once.")
               : alter(resource, request.validateOnly(), context.access());
-      done.add(
-          IncrementalAlterConfigsApi.result(
-              resource.resourceType(), resource.resourceName(), result));
+      done.add(api.result(resource.resourceType(), resource.resourceName(), result));
     }
     if (rest.resources().isEmpty()) {
       reply.send(new IncrementalAlterConfigsResponseData().setResponses(done));

@@ -5,22 +5,16 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TlsStores;
-import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -39,100 +33,38 @@ public final class StoreReloads {
     this.blocking = blocking;
   }
 
-  /** Wraps the IncrementalAlterConfigs handler to support store reloads. */
-  public Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
-      incremental(
-          Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> next) {
+  /** Wraps the handler of an API. Kafka's tools used AlterConfigs for brokers before 4.0. */
+  public <Q extends ApiMessage, R extends ApiMessage, E, X> Handler<Q, R> wrap(
+      ConfigChangeApi<Q, R, E, X> api, Handler<Q, R> next) {
     return (request, context, reply) -> {
+      Predicate<E> isOwn = resource -> canAlterThisBroker(api.change(resource).key(), context);
       List<String> keys = new ArrayList<>();
-      for (var resource : request.resources()) {
-        if (canAlterThisBroker(resource.resourceType(), resource.resourceName(), context)) {
-          keys.addAll(
-              removeMatching(
-                  resource.configs(),
-                  config -> config.name(),
-                  config ->
-                      config.configOperation() == Command.Change.SET.ordinal()
-                          && config.value() != null
-                          && stores.isCurrent(config.name(), config.value())));
+      for (E resource : api.resources(request)) {
+        if (isOwn.test(resource)) {
+          api.removeIf(resource, (key, value) -> stores.isCurrent(key, value) && keys.add(key));
         }
       }
       reload(
-          request.validateOnly() ? List.of() : keys,
+          api.isValidateOnly(request) ? List.of() : keys.stream().distinct().toList(),
           context,
           () -> next.handle(request, context, reply),
           failure -> {
-            request
-                .resources()
-                .removeIf(
-                    each -> canAlterThisBroker(each.resourceType(), each.resourceName(), context));
-            var error =
-                new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
-                    .setResourceType(ConfigTypes.BROKER)
-                    .setResourceName(self)
-                    .setErrorCode(WireError.INVALID_CONFIG.code())
-                    .setErrorMessage(failure);
+            api.resources(request).removeIf(isOwn);
+            var invalid = CommandResult.Result.rejected(WireError.INVALID_CONFIG, failure);
+            X error = api.result(ConfigTypes.BROKER, self, invalid);
             next.handle(
-                request, context, new Amended<>(reply, sent -> sent.responses().add(error)));
-          });
-    };
-  }
-
-  /**
-   * Wraps the AlterConfigs handler to support store reloads. Kafka's tools used this API for
-   * brokers before 4.0.
-   */
-  public Handler<AlterConfigsRequestData, AlterConfigsResponseData> replacing(
-      Handler<AlterConfigsRequestData, AlterConfigsResponseData> next) {
-    return (request, context, reply) -> {
-      List<String> keys = new ArrayList<>();
-      for (var resource : request.resources()) {
-        if (canAlterThisBroker(resource.resourceType(), resource.resourceName(), context)) {
-          keys.addAll(
-              removeMatching(
-                  resource.configs(),
-                  config -> config.name(),
-                  config ->
-                      config.value() != null && stores.isCurrent(config.name(), config.value())));
-        }
-      }
-      reload(
-          request.validateOnly() ? List.of() : keys,
-          context,
-          () -> next.handle(request, context, reply),
-          failure -> {
-            request
-                .resources()
-                .removeIf(
-                    each -> canAlterThisBroker(each.resourceType(), each.resourceName(), context));
-            var error =
-                new AlterConfigsResponseData.AlterConfigsResourceResponse()
-                    .setResourceType(ConfigTypes.BROKER)
-                    .setResourceName(self)
-                    .setErrorCode(WireError.INVALID_CONFIG.code())
-                    .setErrorMessage(failure);
-            next.handle(
-                request, context, new Amended<>(reply, sent -> sent.responses().add(error)));
+                request, context, new Amended<>(reply, sent -> api.results(sent).add(error)));
           });
     };
   }
 
   /** Returns true if the resource is this broker and the client is authorized to alter it. */
-  private boolean canAlterThisBroker(byte type, String name, RequestContext context) {
-    return type == ConfigTypes.BROKER
-        && name.equals(self)
+  private boolean canAlterThisBroker(ConfigTypes.Key resource, RequestContext context) {
+    return resource.equals(new ConfigTypes.Key(ConfigTypes.BROKER, self))
         && context
             .access()
             .allowsQuietly(
                 AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-  }
-
-  /** Removes the matching entries and returns their keys. */
-  private static <C> List<String> removeMatching(
-      Collection<C> configs, Function<C, String> key, Predicate<C> matches) {
-    List<String> keys = configs.stream().filter(matches).map(key).distinct().toList();
-    configs.removeIf(matches);
-    return keys;
   }
 
   /** Reloads the stores on another thread and then continues on the request's event loop. */
