@@ -1,5 +1,6 @@
 package io.dure.broker.produce;
 
+import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducedBatches;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -11,19 +12,7 @@ import java.util.Optional;
  * codec supported by the request version.
  */
 final class BatchValidator {
-  private static final int LENGTH_AT = 8;
-  private static final int MAGIC_AT = 16;
-  private static final int ATTRIBUTES_AT = 21;
-  private static final int MAX_TIMESTAMP_AT = 35;
-  private static final int PRODUCER_ID_AT = 43;
-  private static final int PRODUCER_EPOCH_AT = 51;
-  private static final int BASE_SEQUENCE_AT = 53;
   private static final long NO_TIMESTAMP = -1;
-  private static final int BATCH_HEADER_BYTES = 61;
-  private static final int LOG_OVERHEAD = 12;
-  private static final int COMPRESSION_BITS = 0x07;
-  private static final int TRANSACTIONAL_BIT = 0x10;
-  private static final int CONTROL_BIT = 0x20;
   private static final int ZSTD = 4;
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
 
@@ -42,17 +31,17 @@ final class BatchValidator {
   static Optional<Rejection> check(ByteBuffer batches, short version, Limits limits) {
     int start = batches.position();
     int sizeBytes = batches.remaining();
-    if (sizeBytes <= MAGIC_AT) {
+    if (sizeBytes <= BatchFormat.MAGIC) {
       return noBatch(version);
     }
-    if (batches.get(start + MAGIC_AT) != 2) {
+    if (BatchFormat.magic(batches, start) != 2) {
       return reject(
           WireError.INVALID_RECORD,
           "Produce requests with version %d are only allowed to contain record batches with magic version 2"
               .formatted(version));
     }
-    long batchBytes = LOG_OVERHEAD + (long) batches.getInt(start + LENGTH_AT);
-    if (batchBytes < BATCH_HEADER_BYTES) {
+    long batchBytes = BatchFormat.sizeBytes(batches, start);
+    if (batchBytes < BatchFormat.HEADER_BYTES) {
       return reject(WireError.CORRUPT_MESSAGE, "The batch is shorter than its header");
     }
     if (batchBytes > sizeBytes) {
@@ -64,8 +53,7 @@ final class BatchValidator {
           "Produce requests with version %d are only allowed to contain exactly one record batch per partition"
               .formatted(version));
     }
-    Optional<Rejection> attributes =
-        checkAttributes(batches.getShort(start + ATTRIBUTES_AT), version);
+    Optional<Rejection> attributes = checkAttributes(batches, version);
     return attributes.isPresent()
         ? attributes
         : checkSize(batchBytes, limits)
@@ -85,31 +73,19 @@ final class BatchValidator {
    * been validated.
    */
   static boolean isTransactional(ByteBuffer batch) {
-    return batch.remaining() >= BATCH_HEADER_BYTES
-        && batch.get(batch.position() + MAGIC_AT) == 2
-        && (batch.getShort(batch.position() + ATTRIBUTES_AT) & TRANSACTIONAL_BIT) != 0;
+    return batch.remaining() >= BatchFormat.HEADER_BYTES
+        && BatchFormat.magic(batch, batch.position()) == 2
+        && BatchFormat.isTransactional(batch, batch.position());
   }
 
-  static long producerId(ByteBuffer batch) {
-    return batch.getLong(batch.position() + PRODUCER_ID_AT);
-  }
-
-  static short producerEpoch(ByteBuffer batch) {
-    return batch.getShort(batch.position() + PRODUCER_EPOCH_AT);
-  }
-
-  static int baseSequence(ByteBuffer batch) {
-    return batch.getInt(batch.position() + BASE_SEQUENCE_AT);
-  }
-
-  private static Optional<Rejection> checkAttributes(short attributes, short version) {
-    if ((attributes & COMPRESSION_BITS) == ZSTD && version < FIRST_VERSION_WITH_ZSTD) {
+  private static Optional<Rejection> checkAttributes(ByteBuffer batch, short version) {
+    if (BatchFormat.codec(batch, batch.position()) == ZSTD && version < FIRST_VERSION_WITH_ZSTD) {
       return reject(
           WireError.UNSUPPORTED_COMPRESSION_TYPE,
           "Produce requests with version %d are not allowed to use ZStandard compression"
               .formatted(version));
     }
-    if ((attributes & CONTROL_BIT) != 0) {
+    if (BatchFormat.isControl(batch, batch.position())) {
       return reject(WireError.INVALID_RECORD, "Clients are not allowed to write control records");
     }
     return Optional.empty();
@@ -126,7 +102,7 @@ final class BatchValidator {
 
   /** Returns true if the maximum timestamp of a validated batch is outside the limits. */
   static boolean isTimestampOutOfRange(ByteBuffer batch, Limits limits) {
-    long newestMs = batch.getLong(batch.position() + MAX_TIMESTAMP_AT);
+    long newestMs = BatchFormat.maxTimestamp(batch, batch.position());
     return newestMs != NO_TIMESTAMP
         && (newestMs < limits.earliestMs() || newestMs > limits.latestMs());
   }

@@ -2,6 +2,7 @@ package io.dure.broker.produce;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.TransactionVerifier;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
@@ -101,13 +102,14 @@ final class TransactionalProduce {
   }
 
   private void prepare() {
-    long producer = BatchValidator.producerId(items.getFirst().batch());
-    short epoch = BatchValidator.producerEpoch(items.getFirst().batch());
+    ByteBuffer first = items.getFirst().batch();
+    long producer = BatchFormat.producerId(first, first.position());
+    short epoch = BatchFormat.producerEpoch(first, first.position());
     boolean sameProducer =
         items.stream()
             .allMatch(item ->
-                BatchValidator.producerId(item.batch()) == producer
-                    && BatchValidator.producerEpoch(item.batch()) == epoch);
+                BatchFormat.producerId(item.batch(), item.batch().position()) == producer
+                    && BatchFormat.producerEpoch(item.batch(), item.batch().position()) == epoch);
     if (!sameProducer) {
       items.forEach(item ->
           item.slot()
@@ -127,7 +129,7 @@ final class TransactionalProduce {
           new TxnWriter(
               producer,
               epoch,
-              BatchValidator.baseSequence(item.batch()),
+              BatchFormat.baseSequence(item.batch(), item.batch().position()),
               version >= FIRST_VERSION_WITH_IMPLICIT_ADD);
       partitions.prepareTransactional(
           item.partition(),

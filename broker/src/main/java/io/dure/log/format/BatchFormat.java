@@ -17,7 +17,7 @@ public final class BatchFormat {
   private static final int LENGTH = 8;
   private static final int LENGTH_STARTS_AT = 12;
   private static final int LEADER_EPOCH = 12;
-  private static final int MAGIC = 16;
+  public static final int MAGIC = 16;
   private static final int CRC = 17;
   private static final int ATTRIBUTES = 21;
 
@@ -73,6 +73,11 @@ public final class BatchFormat {
 
   public static long maxTimestamp(ByteBuffer b, int at) {
     return b.getLong(at + MAX_TIMESTAMP);
+  }
+
+  /** Returns the timestamp of the first record, which a batch with log append time overrides. */
+  public static long firstTimestamp(ByteBuffer b, int at) {
+    return (attributes(b, at) & APPEND_TIME) != 0 ? maxTimestamp(b, at) : baseTimestamp(b, at);
   }
 
   public static long producerId(ByteBuffer b, int at) {

@@ -2,6 +2,7 @@ package io.dure.server.console;
 
 import io.dure.base.PartitionId;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchRecords;
 import io.dure.log.segment.LogSlice;
 import io.dure.rpc.ConsoleRequest.Backlog;
@@ -25,13 +26,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class InProcessRecordReader implements LocalRecordReader {
-  // Positions of attributes and timestamps in a batch header (magic 2).
-  private static final int ATTRIBUTES_AT = 21;
-  private static final int FIRST_TIME_AT = 27;
-  private static final int LAST_TIME_AT = 35;
-  private static final int TIMES_END = 43;
-  private static final int LOG_APPEND_TIME = 0x08;
-
   /**
    * The maximum number of concurrent reads. Each may decompress a record of {@value
    * BatchRecords#MAX_RECORD_BYTES} bytes.
@@ -112,14 +106,12 @@ public final class InProcessRecordReader implements LocalRecordReader {
    * decompression.
    */
   private static long timeOf(LogSlice slice) {
-    if (slice.sizeBytes() < TIMES_END) {
+    if (slice.sizeBytes() < BatchFormat.HEADER_BYTES) {
       return -1;
     }
-    ByteBuffer header = ByteBuffer.allocate(TIMES_END);
+    ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
     slice.file().read(slice.position(), header);
-    header.flip();
-    boolean byLeader = (header.getShort(ATTRIBUTES_AT) & LOG_APPEND_TIME) != 0;
-    return header.getLong(byLeader ? LAST_TIME_AT : FIRST_TIME_AT);
+    return BatchFormat.firstTimestamp(header, 0);
   }
 
   private Optional<ReadOutcome> read(PartitionId partition, ReadRequest request) {
