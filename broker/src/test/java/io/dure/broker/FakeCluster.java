@@ -12,8 +12,8 @@ import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
 import io.dure.config.Feature;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -113,7 +113,7 @@ public final class FakeCluster implements Cluster {
    */
   public TopicId topic(String name, int partitions) {
     var id = new TopicId(new UUID(100, ++topics));
-    write(new MetadataRecord.TopicCreated(id, name, TopicNames.internal(name)));
+    write(new MetadataRecord.TopicCreated(id, name, TopicNames.isInternal(name)));
     for (int index = 0; index < partitions; index++) {
       var partition = new PartitionId(id, index);
       var leader = new NodeId(1 + index % 3);

@@ -9,10 +9,10 @@ import io.dure.broker.request.Loggers;
 import io.dure.broker.request.MetadataLag;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
@@ -106,7 +106,7 @@ public final class DescribeConfigsHandler
     return request.resources().stream()
         .filter(each -> each.resourceType() == ConfigTypes.TOPIC && !denied.containsKey(each))
         .map(DescribeConfigsResource::resourceName)
-        .noneMatch(name -> TopicNames.valid(name) && image.topic(name).isEmpty());
+        .noneMatch(name -> TopicNames.isValid(name) && image.topic(name).isEmpty());
   }
 
   private DescribeConfigsResponseData describe(
@@ -150,7 +150,7 @@ public final class DescribeConfigsHandler
   private DescribeConfigsResult describeTopic(
       DescribeConfigsResource resource, DescribeConfigsRequestData request) {
     String name = resource.resourceName();
-    if (!TopicNames.valid(name)) {
+    if (!TopicNames.isValid(name)) {
       return rejected(
           resource, WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + name);
     }

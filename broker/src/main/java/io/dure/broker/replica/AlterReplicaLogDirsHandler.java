@@ -6,7 +6,7 @@ import io.dure.broker.request.DataVolume;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.LocalReplica;
@@ -99,7 +99,7 @@ public final class AlterReplicaLogDirsHandler
       int index,
       boolean isDataDirectory,
       Set<PartitionId> localPartitions) {
-    if (!TopicNames.valid(topic)) {
+    if (!TopicNames.isValid(topic)) {
       return WireError.INVALID_TOPIC_EXCEPTION;
     }
     if (!isDataDirectory) {

@@ -11,10 +11,10 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.TopicCreation;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
@@ -79,7 +79,7 @@ public final class CreateTopicsApi
         topic.replicationFactor(),
         assignments,
         configs,
-        TopicNames.internal(topic.name()));
+        TopicNames.isInternal(topic.name()));
   }
 
   private static Set<String> repeated(CreateTopicsRequestData request) {

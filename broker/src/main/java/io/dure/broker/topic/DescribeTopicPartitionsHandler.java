@@ -7,7 +7,7 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -145,8 +145,8 @@ public final class DescribeTopicPartitionsHandler
               .add(
                   rejected(
                           name,
-                          TopicNames.valid(name) ? missing : WireError.INVALID_TOPIC_EXCEPTION)
-                      .setIsInternal(TopicNames.internal(name))
+                          TopicNames.isValid(name) ? missing : WireError.INVALID_TOPIC_EXCEPTION)
+                      .setIsInternal(TopicNames.isInternal(name))
                       .setTopicAuthorizedOperations(access.operations(ResourceType.TOPIC, name)));
         }
         return true;

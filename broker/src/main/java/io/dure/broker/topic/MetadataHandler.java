@@ -11,7 +11,7 @@ import io.dure.broker.request.OffloadedHandler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
@@ -137,7 +137,7 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
     for (MetadataRequestTopic topic : request.topics()) {
       boolean byName = topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID);
       if (byName
-          && TopicNames.valid(topic.name())
+          && TopicNames.isValid(topic.name())
           && image.topic(topic.name()).isEmpty()
           && context
               .access()
@@ -232,7 +232,7 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
     if (topic.isPresent()) {
       return builder.topic(topic.get());
     }
-    if (!TopicNames.valid(name)) {
+    if (!TopicNames.isValid(name)) {
       return builder.unknown(WireError.INVALID_TOPIC_EXCEPTION, name, Uuid.ZERO_UUID);
     }
     if (!current) {

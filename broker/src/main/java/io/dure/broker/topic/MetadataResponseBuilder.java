@@ -3,7 +3,7 @@ package io.dure.broker.topic;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -79,7 +79,7 @@ record MetadataResponseBuilder(
             .setErrorCode(error.code())
             .setName(name)
             .setTopicId(id)
-            .setIsInternal(name != null && TopicNames.internal(name)));
+            .setIsInternal(name != null && TopicNames.isInternal(name)));
   }
 
   private MetadataResponseTopic withOperations(MetadataResponseTopic topic) {

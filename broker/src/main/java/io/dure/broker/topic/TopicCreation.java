@@ -6,7 +6,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.util.Collection;
@@ -46,7 +46,7 @@ public final class TopicCreation {
       Collection<String> names, long deadlineMs, RequestContext context, Runnable then) {
     var request = new CreateTopicsRequestData().setTimeoutMs(MAX_WAIT_MS);
     names.stream()
-        .filter(name -> TopicNames.internal(name) || context.allowance().tryCountPartitions(1))
+        .filter(name -> TopicNames.isInternal(name) || context.allowance().tryCountPartitions(1))
         .forEach(name -> request.topics().add(creatable(name)));
     if (request.topics().isEmpty()) {
       then.run();
@@ -62,7 +62,7 @@ public final class TopicCreation {
         context.loop(),
         response -> {
           response.topics().stream()
-              .filter(topic -> topic.numPartitions() > 1 && !TopicNames.internal(topic.name()))
+              .filter(topic -> topic.numPartitions() > 1 && !TopicNames.isInternal(topic.name()))
               .forEach(topic -> context.allowance().countPartitions(topic.numPartitions() - 1));
           awaitTopics(names, existing(response), deadlineMs, context, once);
         });
@@ -104,7 +104,7 @@ public final class TopicCreation {
   }
 
   private CreatableTopic creatable(String name) {
-    return TopicNames.internal(name)
+    return TopicNames.isInternal(name)
         ? InternalTopics.creatable(name, settings)
         : new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
   }

@@ -7,7 +7,7 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.coordinator.ProducerRef;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
@@ -201,7 +201,7 @@ public final class AddPartitionsToTxnHandler
   private static Set<String> denied(AddPartitionsToTxnTopicCollection topics, Access access) {
     Set<String> denied = new HashSet<>();
     for (AddPartitionsToTxnTopic topic : topics) {
-      if (TopicNames.internal(topic.name())
+      if (TopicNames.isInternal(topic.name())
           || !access.allows(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
         denied.add(topic.name());
       }

@@ -7,7 +7,7 @@ import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.broker.request.TopicNames;
+import io.dure.controller.state.TopicNames;
 import io.dure.log.producer.ProducerState;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -47,7 +47,7 @@ public final class DescribeProducersHandler
     var completionCounter = new CompletionCounter(() -> reply.send(response));
     for (TopicRequest requested : request.topics()) {
       Optional<TopicImage> topic = image.topic(requested.name());
-      boolean valid = TopicNames.valid(requested.name());
+      boolean valid = TopicNames.isValid(requested.name());
       Optional<Denial> denial =
           valid
               ? Denial.of(context.access(), AclOperation.READ, ResourceType.TOPIC, requested.name())

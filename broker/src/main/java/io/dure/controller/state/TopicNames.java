@@ -51,6 +51,10 @@ public final class TopicNames {
                 "Topic '" + name + "' collides with existing topic: " + other));
   }
 
+  public static boolean isValid(String name) {
+    return validationError(name).isEmpty();
+  }
+
   /** Returns why the name is invalid; empty if it is valid. */
   public static Optional<String> validationError(String name) {
     if (name.isEmpty()) {

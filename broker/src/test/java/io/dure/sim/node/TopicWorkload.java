@@ -3,10 +3,10 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.TopicNames;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
@@ -137,7 +137,7 @@ final class TopicWorkload {
     var configs = new TreeMap<String, Optional<String>>();
     settings.forEach((key, value) -> configs.put(key, Optional.of(value)));
     Map<String, Optional<String>> all =
-        TopicNames.internal(name) ? configs : pageCacheLosses.configured(id, configs);
+        TopicNames.isInternal(name) ? configs : pageCacheLosses.configured(id, configs);
     var topic = new Command.NewTopic(id, name, partitions, 3, List.of(), all, false);
     var command = new Command.CreateTopics(List.of(topic), false);
     var result = new AtomicReference<Optional<CommandResult>>(Optional.empty());
