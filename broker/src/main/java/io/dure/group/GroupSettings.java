@@ -57,23 +57,6 @@ public record GroupSettings(
           ConsumerSettings.DEFAULTS,
           ShareDefaults.DEFAULTS);
 
-  public GroupSettings withInitialDelayMs(int delayMs) {
-    return new GroupSettings(
-        minSessionMs,
-        maxSessionMs,
-        delayMs,
-        newMemberJoinMs,
-        maxMembers,
-        maxGroups,
-        maxSubscriptionBytes,
-        maxGroupRecordBytes,
-        maxOffsetMetadataChars,
-        offsetRetentionMs,
-        expiryCheckMs,
-        consumer,
-        share);
-  }
-
   public GroupSettings withMaxMembers(int members) {
     return new GroupSettings(
         minSessionMs,
@@ -88,23 +71,6 @@ public record GroupSettings(
         offsetRetentionMs,
         expiryCheckMs,
         consumer,
-        share);
-  }
-
-  public GroupSettings withConsumer(ConsumerSettings settings) {
-    return new GroupSettings(
-        minSessionMs,
-        maxSessionMs,
-        initialDelayMs,
-        newMemberJoinMs,
-        maxMembers,
-        maxGroups,
-        maxSubscriptionBytes,
-        maxGroupRecordBytes,
-        maxOffsetMetadataChars,
-        offsetRetentionMs,
-        expiryCheckMs,
-        settings,
         share);
   }
 }

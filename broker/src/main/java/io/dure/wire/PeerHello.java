@@ -171,11 +171,6 @@ public record PeerHello(
     return copy(to -> to.wallMs = nowWallMs);
   }
 
-  /** Returns a copy with the peer protocol versions that the sender supports. */
-  public PeerHello withVersions(Versions offered) {
-    return copy(to -> to.versions = offered);
-  }
-
   /** Returns a copy with the most recent processes that used the node's data directory. */
   public PeerHello withHistory(DataDirectoryHistory remembered) {
     List<UUID> all = remembered.processes();
@@ -211,7 +206,6 @@ public record PeerHello(
     Optional<UUID> missing = missing();
     List<ListenerAddress> listeners = furtherListeners();
     Optional<String> clusterId = configuredClusterId();
-    Versions versions = versions();
   }
 
   private PeerHello copy(Consumer<Changes> change) {
@@ -230,7 +224,7 @@ public record PeerHello(
         to.missing,
         to.listeners,
         to.clusterId,
-        to.versions);
+        versions);
   }
 
   /** Encodes the request as a complete frame, including the length prefix. */

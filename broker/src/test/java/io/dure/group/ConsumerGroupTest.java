@@ -2,6 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -30,8 +31,11 @@ class ConsumerGroupTest {
   private static final TopicId T = new TopicId(new UUID(3, 3));
 
   private final GroupSettings settings =
-      GroupSettings.DEFAULTS.withConsumer(
-          ConsumerSettings.DEFAULTS.withTimes(10_000, 1_000).withMaxMembers(3));
+      Modified.of(GroupSettings.DEFAULTS)
+          .with(
+              GroupSettings::consumer,
+              ConsumerSettings.DEFAULTS.withTimes(10_000, 1_000).withMaxMembers(3))
+          .get();
   private final GroupShard shard = new GroupShard(settings, new NodeId(1));
   private long nowMs = 1_000;
   private TopicPermissions permissions = TopicPermissions.ALL;

@@ -2,6 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -47,7 +48,10 @@ final class LimitedShard {
   }
 
   private GroupShard newShard() {
-    return new GroupShard(GroupSettings.DEFAULTS.withInitialDelayMs(0), new NodeId(1), memory);
+    return new GroupShard(
+        Modified.of(GroupSettings.DEFAULTS).with(GroupSettings::initialDelayMs, 0).get(),
+        new NodeId(1),
+        memory);
   }
 
   private Moment now() {

@@ -2,6 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -47,7 +48,13 @@ class MigrationPolicyTest {
   private GroupShard shard(MigrationPolicy policy) {
     var shard =
         new GroupShard(
-            GroupSettings.DEFAULTS.withConsumer(ConsumerSettings.DEFAULTS.withMigration(policy)),
+            Modified.of(GroupSettings.DEFAULTS)
+                .with(
+                    GroupSettings::consumer,
+                    Modified.of(ConsumerSettings.DEFAULTS)
+                        .with(ConsumerSettings::migration, policy)
+                        .get())
+                .get(),
             new NodeId(1));
     shard.resume(IMAGE, now());
     return shard;

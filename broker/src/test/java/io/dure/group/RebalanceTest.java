@@ -2,6 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.codec.Blob;
 import io.dure.wire.WireError;
 import java.util.Arrays;
@@ -276,7 +277,9 @@ class RebalanceTest {
   /** This happens, for example, if a client is killed between its two JoinGroup requests. */
   @Test
   void pendingMemberDoesNotDelayJoinWithoutInitialDelay() {
-    var undelayed = new GroupShardFixture(GroupSettings.DEFAULTS.withInitialDelayMs(0));
+    var undelayed =
+        new GroupShardFixture(
+            Modified.of(GroupSettings.DEFAULTS).with(GroupSettings::initialDelayMs, 0).get());
     assertThat(undelayed.call(undelayed.join("")).error()).isEqualTo(WireError.MEMBER_ID_REQUIRED);
 
     GroupResponse.Joined joined = undelayed.responseTo(undelayed.joinNewMember());

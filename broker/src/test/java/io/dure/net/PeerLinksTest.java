@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.base.Endpoint;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.replication.ReplicaMessage;
@@ -298,7 +299,8 @@ class PeerLinksTest {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
-      PeerHello later = two.hello.withVersions(new PeerHello.Versions(40, 41));
+      PeerHello later =
+          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(40, 41)).get();
       socket.getOutputStream().write(later.requestFrame().array());
       var in = new java.io.DataInputStream(socket.getInputStream());
 
@@ -317,7 +319,8 @@ class PeerLinksTest {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
-      PeerHello earlier = two.hello.withVersions(new PeerHello.Versions(10, 10));
+      PeerHello earlier =
+          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(10, 10)).get();
       socket.getOutputStream().write(earlier.requestFrame().array());
       var in = new java.io.DataInputStream(socket.getInputStream());
 

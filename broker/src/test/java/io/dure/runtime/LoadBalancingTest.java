@@ -3,6 +3,7 @@ package io.dure.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.balance.ImbalanceTolerance;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -42,7 +43,11 @@ class LoadBalancingTest {
                   QuorumSettings.DEFAULT,
                   ReplicaSettings.DEFAULT,
                   ControllerSettings.DEFAULTS.withBalance(
-                      BalanceSettings.DEFAULTS.withLoadBalancing(THOUSANDTH, 30_000, 600_000))))
+                      Modified.of(BalanceSettings.DEFAULTS)
+                          .with(BalanceSettings::imbalanceTolerance, THOUSANDTH)
+                          .with(BalanceSettings::loadCheckIntervalMs, 30_000L)
+                          .with(BalanceSettings::cooldownMs, 600_000L)
+                          .get())))
           .startAll();
   private final SimClient client = new SimClient(cluster);
   private TopicId topic = new TopicId(new UUID(0, 0));

@@ -49,20 +49,6 @@ public record BalanceSettings(
         600_000);
   }
 
-  /** Returns a copy with the given parameters for balancing disk usage and traffic. */
-  public BalanceSettings withLoadBalancing(
-      ImbalanceTolerance tolerance, long everyMs, long newCooldownMs) {
-    return new BalanceSettings(
-        enabled,
-        graceMs,
-        movesPerBroker,
-        movePlaced,
-        checkIntervalMs,
-        tolerance,
-        everyMs,
-        newCooldownMs);
-  }
-
   /** Returns a copy with the node's static settings applied. */
   public BalanceSettings withStaticSettings(boolean isEnabled, long grace, int moves) {
     return new BalanceSettings(

@@ -78,19 +78,6 @@ public record ConsumerSettings(
         bounds);
   }
 
-  public ConsumerSettings withMigration(MigrationPolicy policy) {
-    return new ConsumerSettings(
-        sessionMs,
-        heartbeatMs,
-        settlingHeartbeatMs,
-        maxMembers,
-        assignors,
-        maxRegexChars,
-        assignmentIntervalMs,
-        policy,
-        bounds);
-  }
-
   /**
    * Returns the settings of a group that overrides its timeouts. The timeouts are clamped to {@link
    * #bounds}.

@@ -2,6 +2,7 @@ package io.dure.sim.group;
 
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
+import io.dure.base.Modified;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -66,9 +67,10 @@ final class GroupWorld {
   private record Undelivered(long atMs, long ticket, GroupResponse response, Topics topics) {}
 
   private final GroupSettings settings =
-      GroupSettings.DEFAULTS
-          .withInitialDelayMs(50)
-          .withConsumer(ConsumerSettings.DEFAULTS.withTimes(SESSION_MS, 1_000));
+      Modified.of(GroupSettings.DEFAULTS)
+          .with(GroupSettings::initialDelayMs, 50)
+          .with(GroupSettings::consumer, ConsumerSettings.DEFAULTS.withTimes(SESSION_MS, 1_000))
+          .get();
   private final SimRng rng;
   private final Commits commits;
 

@@ -37,10 +37,11 @@ final class LoadBalancing {
 
   Timeouts tuned(Timeouts timeouts) {
     BalanceSettings balance =
-        timeouts
-            .controller()
-            .balance()
-            .withLoadBalancing(TINY, LOAD_CHECK_INTERVAL_MS, COOLDOWN_MS);
+        Modified.of(timeouts.controller().balance())
+            .with(BalanceSettings::imbalanceTolerance, TINY)
+            .with(BalanceSettings::loadCheckIntervalMs, LOAD_CHECK_INTERVAL_MS)
+            .with(BalanceSettings::cooldownMs, COOLDOWN_MS)
+            .get();
     return enabled
         ? new Timeouts(
             timeouts.quorum(), timeouts.replica(), timeouts.controller().withBalance(balance))
