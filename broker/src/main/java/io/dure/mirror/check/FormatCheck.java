@@ -3,6 +3,7 @@ package io.dure.mirror.check;
 import io.dure.base.Endpoint;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.log.format.BatchFormat;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
@@ -150,23 +151,25 @@ final class FormatCheck {
                   partition.toString());
           done.accept(Optional.empty());
         };
-    Probes.send(
-        inspection,
-        leader,
-        Map.of(partition, offset),
-        result ->
-            result.handle(
-                responses -> {
-                  FetchResponseData.PartitionData data = responses.get(partition);
-                  if (data == null) {
-                    after(THROTTLED_RETRY_MS, () -> probe(partition, offset, done));
-                  } else if (data.errorCode() != WireError.NONE.code()) {
-                    onFailure.accept("the source responded with " + WireError.of(data.errorCode()));
-                  } else {
-                    onBatch(WireRecords.bytes(data), done);
-                  }
-                },
-                onFailure));
+    FetchQuery.probe(Map.of(partition, offset))
+        .send(
+            inspection.services(),
+            inspection.source(),
+            leader,
+            result ->
+                result.handle(
+                    responses -> {
+                      FetchResponseData.PartitionData data = responses.get(partition);
+                      if (data == null) {
+                        after(THROTTLED_RETRY_MS, () -> probe(partition, offset, done));
+                      } else if (data.errorCode() != WireError.NONE.code()) {
+                        onFailure.accept(
+                            "the source responded with " + WireError.of(data.errorCode()));
+                      } else {
+                        onBatch(WireRecords.bytes(data), done);
+                      }
+                    },
+                    onFailure));
   }
 
   private void onBatch(ByteBuffer batch, Consumer<Optional<Boolean>> done) {

@@ -4,6 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Batches;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.wire.WireError;
@@ -104,33 +105,35 @@ final class RecordsCheck {
     var ends = new LinkedHashMap<SourcePartition, Long>();
     batch.forEach(
         partition -> ends.put(partition, Objects.requireNonNull(ranges.get(partition)).end()));
-    Probes.send(
-        inspection,
-        leader,
-        ends,
-        result ->
-            done.accept(
-                result.map(responses -> {
-                  for (SourcePartition partition : batch) {
-                    var data = responses.get(partition);
-                    if (data == null) {
-                      inspection
-                          .findings()
-                          .note(
-                              "The permission to read topics was not checked, because the source throttles this client.",
-                              "Run the check again.",
-                              partition.topic());
-                    } else if (data.errorCode() == WireError.TOPIC_AUTHORIZATION_FAILED.code()) {
-                      denied.add(partition.topic());
-                      inspection
-                          .findings()
-                          .block(
-                              "The mirror's user is not allowed to read topics.",
-                              "Grant it READ on the topics, or omit them with --exclude.",
-                              partition.topic());
-                    }
-                  }
-                  return batch.size();
-                })));
+    FetchQuery.probe(ends)
+        .send(
+            inspection.services(),
+            inspection.source(),
+            leader,
+            result ->
+                done.accept(
+                    result.map(responses -> {
+                      for (SourcePartition partition : batch) {
+                        var data = responses.get(partition);
+                        if (data == null) {
+                          inspection
+                              .findings()
+                              .note(
+                                  "The permission to read topics was not checked, because the source throttles this client.",
+                                  "Run the check again.",
+                                  partition.topic());
+                        } else if (data.errorCode()
+                            == WireError.TOPIC_AUTHORIZATION_FAILED.code()) {
+                          denied.add(partition.topic());
+                          inspection
+                              .findings()
+                              .block(
+                                  "The mirror's user is not allowed to read topics.",
+                                  "Grant it READ on the topics, or omit them with --exclude.",
+                                  partition.topic());
+                        }
+                      }
+                      return batch.size();
+                    })));
   }
 }

@@ -2,6 +2,7 @@ package io.dure.mirror.copy;
 
 import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
@@ -164,7 +165,7 @@ final class FetchLane {
   private void updateSession() {
     for (SourcePartition partition : changed) {
       Optional<Route> route = Optional.ofNullable(routes.get(partition));
-      Optional<SourceSession.Position> position = route.flatMap(Route::position);
+      Optional<FetchQuery.Position> position = route.flatMap(Route::position);
       if (position.isEmpty() && route.isPresent()) {
         route.get().catchUpWithLane();
         route.get().confirmed = false;
@@ -214,7 +215,7 @@ final class FetchLane {
     notBeforeMs = context.nowMs() + (sizeBytes < SMALL_RESPONSE_BYTES ? SMALL_INTERVAL_MS : 0);
     if (body.errorCode() != 0) {
       onSessionError(request, body.errorCode());
-    } else if (response.version() >= SourceSession.TOPIC_ID_VERSION
+    } else if (response.version() >= FetchQuery.TOPIC_ID_VERSION
         || topics.isEmpty()
         || routes.isEmpty()) {
       deliver(request, response, Optional.empty());
@@ -265,7 +266,7 @@ final class FetchLane {
 
   private void deliver(
       Route route,
-      Optional<SourceSession.Position> requested,
+      Optional<FetchQuery.Position> requested,
       FetchResponseData.PartitionData data,
       FetchOutcomes outcomes) {
     if (requested.isEmpty() || !requested.equals(route.position())) {

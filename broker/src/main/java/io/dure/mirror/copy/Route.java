@@ -1,6 +1,7 @@
 package io.dure.mirror.copy;
 
 import io.dure.mirror.core.PartitionCopy;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.rpc.CopyProgress;
 import java.util.Optional;
 
@@ -41,7 +42,7 @@ final class Route {
   /**
    * Returns the parameters of the next fetch, or empty if the partition must not be fetched now.
    */
-  Optional<SourceSession.Position> position() {
+  Optional<FetchQuery.Position> position() {
     PartitionCopy copy = copier.copy();
     // A leader of an earlier epoch than the copy's last batch would report a false divergence.
     if (!copier.isReady() || outOfRange || failed || leaderEpoch < copy.lastFetchedEpoch()) {
@@ -49,7 +50,7 @@ final class Route {
     }
     return copy.fetchOffset()
         .map(offset ->
-            new SourceSession.Position(
+            new FetchQuery.Position(
                 copier.topic().sourceId(), offset, copy.lastFetchedEpoch(), leaderEpoch));
   }
 

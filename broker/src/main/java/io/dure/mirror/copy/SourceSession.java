@@ -2,6 +2,8 @@ package io.dure.mirror.copy;
 
 import io.dure.base.TopicId;
 import io.dure.broker.request.Ids;
+import io.dure.mirror.source.FetchQuery;
+import io.dure.mirror.source.FetchQuery.Position;
 import io.dure.mirror.source.SourcePartition;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,23 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The client side of an incremental fetch session (KIP-227), with which the cost of a fetch depends
  * only on the partitions that have changed. Without a session, each request lists all partitions.
  */
 final class SourceSession {
-  /** The first version that identifies topics by ID. */
-  static final int TOPIC_ID_VERSION = 13;
-
-  /**
-   * The parameters of a partition's fetch.
-   *
-   * @param leaderEpoch the epoch of the source's leader
-   */
-  record Position(TopicId topicId, long offset, int lastFetchedEpoch, int leaderEpoch) {}
-
   /** The positions that the source knows, or will know after the next request. */
   private final Map<SourcePartition, Position> positions = new LinkedHashMap<>();
 
@@ -84,7 +75,7 @@ final class SourceSession {
   }
 
   int maxVersion() {
-    return withoutTopicId > 0 ? TOPIC_ID_VERSION - 1 : ApiKeys.FETCH.latestVersion(false);
+    return FetchQuery.maxVersion(withoutTopicId == 0);
   }
 
   /** Returns the next request, which is valid in every version from 12. */
@@ -110,31 +101,10 @@ final class SourceSession {
                       .setPartitions(List.of(partition.index()))));
     }
     (epoch == 0 ? positions : changed)
-        .forEach((partition, at) -> add(request, partition, at, maxBytes));
+        .forEach((partition, at) -> FetchQuery.add(request, partition, at));
     changed.clear();
     forgotten.clear();
     return request;
-  }
-
-  private static void add(
-      FetchRequestData request, SourcePartition partition, Position at, int maxBytes) {
-    List<FetchRequestData.FetchTopic> topics = request.topics();
-    if (topics.isEmpty() || !topics.getLast().topic().equals(partition.topic())) {
-      topics.add(
-          new FetchRequestData.FetchTopic()
-              .setTopic(partition.topic())
-              .setTopicId(Ids.wire(at.topicId())));
-    }
-    topics
-        .getLast()
-        .partitions()
-        .add(
-            new FetchRequestData.FetchPartition()
-                .setPartition(partition.index())
-                .setFetchOffset(at.offset())
-                .setLastFetchedEpoch(at.lastFetchedEpoch())
-                .setCurrentLeaderEpoch(at.leaderEpoch())
-                .setPartitionMaxBytes(maxBytes));
   }
 
   void onResponse(int sessionId) {
@@ -144,8 +114,6 @@ final class SourceSession {
 
   /** Returns the name of a topic in a response. */
   String nameOf(FetchResponseData.FetchableTopicResponse topic, int version) {
-    return version < TOPIC_ID_VERSION
-        ? topic.topic()
-        : names.getOrDefault(Ids.topic(topic.topicId()), "");
+    return FetchQuery.nameOf(topic, version, names);
   }
 }

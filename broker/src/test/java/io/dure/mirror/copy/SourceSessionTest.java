@@ -3,6 +3,7 @@ package io.dure.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.SourcePartition;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,8 +18,7 @@ class SourceSessionTest {
 
   private void set(int index, long offset) {
     session.set(
-        new SourcePartition("t", index),
-        Optional.of(new SourceSession.Position(TOPIC, offset, 0, 0)));
+        new SourcePartition("t", index), Optional.of(new FetchQuery.Position(TOPIC, offset, 0, 0)));
   }
 
   private void remove(int index) {
@@ -77,8 +77,7 @@ class SourceSessionTest {
     set(0, 0);
     exchange(9);
     session.set(
-        new SourcePartition("old", 4),
-        Optional.of(new SourceSession.Position(TopicId.ZERO, 0, 0, 0)));
+        new SourcePartition("old", 4), Optional.of(new FetchQuery.Position(TopicId.ZERO, 0, 0, 0)));
 
     assertThat(session.maxVersion()).isEqualTo(12);
     assertThat(exchange(10)).isEqualTo("0 [0, 4] []");
