@@ -212,18 +212,19 @@ class ArchitectureTest {
     feature.accept(
         "mirror.admin",
         source + "mirror.check mirror.copy mirror.coordinator broker.admin broker.audit");
-    // The console accesses its node through two interfaces that it declares and the server
-    // implements.
     allowedDependencies.put("doctor", Set.of("base", "text", "model"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
     allowedDependencies.put("client", Set.of("base", "text", "wire"));
     allowedDependencies.put("pki", Set.of("client"));
     allowedDependencies.put("config", Set.of("base", "text"));
+    // The console builds Kafka requests, but reaches its node only through interfaces that it
+    // declares and the server implements.
     allowedDependencies.put(
         "console",
-        Set.of(
-            "base", "text", "model", "admin", "security", "metadata", "rpc", "doctor", "schema"));
+        union(
+            Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
+            Set.of("schema", "config", "wire", "log.format", "broker.request", "broker.security")));
     allowedDependencies.put(
         "server",
         union(
@@ -289,6 +290,18 @@ class ArchitectureTest {
             .check(DURE);
       }
     });
+  }
+
+  /** These requests are not authorized, and some of them make changes. */
+  @Test
+  void consoleSendsNoRequestsThatAreReservedForNodes() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.dure.console..")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.dure\\.rpc\\.(Peer|Share|Mirror)Request.*")
+        .check(DURE);
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
-import io.dure.broker.admin.QueueRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
@@ -114,10 +113,9 @@ public record ApiHandlers(
     Authorization authorization,
     AccessLog accessLog,
     ClientQuotas quotas,
-    DeletedTopicRequests deletedTopics,
+    UserRequests userRequests,
     ShareGroupApis shareGroups,
     SharePartitions sharePartitions,
-    QueueRequests queues,
     QueueProblems queueProblems,
     CopyOffsetsHandler copiedOffsets,
     Mirrors mirrors) {
@@ -125,6 +123,7 @@ public record ApiHandlers(
   /** Registers the handlers for the typed requests of other nodes. */
   public void registerWith(RequestHandlers handlers) {
     reports.registerWith(handlers);
+    userRequests.registerWith(handlers);
     shareGroups.registerWith(handlers);
     sharePartitions.registerWith(handlers);
     copiedOffsets.registerWith(handlers);
@@ -300,17 +299,17 @@ public record ApiHandlers(
         .on(ApiKeys.RENEW_DELEGATION_TOKEN, DelegationTokenApis::renew)
         .on(ApiKeys.EXPIRE_DELEGATION_TOKEN, DelegationTokenApis::expire)
         .on(ApiKeys.DESCRIBE_DELEGATION_TOKEN, DelegationTokenApis::describe);
+    Dispatcher dispatcher = table.wrap(audit::around).build(cluster, authorization, quotas);
     return new ApiHandlers(
-        table.wrap(audit::around).build(cluster, authorization, quotas),
+        dispatcher,
         reports,
         telemetry,
         authorization,
         accessLog,
         quotas,
-        deletedTopics,
+        new UserRequests(dispatcher, admin, authorization, quotas, broker.home()),
         shareGroups,
         sharePartitions,
-        queues,
         new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()),
         new CopyOffsetsHandler(cluster, groups),
         mirrors);

@@ -169,6 +169,7 @@ public final class Dispatcher implements RequestSink {
     Allowance allowance =
         quotas.of(request.principal(), request.clientId(), request.sizeBytes(), request.signals());
     return new RequestContext(
+        RequestContext.Origin.CLIENT,
         version,
         request.clientId(),
         host,
@@ -216,7 +217,8 @@ public final class Dispatcher implements RequestSink {
     }
   }
 
-  private record NodeReply(
+  /** Passes the encoded response to a request that did not arrive on a client connection. */
+  record NodeReply(
       ForwardedRequestCodec.DecodedRequest decoded, Consumer<Optional<ByteBuffer>> answer)
       implements Reply<ApiMessage> {
     @Override

@@ -1,14 +1,16 @@
 package io.dure.broker;
 
-import io.dure.base.Actor;
 import io.dure.base.NodeId;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
+import io.dure.broker.request.RequestContext;
 import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PeerRequest.UserKafka;
 import io.dure.rpc.TypedRequest;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +24,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Thread-safe.
  */
 public final class NodeClient {
-  /** The client ID of these requests. It is also used to look up the quotas of console users. */
-  public static final String CLIENT_ID = "dure-console";
+  /**
+   * The APIs that a console user may send to a broker of an earlier release. Their handlers check
+   * all permissions before they find that this broker is not the leader or the coordinator.
+   */
+  private static final Set<ApiKeys> AUTHORIZED_ANYWHERE =
+      Set.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.LIST_OFFSETS,
+          ApiKeys.DELETE_RECORDS,
+          ApiKeys.OFFSET_COMMIT,
+          ApiKeys.OFFSET_DELETE,
+          ApiKeys.DELETE_GROUPS);
 
   /**
    * Additional time to wait after the deadline. This node completes every request by its deadline
@@ -35,7 +47,7 @@ public final class NodeClient {
   private final AuditTrail audit;
 
   /**
-   * @param audit records the changes that the requests make, for the current {@link Actor}
+   * @param audit records the changes that the requests make
    */
   public NodeClient(Cluster cluster, AuditTrail audit) {
     this.audit = audit;
@@ -43,26 +55,69 @@ public final class NodeClient {
   }
 
   /**
-   * Sends a request without retrying. Returns empty if no response arrives within {@code
-   * timeoutMs}, in which case the node may still have executed the request.
+   * Sends a request with all permissions, without retrying. Returns empty if no response arrives
+   * within {@code timeoutMs}, in which case the node may still have executed the request.
    */
   @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
   public <R extends ApiMessage> Optional<R> send(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
-    ByteBuffer request = ForwardedRequestCodec.request(api, (short) version, CLIENT_ID, body);
-    Optional<R> response =
-        request(node, new PeerRequest.Kafka(request), timeoutMs)
-            .map(it -> (R) ForwardedRequestCodec.response(api, (short) version, it.body()));
-    response.ifPresent(it -> audit.record(Actor.current(), body, it));
+    return sendAsNode("the broker", node, (short) version, body, timeoutMs)
+        .map(bytes -> (R) ForwardedRequestCodec.response(api, (short) version, bytes));
+  }
+
+  /**
+   * Like {@link #send}, with the permissions and quotas of a console user. A broker of release
+   * e10bb8d3 cannot apply those, so this broker's handler must accept the request first.
+   */
+  public Optional<UserKafka.Response> sendAs(
+      UserKafka.User user, NodeId node, short version, ApiMessage body, long timeoutMs) {
+    var request = new UserKafka(user, encode(version, body));
+    Optional<Optional<UserKafka.Response>> response = exchange(node, request, timeoutMs);
+    boolean isUnsupported = response.filter(Optional::isEmpty).isPresent();
+    if (!isUnsupported || !AUTHORIZED_ANYWHERE.contains(ApiKeys.forId(body.apiKey()))) {
+      return response.flatMap(it -> it);
+    }
+    String actor = RequestContext.consoleActor(user.principal(), user.host());
+    return request(cluster.self(), request, timeoutMs)
+        .flatMap(local ->
+            local instanceof UserKafka.Handled
+                ? sendAsNode(actor, node, version, body, timeoutMs).map(UserKafka.Handled::new)
+                : Optional.of(local));
+  }
+
+  private Optional<ByteBuffer> sendAsNode(
+      String actor, NodeId node, short version, ApiMessage body, long timeoutMs) {
+    Optional<ByteBuffer> response =
+        request(node, new PeerRequest.Kafka(encode(version, body)), timeoutMs)
+            .map(PeerRequest.Kafka.Response::body);
+    ApiKeys api = ApiKeys.forId(body.apiKey());
+    response.ifPresent(it ->
+        audit.record(actor, body, ForwardedRequestCodec.response(api, version, it.duplicate())));
     return response;
+  }
+
+  private static ByteBuffer encode(short version, ApiMessage body) {
+    return ForwardedRequestCodec.request(
+        ApiKeys.forId(body.apiKey()), version, RequestContext.CONSOLE_CLIENT_ID, body);
   }
 
   /** Sends a typed request. See {@link #send}. */
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request, long timeoutMs) {
-    var response = new CompletableFuture<Optional<R>>();
+    return exchange(node, request, timeoutMs).flatMap(it -> it);
+  }
+
+  /** Returns empty if the response is lost. The response is empty if the node has no handler. */
+  private <R> Optional<Optional<R>> exchange(NodeId node, TypedRequest<R> request, long timeoutMs) {
+    var response = new CompletableFuture<Optional<Optional<R>>>();
     cluster
         .requests()
-        .request(node, request, cluster.nowMs() + timeoutMs, Runnable::run, response::complete);
+        .request(
+            node,
+            request,
+            cluster.nowMs() + timeoutMs,
+            Runnable::run,
+            it -> response.complete(Optional.of(it)),
+            () -> response.complete(Optional.empty()));
     try {
       return response.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

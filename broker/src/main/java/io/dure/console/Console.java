@@ -11,8 +11,7 @@ import io.dure.console.http.HttpLogin;
 import io.dure.console.http.HttpLogin.HttpPage;
 import io.dure.console.http.Page;
 import io.dure.console.http.StaticPages;
-import io.dure.console.login.ConsoleUser;
-import io.dure.console.login.Permissions;
+import io.dure.console.login.Accounts;
 import io.dure.console.metrics.HealthPages;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.ClusterClient;
@@ -23,6 +22,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.records.NodeRecords;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ConsoleRequest;
+import io.dure.security.AclOperation;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -38,21 +38,21 @@ public final class Console implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Console.class);
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
-  private final NodeRecords records;
+  private final ClusterClient.Factory clients;
+
   private final Events events;
   private final History history;
   private final GroupLag lag;
   private final ConsoleRpcHandler consoleRpcHandler;
   private Optional<HttpGateway> gateway = Optional.empty();
 
-  public Console(NodeView nodeView, ClusterClient clusterClient, NodeRecords records) {
+  public Console(NodeView nodeView, ClusterClient.Factory clients, NodeRecords records) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
-    this.records = records;
+    this.clients = clients;
+
     this.events = new Events(nodeView::wallMs);
     this.history = new History(nodeView);
-    this.lag = new GroupLag(nodeView, clusterClient);
+    this.lag = new GroupLag(nodeView, clients.clientOf(Optional.empty()));
     this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
   }
 
@@ -80,28 +80,30 @@ public final class Console implements AutoCloseable {
         settings
             .login()
             .map(asked -> new HttpLogin(asked.accounts(), Console::nowMs, opened.address().port()));
+    Optional<Accounts> accounts = settings.login().map(ConsoleSettings.Login::accounts);
     var apis =
-        new UserApis(visitor ->
-            Api.of(
+        new UserApis(user ->
+            new Api(
                 nodeView,
-                clusterClient,
-                records.writer(),
+                clients.clientOf(Optional.of(user)),
                 events,
                 lag,
-                permissions(settings, visitor),
-                (principal, host) ->
-                    permissions(settings, new ConsoleUser(principal, host, false)).permissions(),
+                new UserPermissions(user, accounts),
                 opened.mayWrite()));
-    var metrics = new MetricsPage(nodeView, clusterClient, events, lag);
-    Page metricsOfVisitor =
-        UserPermissions.explaining(query -> {
-          permissions(settings, query.visitor()).requireDescribeCluster();
+    var metrics = new MetricsPage(nodeView, events, lag);
+    Page metricsOfUser =
+        query -> {
+          try {
+            new UserPermissions(query.visitor(), accounts).requireOnCluster(AclOperation.DESCRIBE);
+          } catch (ClusterClient.Rejected e) {
+            return e.response();
+          }
           return metrics.answer(query);
-        });
+        };
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
     boolean isOpen = login.isEmpty() && !opened.needsCertificate();
     opened.onProbe("/health/", open(new HealthPages(nodeView, isOpen)));
-    opened.onAnyName("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfVisitor, login));
+    opened.onAnyName("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfUser, login));
     opened.on("/api/", guarded(apis, login));
     login.ifPresent(asked -> {
       opened.onLogin("/api/login", asked::login);
@@ -137,15 +139,6 @@ public final class Console implements AutoCloseable {
 
   private static long nowMs() {
     return System.nanoTime() / 1_000_000;
-  }
-
-  private static UserPermissions permissions(ConsoleSettings settings, ConsoleUser visitor) {
-    return new UserPermissions(
-        visitor,
-        settings
-            .login()
-            .map(asked -> asked.accounts().permissions(visitor.principal(), visitor.host()))
-            .orElse(Permissions.ALL));
   }
 
   /** Serves a page without authentication. */

@@ -5,6 +5,8 @@ import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -134,4 +136,42 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
   /** The result of a controller command. */
   record Outcome(short errorCode, Optional<String> message) {}
+
+  /**
+   * A Kafka protocol request, with its header, that the receiver authorizes, throttles and audits
+   * as a request of a console user. It is not a tagged field of {@link Kafka}, because a broker of
+   * an earlier release would skip that field and execute the request with all permissions.
+   */
+  @Id(22)
+  record UserKafka(User user, ByteBuffer request) implements PeerRequest<UserKafka.Response> {
+    /**
+     * @param principal the principal in Kafka's notation
+     * @param host the user's IP address; empty if the console requires no login
+     */
+    public record User(String principal, String host) {}
+
+    public sealed interface Response {}
+
+    /** The handler's response, without a header. It may contain errors. */
+    @Id(1)
+    public record Handled(ByteBuffer body) implements Response {}
+
+    public sealed interface Rejection extends Response {}
+
+    /** The first permission that the handler found missing. */
+    @Id(2)
+    public record Denied(AclOperation operation, ResourceType type, String name)
+        implements Rejection {}
+
+    /** The request was not executed, because the user has exceeded the quota of this name. */
+    @Id(3)
+    public record Throttled(String quota, long waitMs) implements Rejection {}
+
+    /** The request was not executed, because the receiver has not loaded the ACLs. */
+    @Id(4)
+    public record NotReady() implements Rejection {}
+
+    @Id(5)
+    public record Failed(short errorCode, String message) implements Rejection {}
+  }
 }

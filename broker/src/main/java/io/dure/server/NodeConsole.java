@@ -10,6 +10,7 @@ import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
 import io.dure.console.http.ConsoleSettings;
+import io.dure.console.node.NodeView;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
@@ -18,13 +19,10 @@ import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.config.Config;
 import io.dure.server.console.ConsoleRpcClient;
-import io.dure.server.console.InProcessDeletedTopicAdmin;
+import io.dure.server.console.InProcessClient;
 import io.dure.server.console.InProcessNodeView;
-import io.dure.server.console.InProcessQueueAdmin;
 import io.dure.server.console.InProcessRecordReader;
-import io.dure.server.console.InProcessRecordWriter;
 import io.dure.server.console.InProcessRecords;
-import io.dure.server.console.InProcessSecurityClient;
 import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
 import java.io.File;
@@ -76,23 +74,16 @@ final class NodeConsole {
             rpcClient,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             tls,
+            new NodeView.Security(config.get(SecurityKeys.SECURE), config.authorizer()),
             clock);
-    var security =
-        new InProcessSecurityClient(
-            self, rpcClient::client, config.get(SecurityKeys.SECURE), config.authorizer());
     console =
         new Console(
             nodeView,
-            new InProcessClusterClient(
-                self,
-                rpcClient::client,
-                nodeView::image,
-                security,
-                new InProcessDeletedTopicAdmin(handlers, threads.loops().getFirst()),
-                new InProcessQueueAdmin(handlers, threads.loops().getFirst())),
+            user ->
+                new InProcessClient(
+                    user, rpcClient::client, () -> handlers.get().map(ApiHandlers::userRequests)),
             new InProcessRecords(
                 new InProcessRecordReader(() -> node.get().map(Node::partitions)),
-                new InProcessRecordWriter(rpcClient::client, nodeView::image, clock),
                 InProcessRecords.decoderOf(config)));
   }
 

@@ -16,7 +16,7 @@ public interface ConnectionSignals {
 
         @Override
         public long pause(long ms) {
-          return 0;
+          return ms;
         }
 
         @Override

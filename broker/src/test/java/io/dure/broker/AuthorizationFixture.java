@@ -75,7 +75,13 @@ final class AuthorizationFixture {
   private final Map<String, PartitionId> coordinators = new HashMap<>();
   private final Dispatcher dispatcher;
 
+  final ApiHandlers handlers;
+
   AuthorizationFixture() {
+    this(false);
+  }
+
+  AuthorizationFixture(boolean isSecure) {
     topic = cluster.topic(TOPIC, 2);
     partitions.loop = cluster.loop;
     partitions.lead(new PartitionId(topic, 0), 5);
@@ -87,7 +93,7 @@ final class AuthorizationFixture {
             },
             new FakeRng());
     cluster.write(new MetadataRecord.FeatureLevelSet("share.version", 2));
-    ApiHandlers handlers = ApiHandlers.of(services());
+    handlers = ApiHandlers.of(services(isSecure));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
     for (String name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS)) {
@@ -107,7 +113,7 @@ final class AuthorizationFixture {
                 Optional.of("not supported by the fake controller")));
   }
 
-  private BrokerServices services() {
+  private BrokerServices services(boolean isSecure) {
     var clock =
         new Clock() {
           @Override
@@ -131,10 +137,10 @@ final class AuthorizationFixture {
         1 << 20,
         new FakeVolume(),
         loggers,
-        (who, what) -> audited.add(who + " " + what),
+        this::audit,
         Optional.of(new Authorizer(Set.of(), false)),
         () -> AdminFixture.STATUS,
-        Optional.empty(),
+        isSecure ? Optional.of(new AdminFixture().tokens()) : Optional.empty(),
         CertificateAuthorities.NONE,
         TlsStores.NONE,
         QuotaWindow.DEFAULT,
@@ -146,6 +152,17 @@ final class AuthorizationFixture {
         new FakeRng(),
         cluster.loop,
         Runnable::run);
+  }
+
+  void audit(String actor, List<String> changes) {
+    changes.forEach(change -> audited.add(actor + " " + change));
+  }
+
+  /** Makes this broker neither a leader nor a coordinator. */
+  void resign() {
+    partitions.ends.clear();
+    coordinators.forEach((name, partition) -> listeners.get(name).resigned(partition, 5));
+    coordinators.clear();
   }
 
   /** Returns the response to a client with the given permissions. */

@@ -194,6 +194,7 @@ public final class FakeCluster implements Cluster {
   RequestContext request(int version, String clientId) {
     var signals = new Signals();
     return new RequestContext(
+        RequestContext.Origin.CLIENT,
         (short) version,
         clientId,
         "127.0.0.1",

@@ -7,7 +7,7 @@ import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.http.OriginCheck;
 import io.dure.console.login.FakeAccounts;
-import io.dure.console.node.ClusterClient;
+import io.dure.console.node.GroupReader;
 import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -179,8 +179,7 @@ class ConsoleLoginTest {
   void topicsWithoutDescribePermissionAreHidden() throws Exception {
     node.committed =
         List.of(
-            new ClusterClient.Committed("shown", 0, 9),
-            new ClusterClient.Committed("hidden", 0, 9));
+            new GroupReader.Committed("shown", 0, 9), new GroupReader.Committed("hidden", 0, 9));
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "billing");
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
     console.onImage(node.image);
@@ -221,15 +220,6 @@ class ConsoleLoginTest {
 
   @Test
   void denialIncludesPermissionAndAclCommand() throws Exception {
-    HttpResponse<String> written =
-        post("/api/messages", "topic=shown&value=1", basic("ann", "secret"));
-    assertThat(written.statusCode()).isEqualTo(403);
-    assertThat(written.body()).contains("WRITE", "./dure acl add ann write topic shown");
-    assertThat(post("/api/topics", "topic=new", basic("ann", "secret")).body())
-        .contains("./dure acl add ann create topic new");
-    assertThat(
-            post("/api/topic/delete", "topic=shown&confirm=shown", basic("ann", "secret")).body())
-        .contains("./dure acl add ann delete topic shown");
     for (String path :
         List.of(
             "/api/moves",
@@ -243,9 +233,7 @@ class ConsoleLoginTest {
       assertThat(response.body()).as(path).contains("./dure acl add ann describe cluster");
     }
     assertThat(node.operations).isEmpty();
-    assertThat(accounts.denied)
-        .hasSize(9)
-        .contains("User:ann WRITE TOPIC shown", "User:ann CREATE TOPIC new");
+    assertThat(accounts.denied).hasSize(6).containsOnly("User:ann DESCRIBE CLUSTER kafka-cluster");
   }
 
   @Test

@@ -9,10 +9,10 @@ import io.dure.base.NodeId;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.http.OriginCheck;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.UserQuotas;
+import io.dure.console.node.GroupReader;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.doctor.MoveTexts;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.model.MirrorPhase;
@@ -43,6 +43,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the console over HTTP, as browsers and other programs use it. */
 class ConsolePagesTest {
+  private static final String MANUAL = MoveTexts.ENGLISH.of("MANUAL", List.of());
+
   private final FakeNode node = new FakeNode();
   private final HttpClient client = HttpClient.newHttpClient();
   private Console console = new Console(node, node, node);
@@ -285,7 +287,7 @@ class ConsolePagesTest {
   void dashboardAndAlertRulesUseExistingMetrics() throws Exception {
     node.brokers(3);
     node.topic("orders", 6, 3);
-    var queue = new ClusterClient.Group("workers", "share", "Empty", "share", node.self());
+    var queue = new GroupReader.Group("workers", "share", "Empty", "share", node.self());
     node.groups = List.of(node.groups.getFirst(), queue);
     node.mirror("orders", MirrorPhase.FOLLOWING);
     String page = get("/metrics").body();
@@ -369,47 +371,26 @@ class ConsolePagesTest {
   }
 
   @Test
-  void writesReadsAndPartitionsCountAgainstQuotas() throws Exception {
+  void readsCountAgainstConsumeQuota() throws Exception {
     node.brokers(1);
     node.topic("orders", 2, 1);
 
-    post(
-        "/api/messages",
-        "topic=orders&key=k&value=" + "x".repeat(929),
-        OriginCheck.OUR_HEADER,
-        "1");
     long read = get("/api/messages?topic=orders").body().length();
-    post("/api/topics", "topic=new", OriginCheck.OUR_HEADER, "1");
-    post("/api/topic/delete", "topic=orders&confirm=orders", OriginCheck.OUR_HEADER, "1");
 
-    assertThat(node.quotas.counted)
-        .isEqualTo(
-            Map.of(
-                "PRODUCE User:ANONYMOUS", 1_000L,
-                "CONSUME User:ANONYMOUS", read,
-                "PARTITIONS User:ANONYMOUS", 8L));
+    assertThat(node.consumed).isEqualTo(Map.of("User:ANONYMOUS", read));
   }
 
   @Test
   void requestOverQuotaIsRejectedWithRetryAfter() throws Exception {
     node.brokers(1);
     node.topic("orders", 2, 1);
-    for (UserQuotas.Kind kind : UserQuotas.Kind.values()) {
-      node.quotas.waitsMs.put(kind, 2_001L);
-    }
+    node.consumeWaitMs = 2_001;
 
     assertThat(
             List.of(
                 get("/api/messages?topic=orders"),
                 get("/api/records?topic=orders"),
-                get("/api/record?topic=orders"),
-                post("/api/messages", "topic=orders&value=1", OriginCheck.OUR_HEADER, "1"),
-                post("/api/topics", "topic=new", OriginCheck.OUR_HEADER, "1"),
-                post(
-                    "/api/topic/delete",
-                    "topic=orders&confirm=orders",
-                    OriginCheck.OUR_HEADER,
-                    "1")))
+                get("/api/record?topic=orders")))
         .allSatisfy(response -> {
           assertThat(response.statusCode()).isEqualTo(429);
           assertThat(response.headers().firstValue("Retry-After")).contains("3");
@@ -482,8 +463,8 @@ class ConsolePagesTest {
     assertThat(get("/api/group?group=billing&from=200").body()).contains("\"partition\":249,");
   }
 
-  private static ClusterClient.Committed committed(int partition, boolean lagging) {
-    return new ClusterClient.Committed("orders", partition, lagging ? 40 : 90);
+  private static GroupReader.Committed committed(int partition, boolean lagging) {
+    return new GroupReader.Committed("orders", partition, lagging ? 40 : 90);
   }
 
   @Test
@@ -511,7 +492,7 @@ class ConsolePagesTest {
         .contains("\"topic\":\"orders\",\"partition\":0,\"replicas\":[1,2,3]")
         .contains("\"adding\":[4],\"removing\":[1]")
         .contains("\"balance\":\"on\"")
-        .contains("\"from\":\"1,2,3\",\"to\":\"4,2,3\",\"reasons\":[\"broker 4 is empty\"]");
+        .contains("\"from\":\"1,2,3\",\"to\":\"4,2,3\",\"reasons\":[\"" + MANUAL + "\"]");
   }
 
   @Test
@@ -523,7 +504,7 @@ class ConsolePagesTest {
     String moves = get("/api/moves").body();
 
     assertThat(moves).contains("\"planned\":7500");
-    assertThat(moves.split("broker 4 is empty", -1)).hasSize(51);
+    assertThat(moves.split(MANUAL, -1)).hasSize(51);
   }
 
   @Test

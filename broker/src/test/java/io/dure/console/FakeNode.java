@@ -6,18 +6,16 @@ import io.dure.base.Latencies;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.DeletedTopicAdmin;
-import io.dure.console.node.GroupAdmin;
+import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupReader.Group;
+import io.dure.console.node.GroupReader.Member;
 import io.dure.console.node.History;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.QueueAdmin;
-import io.dure.console.node.TopicAdmin;
-import io.dure.console.node.UserQuotas;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
-import io.dure.console.records.RecordWriter;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
@@ -35,6 +33,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
+import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
@@ -50,10 +49,10 @@ import io.dure.rpc.RequestCodec;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.TypedRequest;
 import io.dure.schema.SchemaDecoder;
-import java.nio.ByteBuffer;
+import io.dure.security.Authorizer;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +64,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
-public final class FakeNode implements NodeView, ClusterClient, NodeRecords, LocalRecordReader {
+public final class FakeNode
+    implements NodeView, ClusterClient.Factory, NodeRecords, LocalRecordReader {
   static final NodeId SELF = new NodeId(1);
 
   public volatile ClusterImage image = ClusterImage.EMPTY;
@@ -81,9 +81,14 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
       List.of(new Member("m-1", "app", "/127.0.0.1", Map.of("orders", List.of(4, 0, 1, 2))));
   public final FakeAdmin admin = new FakeAdmin(this);
   public volatile List<QueueReport.Partition> queue = List.of();
-  public final FakeQuotas quotas = new FakeQuotas();
+
+  /** The bytes counted against the consume quota, by principal. */
+  public final Map<String, Long> consumed = new ConcurrentHashMap<>();
+
+  public volatile long consumeWaitMs;
   public volatile List<LocalReplica> replicas = List.of();
-  public final FakeSecurityClient security = new FakeSecurityClient(this);
+  public volatile Security security =
+      new Security(false, Optional.of(new Authorizer(Set.of("User:root"), false)));
   public volatile MirrorReport mirror =
       SampleMirrors.mirror(
           SampleMirrors.HEALTHY, SampleMirrors.orders(SampleMirrors.lagging(0, 5, 100)));
@@ -195,7 +200,7 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   }
 
   @Override
-  public FakeSecurityClient security() {
+  public Security security() {
     return security;
   }
 
@@ -295,8 +300,9 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   }
 
   @Override
-  public UserQuotas quotas() {
-    return quotas;
+  public long countConsumed(String principal, long bytes) {
+    consumed.merge(principal, bytes, Long::sum);
+    return consumeWaitMs;
   }
 
   @Override
@@ -319,6 +325,9 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   @SuppressWarnings("unchecked") // Decoding returns the type that was encoded.
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request) {
     if (!node.equals(SELF) && !responsiveNodes.contains(node)) {
+      return Optional.empty();
+    }
+    if (request instanceof AdminRequest.ListTopicProducers) {
       return Optional.empty();
     }
     if (request instanceof DescribeNode) {
@@ -362,89 +371,9 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
     return wallMs;
   }
 
-  // ---- ClusterClient
-
   @Override
-  public List<Group> groups(List<NodeId> nodes) {
-    return groups;
-  }
-
-  @Override
-  public List<Member> members(Group group) {
-    return members;
-  }
-
-  @Override
-  public List<Committed> committed(Group group) {
-    return admin.offsetsByGroup.getOrDefault(group.id(), committed);
-  }
-
-  @Override
-  public GroupAdmin groupAdmin() {
+  public ClusterClient clientOf(Optional<ConsoleUser> user) {
     return admin;
-  }
-
-  @Override
-  public QueueAdmin queueAdmin() {
-    return new QueueAdmin() {
-      @Override
-      public QueueReport describe(String group) {
-        return new QueueReport(group, queue, Optional.of("dlq.orders"), wallMs);
-      }
-
-      @Override
-      public boolean redrive(String group, ConsoleRequest.TopicPartition partition, long at) {
-        return operations.add(
-            "redrive %s %s-%d %d".formatted(group, partition.topic(), partition.partition(), at));
-      }
-    };
-  }
-
-  @Override
-  public List<Setting> groupSettings(String group) {
-    return List.of(
-        new Setting("share.ordering", "key", "GROUP", false, "none", "The order.", true),
-        new Setting("consumer.session.timeout.ms", "1", "DEFAULT", true, "1", "A timeout.", true));
-  }
-
-  @Override
-  public TopicAdmin topicAdmin() {
-    return admin;
-  }
-
-  @Override
-  public List<Setting> settings(String topic) {
-    return List.of(
-        new Setting(
-            "retention.ms", "1000", "TOPIC", false, "604800000", "The retention time.", true));
-  }
-
-  @Override
-  public Optional<Plan> plan() {
-    var move =
-        new PlannedMove(
-            "orders-0", "1,2,3", "4,2,3", List.of("broker 4 is empty"), List.of("브로커 4가 비었습니다"));
-    return Optional.of(
-        new Plan(
-            "on",
-            List.of(new BrokerLoad(1, 5L << 30, 1 << 20)),
-            Collections.nCopies(plannedMoves, move)));
-  }
-
-  @Override
-  public int createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
-    operations.add("create " + name + " " + partitions + " " + replicas + " " + settings);
-    return partitions < 0 ? 6 : partitions;
-  }
-
-  @Override
-  public DeletedTopicAdmin deletedTopicAdmin() {
-    throw new Rejected("this node does not retain deleted topics");
-  }
-
-  @Override
-  public void deleteTopic(String name) {
-    operations.add("delete " + name);
   }
 
   // ---- NodeRecords
@@ -455,20 +384,8 @@ public final class FakeNode implements NodeView, ClusterClient, NodeRecords, Loc
   }
 
   @Override
-  public RecordWriter writer() {
-    return (topic, partition, record) -> {
-      operations.add("write " + topic + " " + text(record.key()) + " " + text(record.value()));
-      return new RecordWriter.Written(partition.orElse(0), 7);
-    };
-  }
-
-  @Override
   public SchemaDecoder decoder() {
     return SchemaDecoder.NONE;
-  }
-
-  private static String text(Optional<ByteBuffer> bytes) {
-    return bytes.map(it -> StandardCharsets.UTF_8.decode(it.duplicate()).toString()).orElse("-");
   }
 
   // ---- LocalRecordReader

@@ -7,18 +7,14 @@ import io.dure.base.Endpoint;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.login.FakeAccounts;
-import io.dure.console.node.UserQuotas.Kind;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Visible;
-import io.dure.console.records.RecordWriter;
 import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
-import io.dure.schema.SchemaDecoder;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.server.console.InProcessRecords;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +27,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,16 +41,8 @@ class RecordWritingTest {
   private final FakeAccounts accounts = new FakeAccounts();
   private final HttpClient client = HttpClient.newHttpClient();
   private final TreeMap<Long, Entry> dead = new TreeMap<>();
-  private final List<RecordContent> written = new CopyOnWriteArrayList<>();
-  private final Console console =
-      new Console(node, node, new InProcessRecords(node, this::write, SchemaDecoder.NONE));
-
-  private RecordWriter.Written write(
-      String topic, Optional<Integer> partition, RecordContent record) {
-    assertThat(topic).isEqualTo("orders");
-    written.add(record);
-    return new RecordWriter.Written(partition.orElse(0), 7);
-  }
+  private final List<RecordContent> written = node.admin.written;
+  private final Console console = new Console(node, node, node);
 
   @BeforeEach
   void createTopics() {
@@ -167,17 +154,6 @@ class RecordWritingTest {
   }
 
   @Test
-  void resendRequiresWriteOnTarget() throws Exception {
-    Endpoint at = open(Write.LOCAL);
-    allow(AclOperation.READ, "dead");
-    allow(AclOperation.READ, "orders");
-
-    assertThat(post(at, RESEND, FROM_DEAD + "0").body())
-        .contains("WRITE permission on topic orders");
-    assertThat(written).isEmpty();
-  }
-
-  @Test
   void readOnlyConsoleDoesNotResend() throws Exception {
     Endpoint at = open(Write.NEVER);
     allowResending();
@@ -187,20 +163,16 @@ class RecordWritingTest {
   }
 
   @Test
-  void resendObeysBothQuotas() throws Exception {
+  void resendObeysConsumeQuota() throws Exception {
     Endpoint at = open(Write.LOCAL);
     allowResending();
-    for (Kind kind : List.of(Kind.CONSUME, Kind.PRODUCE)) {
-      node.quotas.waitsMs.put(kind, 1_000L);
-      assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(429);
-      node.quotas.waitsMs.clear();
-    }
+    node.consumeWaitMs = 1_000;
+    assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(429);
 
+    node.consumeWaitMs = 0;
     assertThat(post(at, RESEND, FROM_DEAD + "0").statusCode()).isEqualTo(200);
 
     assertThat(written).hasSize(1);
-    assertThat(node.quotas.counted)
-        .containsEntry("CONSUME User:ann", 71L)
-        .containsEntry("PRODUCE User:ann", 71L);
+    assertThat(node.consumed).containsEntry("User:ann", 71L);
   }
 }

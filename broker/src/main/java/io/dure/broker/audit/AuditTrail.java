@@ -99,7 +99,8 @@ public final class AuditTrail {
 
     @Override
     public void send(ApiMessage response) {
-      if (request instanceof OffsetCommitRequestData commit
+      if (context.origin() == RequestContext.Origin.CLIENT
+          && request instanceof OffsetCommitRequestData commit
           && response instanceof OffsetCommitResponseData result
           && !recentCommits.add(context, commit.groupId(), result, nowMs.getAsLong())) {
         reply.send(response);

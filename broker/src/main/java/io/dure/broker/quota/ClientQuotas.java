@@ -89,18 +89,24 @@ public final class ClientQuotas {
         .orElse(0L);
   }
 
-  /** Records the usage of a client without a connection. */
-  public void count(QuotaKind kind, String principal, String clientId, long amount) {
-    ClientQuota quota = quota(kind);
-    quota
+  /** Records bytes that a client without a connection has read, and returns its throttle time. */
+  public long countConsumed(String principal, String clientId, long bytes) {
+    return fetch
         .of(cluster.image().quotas(), Client.of(principal, clientId))
-        .ifPresent(limit -> {
-          long beforeMs = quota.waitMs(limit);
-          long longerMs = quota.count(limit, (double) amount) - beforeMs;
-          if (longerMs > 0) {
-            recordThrottle(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
+        .map(limit -> {
+          long beforeMs = fetch.waitMs(limit);
+          long waitMs = fetch.count(limit, (double) bytes);
+          if (waitMs > beforeMs) {
+            recordThrottle(
+                QuotaKind.FETCH,
+                limit.sharedBy(),
+                limit.quota(),
+                limit.perSecond(),
+                waitMs - beforeMs);
           }
-        });
+          return waitMs;
+        })
+        .orElse(0L);
   }
 
   /** Records a new connection and returns how long its first request must be delayed. */

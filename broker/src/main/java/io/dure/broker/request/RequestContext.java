@@ -9,6 +9,7 @@ import io.dure.wire.Request;
 /**
  * The metadata of a request, taken from its header and its connection.
  *
+ * @param origin the kind of sender
  * @param version the API version, which is one of the advertised versions
  * @param clientId the client ID from the request header; empty if the client did not send one
  * @param clientHost the client's IP address as text; empty for a request from another node
@@ -24,6 +25,7 @@ import io.dure.wire.Request;
  * @param loop the event loop that owns the connection
  */
 public record RequestContext(
+    Origin origin,
     short version,
     String clientId,
     String clientHost,
@@ -35,8 +37,20 @@ public record RequestContext(
     Endpoint arrivedAt,
     ConnectionSignals signals,
     Loop loop) {
+  /** The client ID of console users, which also selects their quotas. */
+  public static final String CONSOLE_CLIENT_ID = "dure-console";
+
+  /** The ways in which a request can arrive. */
+  public enum Origin {
+    CLIENT,
+    /** The web console of any broker, on behalf of its user. */
+    CONSOLE,
+    /** A node of the cluster, on its own behalf. */
+    NODE
+  }
+
   /**
-   * A placeholder for the local address of a request from another node. It never appears in a
+   * A placeholder for the local address of a request without a connection. It never appears in a
    * response.
    */
   private static final Endpoint NO_ENDPOINT = new Endpoint("", 0);
@@ -44,6 +58,7 @@ public record RequestContext(
   /** Returns the context for a request from another node of the cluster. */
   public static RequestContext ofNode(short version, Loop home) {
     return new RequestContext(
+        Origin.NODE,
         version,
         "",
         "",
@@ -57,12 +72,43 @@ public record RequestContext(
         home);
   }
 
+  /**
+   * Returns the context for a request of a console user.
+   *
+   * @param host empty if the console requires no login
+   */
+  public static RequestContext ofConsole(
+      short version, String principal, String host, Access access, Allowance allowance, Loop home) {
+    return new RequestContext(
+        Origin.CONSOLE,
+        version,
+        CONSOLE_CLIENT_ID,
+        host,
+        0,
+        principal,
+        access,
+        allowance,
+        ClientSoftware.UNKNOWN,
+        NO_ENDPOINT,
+        ConnectionSignals.NONE,
+        home);
+  }
+
   /** Returns the client as the audit log names it. */
   public String actor() {
-    return "%s, %s at %s:%d".formatted(principal, clientId, clientHost, clientPort);
+    return origin == Origin.CONSOLE
+        ? consoleActor(principal, clientHost)
+        : "%s, %s at %s:%d".formatted(principal, clientId, clientHost, clientPort);
+  }
+
+  /** Returns a console user as the audit log names it. */
+  public static String consoleActor(String principal, String host) {
+    return host.isEmpty()
+        ? "console without login"
+        : "%s, console at %s".formatted(principal, host);
   }
 
   public boolean isFromNode() {
-    return clientHost.isEmpty();
+    return origin == Origin.NODE;
   }
 }

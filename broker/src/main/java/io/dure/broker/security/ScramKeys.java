@@ -12,12 +12,14 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 
 /**
  * Derives the keys that a broker stores for a password (RFC 5802). Clients send the salted
  * password, which is sufficient to authenticate; the stored keys are not.
  */
 public final class ScramKeys {
+  private static final int ITERATIONS = 8_192;
   private static final int SALT_BITS = 130;
 
   private ScramKeys() {}
@@ -88,5 +90,17 @@ public final class ScramKeys {
       case SHA_256 -> "SHA-256";
       case SHA_512 -> "SHA-512";
     };
+  }
+
+  /** Derives a credential from a password, with the iteration count of the command line. */
+  public static ScramCredentialUpsertion upsertion(
+      String user, ScramMechanism mechanism, String password) {
+    byte[] salt = newSalt();
+    return new ScramCredentialUpsertion()
+        .setName(user)
+        .setMechanism((byte) mechanism.code())
+        .setIterations(ITERATIONS)
+        .setSalt(salt)
+        .setSaltedPassword(saltedPassword(mechanism, password, salt, ITERATIONS));
   }
 }

@@ -1,7 +1,6 @@
 package io.dure.console.access;
 
 import io.dure.admin.Grant.Use;
-import io.dure.console.login.Permissions;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,24 +60,19 @@ public final class DenialAdvice {
   private final Map<Client, List<Denial>> byClient;
   private final ClusterImage image;
   private final UserPermissions visitor;
-  private final BiFunction<String, String, Permissions> permissionsOf;
+
   private final Map<String, Acl> denyRules = new HashMap<>();
   private final Map<Denial, Purpose> jobs = new HashMap<>();
 
   /**
    * @param denials the denials of all brokers, because a client sends requests to several brokers
    * @param image an image with only the topics that the user may describe
-   * @param permissionsOf returns the permissions of a principal at an address
    */
-  public DenialAdvice(
-      List<Denial> denials,
-      ClusterImage image,
-      UserPermissions visitor,
-      BiFunction<String, String, Permissions> permissionsOf) {
+  public DenialAdvice(List<Denial> denials, ClusterImage image, UserPermissions visitor) {
     this.byClient = denials.stream().collect(Collectors.groupingBy(Client::of));
     this.image = image;
     this.visitor = visitor;
-    this.permissionsOf = permissionsOf;
+
     image
         .acls()
         .forEach(acl -> {
@@ -158,7 +151,7 @@ public final class DenialAdvice {
 
   /** Returns the topics that the client may describe, up to one more than are suggested. */
   private List<String> describable(Denial denial) {
-    Permissions permissions = permissionsOf.apply(denial.principal(), denial.host());
+    UserPermissions permissions = visitor.of(denial.principal(), denial.host());
     return image.topics().stream()
         .filter(topic -> !topic.internal())
         .map(TopicImage::name)
@@ -190,7 +183,7 @@ public final class DenialAdvice {
   }
 
   private Purpose usualJob(Denial denial) {
-    Permissions permissions = permissionsOf.apply(denial.principal(), denial.host());
+    UserPermissions permissions = visitor.of(denial.principal(), denial.host());
     boolean produces = permissions.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
     boolean consumes =
         permissions.showsOnAny(AclOperation.READ, ResourceType.GROUP)

@@ -1,41 +1,53 @@
 package io.dure.console.access;
 
-import io.dure.console.http.Page;
-import io.dure.console.http.Response;
+import io.dure.broker.request.Access;
+import io.dure.console.login.Accounts;
 import io.dure.console.login.ConsoleUser;
-import io.dure.console.login.Permissions;
+import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import java.util.Optional;
 
-/** Checks the permissions of a console user and explains denials. */
-public record UserPermissions(ConsoleUser visitor, Permissions permissions) {
-  /**
-   * Thrown if the user lacks a permission. The message contains the permission and the command that
-   * grants it.
-   */
-  static final class Denied extends RuntimeException {
-    Denied(String message) {
-      super(message);
-    }
+/**
+ * The permissions of a console user. They decide what the pages show, and protect the data that the
+ * console reads itself. The brokers' handlers authorize the requests that it sends.
+ *
+ * @param accounts empty if the console requires no login
+ */
+public record UserPermissions(ConsoleUser user, Optional<Accounts> accounts) {
+  /** Returns the permissions of another client. */
+  public UserPermissions of(String principal, String host) {
+    return new UserPermissions(new ConsoleUser(principal, host, false), accounts);
+  }
+
+  /** Looks up the permissions for each check, so that ACL changes take effect immediately. */
+  private Access access() {
+    return accounts
+        .map(it -> it.access(user.principal(), user.host()).orElseThrow(UserPermissions::notLoaded))
+        .orElse(Access.ALL);
   }
 
   /** Returns whether everything is allowed because there are no ACLs. */
   public boolean allowsAll() {
-    return permissions.equals(Permissions.ALL);
+    return accounts.filter(Accounts::hasAuthorizer).isEmpty();
   }
 
-  /** Returns whether the console should offer an operation. */
+  /** Returns whether the console should offer an operation. A denial is not logged. */
   public boolean shows(AclOperation operation, ResourceType type, String name) {
-    return permissions.shows(operation, type, name);
+    return access().allowsQuietly(operation, type, name);
   }
 
   public boolean showsTopic(String topic) {
     return shows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
   }
 
+  public boolean showsOnCluster(AclOperation operation) {
+    return access().allowsQuietlyOnCluster(operation);
+  }
+
   /** Returns whether the console should offer cluster-wide views. */
   public boolean showsCluster() {
-    return shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    return showsOnCluster(AclOperation.DESCRIBE);
   }
 
   /**
@@ -43,49 +55,43 @@ public record UserPermissions(ConsoleUser visitor, Permissions permissions) {
    * name.
    */
   public boolean showsOnAny(AclOperation operation, ResourceType type) {
-    return permissions.showsOnAny(operation, type);
+    return access().allowsOnAny(operation, type);
   }
 
   /**
-   * @throws Denied if the operation is not allowed
+   * @throws Rejected if the operation is not allowed
    */
   public void require(AclOperation operation, ResourceType type, String name) {
-    if (!permissions.allows(operation, type, name)) {
-      String thing =
-          type == ResourceType.CLUSTER ? "the cluster" : AclCommands.word(type) + " " + name;
-      throw new Denied(
-          "%s does not have the %s permission on %s%s"
-              .formatted(
-                  visitor.name(),
-                  operation,
-                  thing,
-                  AclCommands.allowing(visitor.principal(), operation, type, name)
-                      .map(command -> "; an administrator can grant it with: " + command)
-                      .orElse("")));
+    if (!access().allows(operation, type, name)) {
+      throw denied(user, operation, type, name);
     }
   }
 
-  /** Requires the CREATE permission on either the topic or the cluster. */
-  public void requireCreate(String topic) {
-    if (!shows(AclOperation.CREATE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)) {
-      require(AclOperation.CREATE, ResourceType.TOPIC, topic);
-    }
+  public void requireOnCluster(AclOperation operation) {
+    require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
-  public void requireDescribeCluster() {
-    require(AclOperation.DESCRIBE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+  /** Returns a rejection that names the missing permission and the command that grants it. */
+  public static Rejected denied(
+      ConsoleUser user, AclOperation operation, ResourceType type, String name) {
+    String resource =
+        type == ResourceType.CLUSTER ? "the cluster" : AclCommands.word(type) + " " + name;
+    String remedy =
+        AclCommands.allowing(user.kafkaPrincipal(), operation, type, name)
+            .map(command -> "; an administrator can grant it with: " + command)
+            .orElse("");
+    return new Rejected(
+        403,
+        "%s does not have the %s permission on %s%s"
+            .formatted(
+                user.isAnonymous() ? "ANONYMOUS" : user.name(), operation, resource, remedy));
   }
 
-  /** Wraps a page so that a denial results in an error response with the reason. */
-  public static Page explaining(Page page) {
-    return query -> {
-      try {
-        return page.answer(query);
-      } catch (Denied e) {
-        return Response.rejected(403, String.valueOf(e.getMessage()));
-      } catch (Permissions.Unknown e) {
-        return Response.rejected(503, String.valueOf(e.getMessage()));
-      }
-    };
+  /** Returns the rejection by a broker that has not caught up with the metadata since startup. */
+  public static Rejected notLoaded() {
+    return new Rejected(
+        503,
+        "this broker has not loaded the ACLs yet because it has not reached a majority"
+            + " since startup; try again in a moment, or use another broker");
   }
 }

@@ -4,12 +4,12 @@ import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.UserQuotas;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;
 import io.dure.rpc.TypedRequest;
+import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 
@@ -101,8 +101,13 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public UserQuotas quotas() {
-    return node.quotas();
+  public long countConsumed(String principal, long bytes) {
+    return node.countConsumed(principal, bytes);
+  }
+
+  @Override
+  public Security security() {
+    return node.security();
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
-import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.Event;
 import io.dure.console.node.Events;
 import io.dure.console.node.History;
@@ -13,10 +13,12 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.PartitionSummary;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.security.SecurityApi;
+import io.dure.doctor.MoveTexts;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.BalanceReport;
 import io.dure.rpc.ConsoleRequest.MetricsHistory;
 import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
@@ -48,7 +50,7 @@ final class ClusterApi {
   private static final int MAX_EVENTS = 100;
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
+  private final ClusterReader reader;
   private final Events events;
   private final UserPermissions permissions;
   private final boolean mayWrite;
@@ -56,12 +58,12 @@ final class ClusterApi {
 
   ClusterApi(
       NodeView nodeView,
-      ClusterClient clusterClient,
+      ClusterReader reader,
       Events events,
       UserPermissions permissions,
       boolean mayWrite) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
+    this.reader = reader;
     this.events = events;
     this.permissions = permissions;
     this.mayWrite = mayWrite;
@@ -114,8 +116,7 @@ final class ClusterApi {
             events(after).forEach(event -> event.write(into));
           }
         });
-    json.put("user", permissions.visitor().name())
-        .put("session", permissions.visitor().hasSession());
+    json.put("user", permissions.user().name()).put("session", permissions.user().hasSession());
     json.object(
         "may",
         into ->
@@ -148,7 +149,7 @@ final class ClusterApi {
 
   private boolean mayCreate() {
     return permissions.showsOnAny(AclOperation.CREATE, ResourceType.TOPIC)
-        || permissions.shows(AclOperation.CREATE, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+        || permissions.showsOnCluster(AclOperation.CREATE);
   }
 
   private static void writeQuorum(JsonWriter json, NodeView.Quorum quorum) {
@@ -278,42 +279,45 @@ final class ClusterApi {
     Map<NodeId, Sizes.Response> sizes = sizes(moving);
     var json = new JsonWriter().begin().put("image", nodeView.image().endOffset());
     json.array("moves", into -> moving.forEach(move -> move.write(into, sizes)));
-    Optional<ClusterClient.Plan> plan = plan();
-    List<ClusterClient.PlannedMove> planned =
-        plan.map(ClusterClient.Plan::moves).orElse(List.of()).stream()
-            .filter(move -> permissions.showsTopic(Event.topicOf(move.partition())))
+    Optional<BalanceReport> report = reader.balance();
+    List<BalanceReport.Move> planned =
+        report.map(BalanceReport::plan).orElse(List.of()).stream()
+            .filter(move -> permissions.showsTopic(move.topic()))
             .toList();
-    json.put("balance", plan.map(ClusterClient.Plan::state).orElse(""))
+    json.put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
         .put("planned", planned.size());
     json.array(
         "carried",
-        into -> plan.ifPresent(known -> known.loads().forEach(each -> write(into, each))));
+        into -> report.ifPresent(it -> it.loads().forEach((id, load) -> write(into, id, load))));
     json.array(
         "plan",
         into -> planned.stream().limit(MAX_PLANNED_MOVES).forEach(move -> write(into, move)));
     return Response.json(json.end().toString());
   }
 
-  private Optional<ClusterClient.Plan> plan() {
-    try {
-      return clusterClient.plan();
-    } catch (ClusterClient.Rejected e) {
-      return Optional.empty(); // without a controller there is no plan
-    }
-  }
-
-  private static void write(JsonWriter json, ClusterClient.BrokerLoad carried) {
+  private static void write(JsonWriter json, int broker, BalanceReport.Load load) {
     json.begin()
-        .put("id", carried.broker())
-        .put("bytes", carried.bytes())
-        .put("rate", carried.bytesPerSecond())
+        .put("id", broker)
+        .put("bytes", load.bytes())
+        .put("rate", load.bytesPerSecond())
         .end();
   }
 
-  private static void write(JsonWriter json, ClusterClient.PlannedMove move) {
-    json.begin().put("partition", move.partition()).put("from", move.from()).put("to", move.to());
-    json.array("reasons", into -> move.reasons().forEach(into::item));
-    json.array("reasonsKo", into -> move.koreanReasons().forEach(into::item)).end();
+  private static void write(JsonWriter json, BalanceReport.Move move) {
+    json.begin()
+        .put("partition", move.name())
+        .put("from", BalanceReport.Move.text(move.from()))
+        .put("to", BalanceReport.Move.text(move.to()));
+    json.array(
+        "reasons",
+        into ->
+            move.reasons().forEach(it -> into.item(MoveTexts.ENGLISH.of(it.code(), it.values()))));
+    json.array(
+            "reasonsKo",
+            into ->
+                move.reasons()
+                    .forEach(it -> into.item(MoveTexts.KOREAN.of(it.code(), it.values()))))
+        .end();
   }
 
   /** Returns the replica sizes of the first partitions being reassigned, by broker. */

@@ -4,27 +4,25 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.DeletedTopicAdmin;
+import io.dure.console.node.ClusterReader;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.rpc.AdminRequest.PurgeTopic;
+import io.dure.rpc.AdminRequest.RestoreTopic;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import java.util.List;
-import java.util.function.Supplier;
 
-/** Lists, restores and erases deleted topics, with the permissions that the admin API requires. */
-record DeletedTopicApi(
-    Supplier<DeletedTopicAdmin> admin, UserPermissions permissions, boolean mayWrite) {
+/** Lists, restores and erases deleted topics. */
+record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
   private static final int MAX_LISTED = 200;
 
   /** Returns the most recently deleted topics whose names contain {@code filter}. */
   Response list(Query query) {
-    ListDeletedTopics.Response all = admin.get().list();
+    ListDeletedTopics.Response all = reader.deletedTopics();
     String filter = query.value("filter").orElse("");
     List<ListDeletedTopics.Topic> topics =
-        all.topics().stream()
-            .filter(topic -> topic.name().contains(filter) && permissions.showsTopic(topic.name()))
-            .toList();
+        all.topics().stream().filter(topic -> topic.name().contains(filter)).toList();
     return Response.json(
         new JsonWriter()
             .begin()
@@ -54,38 +52,28 @@ record DeletedTopicApi(
   }
 
   /** Restores the topic {@code id} under the name {@code as}. */
-  Response restore(Query query) {
+  Response restore(Query query, ClusterClient client) {
     ListDeletedTopics.Topic topic = find(query);
     String name = query.required("as");
-    permissions.require(AclOperation.READ, ResourceType.TOPIC, topic.name());
-    permissions.require(AclOperation.DELETE, ResourceType.TOPIC, topic.name());
-    permissions.requireCreate(name);
-    admin.get().restore(topic.id(), name);
-    return done(name);
+    client.send(new RestoreTopic(topic.id(), name), ClusterClient.RESPONSE_TIMEOUT_MS);
+    return Response.field("topic", name);
   }
 
   /** Erases the topic {@code id}. {@code confirm} must equal its name. */
-  Response purge(Query query) {
+  Response purge(Query query, ClusterClient client) {
     ListDeletedTopics.Topic topic = find(query);
-    permissions.require(AclOperation.DELETE, ResourceType.TOPIC, topic.name());
-    if (!topic.name().equals(query.required("confirm"))) {
-      throw new Query.InvalidQueryException("the confirmation does not match the topic name");
-    }
-    admin.get().purge(topic.id());
-    return done(topic.name());
+    query.confirm(topic.name(), "topic name");
+    client.send(new PurgeTopic(topic.id()), ClusterClient.RESPONSE_TIMEOUT_MS);
+    return Response.field("topic", topic.name());
   }
 
   private ListDeletedTopics.Topic find(Query query) {
     String id = query.required("id");
-    return admin.get().list().topics().stream()
-        .filter(topic -> topic.id().toString().equals(id) && permissions.showsTopic(topic.name()))
+    return reader.deletedTopics().topics().stream()
+        .filter(topic -> topic.id().toString().equals(id))
         .findFirst()
         .orElseThrow(() ->
             new ClusterClient.Rejected(
                 "the topic has been erased or restored, or you do not have permission to describe it"));
-  }
-
-  private static Response done(String topic) {
-    return Response.json(new JsonWriter().begin().put("topic", topic).end().toString());
   }
 }

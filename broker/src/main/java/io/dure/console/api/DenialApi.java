@@ -8,7 +8,6 @@ import io.dure.console.access.DenialAdvice.Suggestion;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
-import io.dure.console.login.Permissions;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Denials;
@@ -18,7 +17,6 @@ import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
  * Lists the recent denials of all brokers, with commands that would allow the operations. Denials
@@ -27,25 +25,17 @@ import java.util.function.BiFunction;
 public final class DenialApi {
   private final NodeView nodeView;
   private final UserPermissions permissions;
-  private final BiFunction<String, String, Permissions> permissionsOf;
 
-  /**
-   * @param permissionsOf returns the permissions of a principal at an address
-   */
-  DenialApi(
-      NodeView nodeView,
-      UserPermissions permissions,
-      BiFunction<String, String, Permissions> permissionsOf) {
+  DenialApi(NodeView nodeView, UserPermissions permissions) {
     this.nodeView = nodeView;
     this.permissions = permissions;
-    this.permissionsOf = permissionsOf;
   }
 
   /** Lists the denials of all brokers. Brokers that do not respond are omitted. */
   Response list(Query query) {
     Map<NodeId, Denials.Response> byNode = PeerConsoles.all(nodeView, new Denials());
     List<Denial> all = byNode.values().stream().flatMap(each -> each.denials().stream()).toList();
-    var advice = new DenialAdvice(all, nodeView.image(), permissions, permissionsOf);
+    var advice = new DenialAdvice(all, nodeView.image(), permissions);
     var json = new JsonWriter().begin();
     json.array(
         "nodes", into -> byNode.forEach((node, each) -> write(into, node, each.denials(), advice)));

@@ -6,9 +6,10 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Committed;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicStatistics;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
@@ -28,8 +29,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Resets the offsets of a group, reverts a reset, and deletes a group. Each action requires the
- * permissions of the corresponding Kafka request.
+ * Resets the offsets of a group, reverts a reset, and deletes a group. The coordinator authorizes
+ * each topic and request separately, so a change that has several parts checks their permissions
+ * first.
  */
 final class GroupActions {
   private static final int MAX_PREVIEW_ROWS = 100;
@@ -41,14 +43,14 @@ final class GroupActions {
   private static final Pattern UNDO_ENTRY = Pattern.compile("(\\d{1,9}):(\\d{1,18})?:(\\d{1,18})");
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
+  private final ClusterReader reader;
   private final GroupLag lag;
   private final VisibleGroups groups;
   private final UserPermissions permissions;
 
-  GroupActions(NodeView nodeView, ClusterClient clusterClient, GroupLag lag, VisibleGroups groups) {
+  GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, VisibleGroups groups) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
+    this.reader = reader;
     this.lag = lag;
     this.groups = groups;
     this.permissions = groups.permissions();
@@ -62,14 +64,14 @@ final class GroupActions {
 
   /** Returns the old and new offsets of a reset without committing them. */
   Response preview(Query query) {
-    Group group = groups.consumerGroup(query, AclOperation.DESCRIBE);
+    Group group = groups.consumerGroup(query);
     JsonWriter json = summary(plan(group, query));
-    return Response.json(json.put("members", clusterClient.members(group).size()).end().toString());
+    return Response.json(json.put("members", lag.reader().members(group).size()).end().toString());
   }
 
   /** Resets offsets. The response contains the parameters that revert the reset. */
-  Response reset(Query query) {
-    Group group = groups.consumerGroup(query, AclOperation.READ);
+  Response reset(Query query, ClusterClient client) {
+    Group group = groups.consumerGroup(query);
     List<OffsetReset<TopicPartition>> resets = plan(group, query);
     Map<TopicPartition, Long> offsets = new HashMap<>();
     Map<String, StringJoiner> undo = new TreeMap<>();
@@ -81,8 +83,8 @@ final class GroupActions {
       undo.computeIfAbsent(UNDO_PREFIX + partition.topic(), _ -> new StringJoiner(","))
           .add(partition.partition() + ":" + previous + ":" + offset);
     }
-    requireRead(offsets.keySet());
-    change(group, () -> clusterClient.groupAdmin().commit(group, offsets));
+    requireRead(group, offsets.keySet());
+    change(group, () -> new GroupChanges(client, group).commit(offsets));
     return Response.json(summary(resets).put("undo", undo).end().toString());
   }
 
@@ -103,7 +105,7 @@ final class GroupActions {
           "group " + group.id() + " has no committed offsets; specify a topic");
     }
     List<OffsetReset<TopicPartition>> resets = new ArrayList<>();
-    for (var to : OffsetChange.resolve(clusterClient.topicAdmin(), partitions, query)) {
+    for (var to : OffsetChange.resolve(reader, partitions, query)) {
       OffsetChange.requireInRange(to);
       resets.add(OffsetReset.to(to, Optional.ofNullable(committed.get(to.partition()))));
     }
@@ -126,8 +128,8 @@ final class GroupActions {
   }
 
   /** Reverts a reset, unless the group has committed other offsets since. */
-  Response undo(Query query) {
-    Group group = groups.consumerGroup(query, AclOperation.READ);
+  Response undo(Query query, ClusterClient client) {
+    Group group = groups.consumerGroup(query);
     Map<TopicPartition, Long> expected = new HashMap<>();
     Map<TopicPartition, Optional<Long>> previous = new HashMap<>();
     for (var parameter : query.values().entrySet()) {
@@ -147,11 +149,8 @@ final class GroupActions {
     if (expected.isEmpty()) {
       throw invalidUndo();
     }
-    requireRead(expected.keySet());
+    requireRead(group, expected.keySet());
     var undo = OffsetUndo.of(previous, expected.keySet());
-    if (!undo.removed().isEmpty()) {
-      permissions.require(AclOperation.DELETE, ResourceType.GROUP, group.id());
-    }
     if (!committed(group).entrySet().containsAll(expected.entrySet())) {
       throw new ClusterClient.Rejected(
           "the offsets of group %s have changed since the reset; reset them again instead"
@@ -161,13 +160,13 @@ final class GroupActions {
         group,
         () -> {
           if (!undo.removed().isEmpty()) {
-            clusterClient.groupAdmin().deleteOffsets(group, List.copyOf(undo.removed()));
+            new GroupChanges(client, group).deleteOffsets(List.copyOf(undo.removed()));
           }
           if (!undo.restored().isEmpty()) {
-            clusterClient.groupAdmin().commit(group, undo.restored());
+            new GroupChanges(client, group).commit(undo.restored());
           }
         });
-    return done(group);
+    return Response.field("group", group.id());
   }
 
   private static Query.InvalidQueryException invalidUndo() {
@@ -176,18 +175,16 @@ final class GroupActions {
   }
 
   /** Deletes a group. {@code confirm} must equal the group ID. */
-  Response delete(Query query) {
-    Group group = groups.consumerGroup(query, AclOperation.DELETE);
-    if (!group.id().equals(query.required("confirm"))) {
-      throw new Query.InvalidQueryException("the confirmation does not match the group ID");
-    }
-    change(group, () -> clusterClient.groupAdmin().delete(group));
-    return done(group);
+  Response delete(Query query, ClusterClient client) {
+    Group group = groups.consumerGroup(query);
+    query.confirm(group.id(), "group ID");
+    change(group, () -> new GroupChanges(client, group).delete());
+    return Response.field("group", group.id());
   }
 
   private void change(Group group, Runnable request) {
     // The coordinator also checks this, but its error for a commit does not name the cause.
-    if (!clusterClient.members(group).isEmpty()) {
+    if (!lag.reader().members(group).isEmpty()) {
       throw new ClusterClient.Rejected(
           "group " + group.id() + " has active members; stop its consumers first");
     }
@@ -198,7 +195,8 @@ final class GroupActions {
     }
   }
 
-  private void requireRead(Collection<TopicPartition> partitions) {
+  private void requireRead(Group group, Collection<TopicPartition> partitions) {
+    permissions.require(AclOperation.READ, ResourceType.GROUP, group.id());
     partitions.stream()
         .map(TopicPartition::topic)
         .distinct()
@@ -207,13 +205,9 @@ final class GroupActions {
 
   private Map<TopicPartition, Long> committed(Group group) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    for (Committed each : clusterClient.committed(group)) {
+    for (Committed each : lag.reader().committed(group)) {
       offsets.put(each.topicPartition(), each.offset());
     }
     return offsets;
-  }
-
-  private static Response done(Group group) {
-    return Response.json(new JsonWriter().begin().put("group", group.id()).end().toString());
   }
 }

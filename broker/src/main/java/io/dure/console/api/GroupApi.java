@@ -3,10 +3,10 @@ package io.dure.console.api;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
-import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Committed;
-import io.dure.console.node.ClusterClient.Group;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.GroupReader;
+import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagHistory.Point;
 import io.dure.console.node.LagMonitor;
 import io.dure.console.node.NodeView;
@@ -118,7 +118,7 @@ final class GroupApi {
   }
 
   private static void writeOwner(JsonWriter json, GroupProgress progress, TopicPartition key) {
-    ClusterClient.Member owner = progress.owners().get(key);
+    GroupReader.Member owner = progress.owners().get(key);
     if (owner != null) {
       json.put("member", owner.id()).put("client", owner.client()).put("host", owner.host());
     }
@@ -126,13 +126,13 @@ final class GroupApi {
 
   /** Writes all members, or one page of them if {@code membersFrom} is given. */
   private void writeMembers(JsonWriter json, GroupProgress progress, Query query) {
-    List<ClusterClient.Member> all = progress.members();
+    List<GroupReader.Member> all = progress.members();
     int from = (int) query.number("membersFrom", 0, 0, Integer.MAX_VALUE);
     int page = query.value("membersFrom").isPresent() ? MEMBERS_PER_PAGE : all.size();
     json.array(
         "members",
         into -> {
-          for (ClusterClient.Member member : all.stream().skip(from).limit(page).toList()) {
+          for (GroupReader.Member member : all.stream().skip(from).limit(page).toList()) {
             into.begin()
                 .put("id", member.id())
                 .put("client", member.client())
@@ -176,7 +176,7 @@ final class GroupApi {
         });
   }
 
-  private String formatAssignment(ClusterClient.Member member) {
+  private String formatAssignment(GroupReader.Member member) {
     return member.partitions().entrySet().stream()
         .filter(topic -> permissions.showsTopic(topic.getKey()))
         .map(topic -> topic.getKey() + " " + ranges(topic.getValue()))

@@ -1,10 +1,10 @@
 package io.dure.console.api;
 
-import io.dure.console.node.ClusterClient.Group;
-import io.dure.console.node.ClusterClient.Member;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupLag.Lag;
 import io.dure.console.node.GroupLag.Uncommitted;
+import io.dure.console.node.GroupReader.Group;
+import io.dure.console.node.GroupReader.Member;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.Comparator;
 import java.util.HashMap;

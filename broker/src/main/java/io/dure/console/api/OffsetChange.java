@@ -4,7 +4,7 @@ import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
 import io.dure.console.http.Query;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.TopicAdmin;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.TopicStatistics;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
@@ -35,11 +35,11 @@ final class OffsetChange {
    * offset, but is rejected if it is beyond the end.
    */
   static List<Resolved<TopicPartition>> resolve(
-      TopicAdmin admin, List<TopicPartition> partitions, Query query) {
+      ClusterReader reader, List<TopicPartition> partitions, Query query) {
     Position position = position(query.required("to"));
     List<Map<TopicPartition, Long>> found = new ArrayList<>();
     for (long timestampMs : position.lookups()) {
-      found.add(admin.offsets(partitions, timestampMs));
+      found.add(reader.offsets(partitions, timestampMs));
       for (TopicPartition partition : partitions) {
         if (!found.getLast().containsKey(partition)) {
           throw new ClusterClient.Rejected(

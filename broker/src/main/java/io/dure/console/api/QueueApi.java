@@ -1,14 +1,17 @@
 package io.dure.console.api;
 
 import io.dure.admin.QueueTotals;
+import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.LagDiagnosis.Kind;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.ClusterReader;
+import io.dure.console.node.GroupReader;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagHistory.Point;
-import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.AdminRequest.RedriveRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.ShareStatus;
@@ -28,13 +31,15 @@ final class QueueApi {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MAX_PROBLEMS = 5;
 
-  private final ClusterClient clusterClient;
+  private final ClusterReader cluster;
+  private final GroupReader reader;
   private final VisibleGroups groups;
   private final UserPermissions permissions;
   private final boolean mayWrite;
 
-  QueueApi(ClusterClient clusterClient, VisibleGroups groups, boolean mayWrite) {
-    this.clusterClient = clusterClient;
+  QueueApi(ClusterReader cluster, GroupReader reader, VisibleGroups groups, boolean mayWrite) {
+    this.cluster = cluster;
+    this.reader = reader;
     this.groups = groups;
     this.permissions = groups.permissions();
     this.mayWrite = mayWrite;
@@ -64,7 +69,7 @@ final class QueueApi {
 
   /** Returns the state on one topic, or on all topics that the user may describe. */
   Queue measure(Group group, Optional<String> topic) {
-    QueueReport report = clusterClient.queueAdmin().describe(group.id());
+    QueueReport report = reader.queue(group.id());
     return new Queue(
         group,
         report,
@@ -202,7 +207,7 @@ final class QueueApi {
     json.array(
         "members",
         into -> {
-          for (ClusterClient.Member member : clusterClient.members(queue.group())) {
+          for (GroupReader.Member member : reader.members(queue.group())) {
             into.begin()
                 .put("id", member.id())
                 .put("client", member.client())
@@ -217,7 +222,7 @@ final class QueueApi {
     json.array(
         "settings",
         into -> {
-          for (ClusterClient.Setting each : clusterClient.groupSettings(group.id())) {
+          for (ClusterReader.Setting each : cluster.settings(Scope.GROUP, group.id())) {
             if (each.name().startsWith("share.") || each.name().startsWith("errors.")) {
               into.begin()
                   .put("name", each.name())
@@ -230,23 +235,20 @@ final class QueueApi {
         });
   }
 
-  /** Delivers a record to the group again. The caller checks READ on the topic. */
-  Response redrive(Query query) {
-    Group group = groups.requested(query, AclOperation.READ);
+  /** Delivers a record to the group again. */
+  Response redrive(Query query, ClusterClient client) {
+    Group group = groups.requested(query);
     if (!group.isShare()) {
       throw new ClusterClient.Rejected(
           "group %s is not a share group; reset its offsets instead".formatted(group.id()));
     }
-    var partition =
-        new TopicPartition(
-            query.required("topic"), (int) required(query, "partition", Integer.MAX_VALUE));
-    long offset = required(query, "offset", Long.MAX_VALUE);
-    boolean redriven = clusterClient.queueAdmin().redrive(group.id(), partition, offset);
+    var request =
+        new RedriveRecords(
+            group.id(),
+            query.required("topic"),
+            (int) query.requiredNumber("partition", Integer.MAX_VALUE),
+            List.of(query.requiredNumber("offset", Long.MAX_VALUE)));
+    boolean redriven = client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS).redriven() > 0;
     return Response.json(new JsonWriter().begin().put("redriven", redriven).end().toString());
-  }
-
-  private static long required(Query query, String name, long max) {
-    var _ = query.required(name);
-    return query.number(name, 0, 0, max);
   }
 }

@@ -1,19 +1,20 @@
 package io.dure.console.api;
 
-import io.dure.console.access.ConsoleQuotas;
-import io.dure.console.access.UserPermissions;
+import io.dure.base.NodeId;
+import io.dure.console.access.RecordAccess;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.UserQuotas.Kind;
-import io.dure.console.records.RecordWriter;
+import io.dure.console.node.PeerConsoles;
+import io.dure.log.format.BatchBuilder;
+import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
-import io.dure.security.AclOperation;
-import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
-import java.io.IOException;
+import io.dure.wire.KeyHash;
+import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,34 +23,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 
-/**
- * Writes new records and copies of stored records. The route checks the WRITE permission on {@code
- * topic} and the produce quota.
- */
-final class RecordWriteApi {
+/** Writes new records and copies of stored records. */
+record RecordWriteApi(NodeView nodeView, RecordAccess records) {
   /** The approximate size of a single-record batch, excluding key, value and headers. */
   private static final int BATCH_OVERHEAD_BYTES = 70;
-
-  private final NodeView nodeView;
-  private final RecordWriter writer;
-  private final UserPermissions permissions;
-  private final ConsoleQuotas quotas;
-
-  RecordWriteApi(
-      NodeView nodeView, RecordWriter writer, UserPermissions permissions, ConsoleQuotas quotas) {
-    this.nodeView = nodeView;
-    this.writer = writer;
-    this.permissions = permissions;
-    this.quotas = quotas;
-  }
 
   /**
    * Writes one record. Headers are sent as {@code header.N.key} and {@code header.N.value}, from
    * N=0. A missing value is null. The key and all values are text, or Base64 with {@code
    * base64=true}.
    */
-  Response write(Query query) {
+  Response write(Query query, ClusterClient client) {
     TopicImage topic = TopicApi.topic(nodeView, query);
     boolean base64 = query.flag("base64");
     var record =
@@ -57,7 +47,7 @@ final class RecordWriteApi {
             bytes(query.value("key"), base64),
             bytes(query.given("value"), base64),
             headers(query, base64));
-    return append(topic, partition(topic, query), record);
+    return append(client, topic, partition(topic, query), record);
   }
 
   private static List<Header> headers(Query query, boolean base64) {
@@ -81,45 +71,67 @@ final class RecordWriteApi {
    * sourcePartition} and {@code sourceOffset}. Requires the READ permission on the source, and
    * counts against the consume quota.
    */
-  Response resend(Query query) throws IOException {
+  Response resend(Query query, ClusterClient client) {
     TopicImage target = TopicApi.topic(nodeView, query);
     Optional<Integer> partition = partition(target, query);
     String name = query.required("source");
-    Optional<TopicImage> source = nodeView.image().topic(name);
-    if (source.isEmpty()) {
-      return Response.rejected(
-          404,
-          "topic %s does not exist, or you do not have permission to describe it".formatted(name));
-    }
-    permissions.require(AclOperation.READ, ResourceType.TOPIC, name);
-    int sourcePartition = (int) required(query, "sourcePartition", lastPartition(source.get()));
-    long offset = required(query, "sourceOffset", Long.MAX_VALUE - 1);
-    return quotas
-        .limiting(
-            Kind.CONSUME,
-            _ -> {
-              RecordContent record = new RecordApi(nodeView).content(name, sourcePartition, offset);
-              quotas.count(Kind.CONSUME, BATCH_OVERHEAD_BYTES + record.sizeBytes());
-              return append(target, partition, record);
-            })
-        .answer(query);
+    TopicImage source = nodeView.image().topic(name).orElseThrow(() -> RecordAccess.missing(name));
+    records.requireRead(name);
+    int index = (int) query.requiredNumber("sourcePartition", lastPartition(source));
+    long offset = query.requiredNumber("sourceOffset", Long.MAX_VALUE - 1);
+    RecordContent record = new RecordApi(nodeView).content(name, index, offset);
+    records.count(BATCH_OVERHEAD_BYTES + record.sizeBytes());
+    return append(client, target, partition, record);
   }
 
-  private Response append(TopicImage topic, Optional<Integer> partition, RecordContent record) {
-    quotas.count(Kind.PRODUCE, BATCH_OVERHEAD_BYTES + record.sizeBytes());
-    RecordWriter.Written written = writer.write(topic.name(), partition, record);
+  /**
+   * Appends a record and waits until it is committed. If no partition is given, it is derived from
+   * the key as in Kafka's Java client, or chosen at random if there is no key.
+   */
+  private Response append(
+      ClusterClient client, TopicImage topic, Optional<Integer> wanted, RecordContent record) {
+    int count = topic.partitions().size();
+    Optional<byte[]> key = array(record.key());
+    int partition =
+        wanted
+            .or(() -> key.map(bytes -> KeyHash.partition(bytes, count)))
+            .orElseGet(() -> ThreadLocalRandom.current().nextInt(count));
+    String name = topic.name() + "-" + partition;
+    NodeId leader =
+        PeerConsoles.leader(nodeView, topic.name(), partition)
+            .orElseThrow(() -> new ClusterClient.Rejected(name + " currently has no leader"));
+    List<LogRecord.Header> headers =
+        record.headers().stream()
+            .map(it -> new LogRecord.Header(it.key(), array(it.value())))
+            .toList();
+    var data = new PartitionProduceData().setIndex(partition);
+    WireRecords.put(
+        data,
+        new BatchBuilder().add(key, array(record.value()), headers, nodeView.wallMs()).build());
+    var request =
+        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(ClusterClient.CHANGE_TIMEOUT_MS);
+    request
+        .topicData()
+        .add(new TopicProduceData().setName(topic.name()).setPartitionData(List.of(data)));
+    ProduceResponseData response =
+        client.send(leader, request, 12, ClusterClient.RESPONSE_TIMEOUT_MS);
+    var result = response.responses().iterator().next().partitionResponses().getFirst();
+    ClusterClient.check(result.errorCode(), result.errorMessage(), name);
     return Response.json(
         new JsonWriter()
             .begin()
-            .put("partition", written.partition())
-            .put("offset", written.offset())
+            .put("partition", partition)
+            .put("offset", result.baseOffset())
             .end()
             .toString());
   }
 
-  private static long required(Query query, String name, long most) {
-    var _ = query.required(name);
-    return query.number(name, 0, 0, most);
+  private static Optional<byte[]> array(Optional<ByteBuffer> field) {
+    return field.map(buffer -> {
+      var bytes = new byte[buffer.remaining()];
+      buffer.get(buffer.position(), bytes);
+      return bytes;
+    });
   }
 
   private static Optional<Integer> partition(TopicImage topic, Query query) {

@@ -1,53 +1,111 @@
 package io.dure.console.api;
 
+import static io.dure.console.node.ClusterClient.CHANGE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.check;
+
 import io.dure.admin.Position.Resolved;
 import io.dure.base.NodeId;
-import io.dure.console.access.ConsoleQuotas;
-import io.dure.console.access.UserPermissions;
+import io.dure.config.Scope;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.NodeView;
+import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.TopicStatistics;
-import io.dure.console.node.UserQuotas.Kind;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
-import io.dure.security.AclOperation;
-import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import io.dure.text.Units;
+import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Changes the settings, partitions, records and replicas of a topic. Each action requires the
- * permission of the corresponding Kafka request.
- */
-record TopicActions(
-    NodeView nodeView,
-    ClusterClient clusterClient,
-    UserPermissions permissions,
-    ConsoleQuotas quotas,
-    TopicStatistics statistics) {
+/** Creates and deletes topics, and changes their settings, partitions, records and replicas. */
+record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics statistics) {
   private static final int MAX_PARTITIONS = 100_000;
 
-  private TopicImage requested(Query query, AclOperation operation) {
-    TopicImage topic = TopicApi.topic(nodeView, query);
-    permissions.require(operation, ResourceType.TOPIC, topic.name());
-    return topic;
+  // The operations of IncrementalAlterConfigs.
+  private static final byte SET = 0;
+  private static final byte DELETE = 1;
+
+  /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */
+  Response create(Query query, ClusterClient client) {
+    var topic =
+        new CreatableTopic()
+            .setName(query.required("topic"))
+            .setNumPartitions((int) query.number("partitions", -1, 1, MAX_PARTITIONS))
+            .setReplicationFactor((short) query.number("replicas", -1, 1, 100));
+    new TreeMap<>(query.values())
+        .forEach((name, value) -> {
+          if (name.startsWith("set.") && !value.isEmpty()) {
+            topic
+                .configs()
+                .add(new CreatableTopicConfig().setName(name.substring(4)).setValue(value));
+          }
+        });
+    var request = new CreateTopicsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
+    request.topics().add(topic);
+    CreateTopicsResponseData response =
+        client.send(nodeView.self(), request, 7, RESPONSE_TIMEOUT_MS);
+    var result = response.topics().iterator().next();
+    return done(topic.name(), result.errorCode(), result.errorMessage());
+  }
+
+  /** Deletes a topic. {@code confirm} must equal the topic name. */
+  Response delete(Query query, ClusterClient client) {
+    String name = TopicApi.topic(nodeView, query).name();
+    query.confirm(name, "topic name");
+    var request = new DeleteTopicsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
+    request.topics().add(new DeleteTopicState().setName(name));
+    DeleteTopicsResponseData response =
+        client.send(nodeView.self(), request, 6, RESPONSE_TIMEOUT_MS);
+    var result = response.responses().iterator().next();
+    return done(name, result.errorCode(), result.errorMessage());
+  }
+
+  private static Response done(String topic, short errorCode, @Nullable String message) {
+    check(errorCode, message, topic);
+    return Response.field("topic", topic);
   }
 
   /** Returns the settings with their descriptions and defaults. */
   Response settings(Query query) {
-    TopicImage topic = requested(query, AclOperation.DESCRIBE_CONFIGS);
+    TopicImage topic = TopicApi.topic(nodeView, query);
     var json = new JsonWriter().begin();
     json.array(
         "settings",
         into -> {
-          for (ClusterClient.Setting each : clusterClient.settings(topic.name())) {
+          for (ClusterReader.Setting each : reader.settings(Scope.TOPIC, topic.name())) {
             into.begin()
                 .put("name", each.name())
                 .put("value", each.value())
@@ -63,13 +121,26 @@ record TopicActions(
   }
 
   /** Sets {@code key} to {@code value}, or removes its override with {@code unset=true}. */
-  Response configure(Query query) {
-    TopicImage topic = requested(query, AclOperation.ALTER_CONFIGS);
+  Response configure(Query query, ClusterClient client) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
     String key = query.required("key");
-    Optional<String> value =
-        query.flag("unset") ? Optional.empty() : Optional.of(parse(key, query.required("value")));
-    clusterClient.topicAdmin().configure(topic.name(), key, value);
-    return TopicApi.done(topic.name());
+    boolean unset = query.flag("unset");
+    var config =
+        new AlterableConfig()
+            .setName(key)
+            .setValue(unset ? null : parse(key, query.required("value")))
+            .setConfigOperation(unset ? DELETE : SET);
+    var resource =
+        new AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(topic.name());
+    resource.configs().add(config);
+    var request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
+    IncrementalAlterConfigsResponseData response =
+        client.send(nodeView.self(), request, 1, RESPONSE_TIMEOUT_MS);
+    var result = response.responses().getFirst();
+    return done(topic.name(), result.errorCode(), result.errorMessage());
   }
 
   private static String parse(String key, String value) {
@@ -81,17 +152,21 @@ record TopicActions(
   }
 
   /** Increases the number of partitions to {@code to}. */
-  Response addPartitions(Query query) {
-    TopicImage topic = requested(query, AclOperation.ALTER);
+  Response addPartitions(Query query, ClusterClient client) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
     int current = topic.partitions().size();
     int count = (int) query.number("to", 0, 1, MAX_PARTITIONS);
     if (count <= current) {
       throw new Query.InvalidQueryException(
           "the new number of partitions must be greater than the current number, " + current);
     }
-    clusterClient.topicAdmin().addPartitions(topic.name(), count);
-    quotas.count(Kind.PARTITIONS, count - current);
-    return TopicApi.done(topic.name());
+    var added = new CreatePartitionsTopic().setName(topic.name()).setCount(count);
+    var request = new CreatePartitionsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
+    request.topics().add(added.setAssignments(null));
+    CreatePartitionsResponseData response =
+        client.send(nodeView.self(), request, 3, RESPONSE_TIMEOUT_MS);
+    var result = response.results().getFirst();
+    return done(topic.name(), result.errorCode(), result.errorMessage());
   }
 
   /** Returns how many records {@link #truncate} would delete. */
@@ -100,22 +175,47 @@ record TopicActions(
   }
 
   /** Deletes the records before {@code to}. {@code confirm} must equal the topic name. */
-  Response truncate(Query query) {
-    TopicImage topic = requested(query, AclOperation.DELETE);
-    TopicApi.requireConfirmation(topic, query);
+  Response truncate(Query query, ClusterClient client) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
+    query.confirm(topic.name(), "topic name");
     List<Resolved<TopicPartition>> changes = truncation(topic, query);
     Map<TopicPartition, Long> offsets =
         changes.stream()
             .filter(each -> each.preceding() > 0)
             .collect(Collectors.toMap(Resolved::partition, Resolved::offset));
-    clusterClient.topicAdmin().deleteRecords(offsets);
+    var byLeader = PeerConsoles.byLeader(nodeView, offsets.keySet());
+    if (byLeader.values().stream().mapToInt(List::size).sum() < offsets.size()) {
+      throw new Rejected("no records were deleted because a partition has no leader; try again");
+    }
+    byLeader.forEach((leader, led) -> {
+      var deleted = new DeleteRecordsTopic().setName(topic.name());
+      for (TopicPartition each : led) {
+        var partition = new DeleteRecordsPartition().setPartitionIndex(each.partition());
+        deleted.partitions().add(partition.setOffset(offsets.getOrDefault(each, 0L)));
+      }
+      deleteRecords(client, leader, deleted);
+    });
     statistics.invalidate();
     return summary(changes);
   }
 
+  private static void deleteRecords(ClusterClient client, NodeId leader, DeleteRecordsTopic topic) {
+    var request = new DeleteRecordsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
+    request.topics().add(topic);
+    DeleteRecordsResponseData response = client.send(leader, request, 2, RESPONSE_TIMEOUT_MS);
+    for (var each : response.topics().iterator().next().partitions()) {
+      WireError error = WireError.of(each.errorCode());
+      check(
+          error.code(),
+          error == WireError.POLICY_VIOLATION
+              ? "records can be deleted only if cleanup.policy includes delete"
+              : error.describe(null) + "; records of other partitions may have been deleted",
+          topic.name() + "-" + each.partitionIndex());
+    }
+  }
+
   private List<Resolved<TopicPartition>> truncation(TopicImage topic, Query query) {
-    return OffsetChange.resolve(
-        clusterClient.topicAdmin(), OffsetChange.selected(topic, query), query);
+    return OffsetChange.resolve(reader, OffsetChange.selected(topic, query), query);
   }
 
   private static Response summary(List<Resolved<TopicPartition>> changes) {
@@ -126,21 +226,29 @@ record TopicActions(
   }
 
   /** Moves {@code partition} to the brokers in {@code to}. */
-  Response reassign(Query query) {
+  Response reassign(Query query, ClusterClient client) {
     TopicImage topic = TopicApi.topic(nodeView, query);
-    permissions.require(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-    if (query.value("partition").isEmpty()) {
-      throw new Query.InvalidQueryException("the parameter partition is required");
-    }
-    List<NodeId> replicas = new ArrayList<>();
+
+    int index = (int) query.requiredNumber("partition", topic.partitions().size() - 1L);
+    var target =
+        new ReassignablePartition().setPartitionIndex(index).setReplicas(new ArrayList<>());
     for (String id : query.required("to").split(",", -1)) {
       if (!id.strip().matches("\\d{1,9}")) {
         throw new Query.InvalidQueryException(
             "the replicas must be broker IDs separated by commas, such as 1,2,3");
       }
-      replicas.add(new NodeId(Integer.parseInt(id.strip())));
+      target.replicas().add(Integer.parseInt(id.strip()));
     }
-    clusterClient.topicAdmin().reassign(OffsetChange.selected(topic, query).getFirst(), replicas);
-    return TopicApi.done(topic.name());
+    var request = new AlterPartitionReassignmentsRequestData().setTimeoutMs(CHANGE_TIMEOUT_MS);
+    request
+        .topics()
+        .add(new ReassignableTopic().setName(topic.name()).setPartitions(List.of(target)));
+    AlterPartitionReassignmentsResponseData response =
+        client.send(nodeView.self(), request, 0, RESPONSE_TIMEOUT_MS);
+    String name = topic.name() + "-" + index;
+    check(response.errorCode(), response.errorMessage(), name);
+    var result = response.responses().getFirst().partitions().getFirst();
+    check(result.errorCode(), result.errorMessage(), name);
+    return Response.field("topic", topic.name());
   }
 }

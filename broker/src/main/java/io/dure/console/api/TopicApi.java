@@ -1,15 +1,15 @@
 package io.dure.console.api;
 
 import io.dure.base.NodeId;
-import io.dure.console.access.ConsoleQuotas;
+import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
-import io.dure.console.node.UserQuotas.Kind;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -18,30 +18,24 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
-/** Shows, creates and deletes topics. */
+/** Shows a topic, and the actions that the user may perform on it. */
 final class TopicApi {
   private static final int PARTITIONS_PER_PAGE = 100;
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
+  private final ClusterReader reader;
   private final UserPermissions permissions;
-  private final ConsoleQuotas quotas;
+
   private final boolean mayWrite;
 
-  TopicApi(
-      NodeView nodeView,
-      ClusterClient clusterClient,
-      UserPermissions permissions,
-      ConsoleQuotas quotas,
-      boolean mayWrite) {
+  TopicApi(NodeView nodeView, ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
+
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
+    this.reader = reader;
     this.permissions = permissions;
-    this.quotas = quotas;
+
     this.mayWrite = mayWrite;
   }
 
@@ -68,14 +62,10 @@ final class TopicApi {
             .put("settings", shows(AclOperation.DESCRIBE_CONFIGS, name))
             .put("configure", mayWrite && shows(AclOperation.ALTER_CONFIGS, name))
             .put("alter", mayChange && shows(AclOperation.ALTER, name))
-            .put("reassign", mayWrite && mayAlterCluster())
+            .put("reassign", mayWrite && permissions.showsOnCluster(AclOperation.ALTER))
             .put("partitions", topic.partitions().size())
             .end()
             .toString());
-  }
-
-  private boolean mayAlterCluster() {
-    return permissions.shows(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 
   private boolean shows(AclOperation operation, String topic) {
@@ -110,10 +100,10 @@ final class TopicApi {
     json.array(
         "settings",
         into -> {
-          for (ClusterClient.Setting setting :
+          for (ClusterReader.Setting setting :
               shows(AclOperation.DESCRIBE_CONFIGS, topic.name())
-                  ? clusterClient.settings(topic.name())
-                  : List.<ClusterClient.Setting>of()) {
+                  ? reader.settings(Scope.TOPIC, topic.name())
+                  : List.<ClusterReader.Setting>of()) {
             into.begin()
                 .put("name", setting.name())
                 .put("value", setting.value())
@@ -135,45 +125,5 @@ final class TopicApi {
     ClusterApi.writeNodes(json, "inSync", ClusterApi.inSync(partition, image));
     ClusterApi.writeNodes(json, "inStep", ClusterApi.inSync(partition, image)); // legacy field name
     json.end();
-  }
-
-  /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */
-  Response create(Query query) {
-    permissions.requireCreate(query.required("topic"));
-    Map<String, String> settings = new TreeMap<>();
-    query
-        .values()
-        .forEach((name, value) -> {
-          if (name.startsWith("set.") && !value.isEmpty()) {
-            settings.put(name.substring(4), value);
-          }
-        });
-    int partitions =
-        clusterClient.createTopic(
-            query.required("topic"),
-            (int) query.number("partitions", -1, 1, 100_000),
-            (int) query.number("replicas", -1, 1, 100),
-            settings);
-    quotas.count(Kind.PARTITIONS, partitions);
-    return done(query.required("topic"));
-  }
-
-  /** Deletes a topic. {@code confirm} must equal the topic name. */
-  Response delete(Query query) {
-    TopicImage topic = topic(nodeView, query);
-    requireConfirmation(topic, query);
-    clusterClient.deleteTopic(topic.name());
-    quotas.count(Kind.PARTITIONS, topic.partitions().size());
-    return done(topic.name());
-  }
-
-  static void requireConfirmation(TopicImage topic, Query query) {
-    if (!topic.name().equals(query.required("confirm"))) {
-      throw new Query.InvalidQueryException("the confirmation does not match the topic name");
-    }
-  }
-
-  static Response done(String topic) {
-    return Response.json(new JsonWriter().begin().put("topic", topic).end().toString());
   }
 }

@@ -2,8 +2,8 @@ package io.dure.console.api;
 
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
+import io.dure.console.node.ClusterReader;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.TopicAdmin;
 import io.dure.console.node.TopicStatistics;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.text.JsonWriter;
@@ -24,11 +24,11 @@ final class TopicRateApi {
   private static final long TIME_BUDGET_MS = 3_000;
 
   private final NodeView nodeView;
-  private final TopicAdmin admin;
+  private final ClusterReader reader;
 
-  TopicRateApi(NodeView nodeView, TopicAdmin admin) {
+  TopicRateApi(NodeView nodeView, ClusterReader reader) {
     this.nodeView = nodeView;
-    this.admin = admin;
+    this.reader = reader;
   }
 
   /** Lists the intervals, newest first. The list ends early if a leader does not respond. */
@@ -42,14 +42,14 @@ final class TopicRateApi {
 
   private void writeSamples(JsonWriter json, List<TopicPartition> partitions, long everyMs) {
     long nowMs = nodeView.wallMs();
-    Map<TopicPartition, Long> ends = admin.offsets(partitions, TopicAdmin.LATEST);
+    Map<TopicPartition, Long> ends = reader.offsets(partitions, ClusterReader.LATEST);
     if (ends.size() < partitions.size()) {
       return;
     }
     long later = 0;
     for (int i = 1; i <= INTERVALS && nodeView.wallMs() - nowMs < TIME_BUDGET_MS; i++) {
       long startMs = Math.max(0, nowMs - i * everyMs);
-      Map<TopicPartition, Long> offsets = admin.offsets(partitions, startMs);
+      Map<TopicPartition, Long> offsets = reader.offsets(partitions, startMs);
       if (offsets.size() < partitions.size()) {
         return;
       }

@@ -1,6 +1,5 @@
 package io.dure.console.api;
 
-import io.dure.base.Actor;
 import io.dure.console.http.Page;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -31,12 +30,7 @@ public final class UserApis implements Page {
 
   @Override
   public Response answer(Query query) throws java.io.IOException {
-    ConsoleUser user = query.visitor();
-    String actor =
-        user.principal().isEmpty()
-            ? "console without login"
-            : "%s, console at %s".formatted(user.principal(), user.host());
-    return ScopedValue.where(Actor.CURRENT, actor).call(() -> of(user).answer(query));
+    return of(query.visitor()).answer(query);
   }
 
   private synchronized Api of(ConsoleUser visitor) {

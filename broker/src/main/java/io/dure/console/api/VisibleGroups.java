@@ -3,7 +3,7 @@ package io.dure.console.api;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagMonitor;
 import io.dure.console.node.LagMonitor.TopicLag;
 import io.dure.security.AclOperation;
@@ -31,21 +31,23 @@ record VisibleGroups(LagMonitor monitor, UserPermissions permissions) {
     return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group);
   }
 
-  /** Returns the group in the parameter {@code group}, and requires the operation on it. */
-  Group requested(Query query, AclOperation operation) {
+  /**
+   * Returns the group in the parameter {@code group}, which the user must be allowed to describe.
+   */
+  Group requested(Query query) {
     String id = query.required("group");
     Group group =
         all().stream()
             .filter(each -> each.id().equals(id))
             .findFirst()
             .orElseThrow(() -> new ClusterClient.Rejected("group " + id + " does not exist"));
-    permissions.require(operation, ResourceType.GROUP, id);
+    permissions.require(AclOperation.DESCRIBE, ResourceType.GROUP, id);
     return group;
   }
 
   /** Like {@link #requested}, but rejects a share group. */
-  Group consumerGroup(Query query, AclOperation operation) {
-    Group group = requested(query, operation);
+  Group consumerGroup(Query query) {
+    Group group = requested(query);
     if (group.isShare()) {
       throw new ClusterClient.Rejected(
           "group %s is a share group; use the command dure queue instead".formatted(group.id()));

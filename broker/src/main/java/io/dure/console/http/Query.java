@@ -103,4 +103,17 @@ public record Query(String method, String path, Map<String, String> values, Cons
   public boolean flag(String name) {
     return value(name).filter(value -> value.equals("true")).isPresent();
   }
+
+  /** Returns a required integer parameter from 0 to {@code max} (inclusive). */
+  public long requiredNumber(String name, long max) {
+    var _ = required(name);
+    return number(name, 0, 0, max);
+  }
+
+  /** Requires that the parameter {@code confirm} equals the name of what the request deletes. */
+  public void confirm(String name, String kind) {
+    if (!name.equals(required("confirm"))) {
+      throw new InvalidQueryException("the confirmation does not match the " + kind);
+    }
+  }
 }

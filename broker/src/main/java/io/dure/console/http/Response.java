@@ -32,6 +32,11 @@ public record Response(int status, String contentType, byte[] body, Map<String, 
     return new Response(200, JSON, body.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Returns a JSON object with one field. */
+  public static Response field(String name, String value) {
+    return json(new JsonWriter().begin().put(name, value).end().toString());
+  }
+
   public static Response text(int status, String body) {
     return new Response(status, TEXT, body.getBytes(StandardCharsets.UTF_8));
   }

@@ -1,5 +1,6 @@
 package io.dure.console.login;
 
+import io.dure.broker.request.Access;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -33,10 +34,13 @@ public interface Accounts {
   Optional<String> principal(List<X509Certificate> chain);
 
   /**
-   * Returns the permissions of a user.
+   * Returns the current permissions of a user, or empty if this broker has not loaded the ACLs.
    *
    * @param principal the principal in Kafka's notation
    * @param host the client's IP address
    */
-  Permissions permissions(String principal, String host);
+  Optional<Access> access(String principal, String host);
+
+  /** Returns whether ACLs are enabled. */
+  boolean hasAuthorizer();
 }

@@ -20,6 +20,11 @@ public record ConsoleUser(String principal, String host, boolean hasSession) {
     return principal.isEmpty() || principal.equals(ANONYMOUS_PRINCIPAL);
   }
 
+  /** Returns the principal that the brokers authorize, also if the console requires no login. */
+  public String kafkaPrincipal() {
+    return principal.isEmpty() ? ANONYMOUS_PRINCIPAL : principal;
+  }
+
   /** Returns the principal's name without Kafka's type prefix. */
   public String name() {
     return principal.startsWith(USER_TYPE) ? principal.substring(USER_TYPE.length()) : principal;

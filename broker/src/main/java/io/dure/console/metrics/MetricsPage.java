@@ -7,6 +7,7 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.GroupReader;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
@@ -46,11 +47,10 @@ public final class MetricsPage implements Page {
   private final NodeView nodeView;
   private final Events events;
   private final GroupLag lag;
-  private final ClusterClient clusterClient;
 
-  public MetricsPage(NodeView nodeView, ClusterClient clusterClient, Events events, GroupLag lag) {
+  public MetricsPage(NodeView nodeView, Events events, GroupLag lag) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
+
     this.events = events;
     this.lag = lag;
   }
@@ -303,7 +303,7 @@ public final class MetricsPage implements Page {
     if (nodeView.quorum().isEmpty()) {
       return;
     }
-    List<ClusterClient.Group> here = clusterClient.groups(List.of(nodeView.self()));
+    List<GroupReader.Group> here = lag.reader().groups(List.of(nodeView.self()));
     page.gauge("dure_groups", "Groups coordinated by this broker", here.size());
     var sums =
         page.labelled(
@@ -321,7 +321,7 @@ public final class MetricsPage implements Page {
             "Age of a group's oldest unconsumed record, reported by its coordinator",
             "group");
     long untilMs = nodeView.wallMs() + GROUP_LAG_TIMEOUT_MS;
-    for (ClusterClient.Group group :
+    for (GroupReader.Group group :
         here.stream().filter(it -> !it.isShare()).limit(MAX_GROUPS).toList()) {
       if (nodeView.wallMs() > untilMs) {
         break; // an unresponsive broker must not fail the whole scrape
@@ -345,8 +345,8 @@ public final class MetricsPage implements Page {
     }
     QueueMetrics.add(
         page,
-        clusterClient,
-        here.stream().filter(ClusterClient.Group::isShare).limit(MAX_GROUPS).toList(),
+        lag.reader(),
+        here.stream().filter(GroupReader.Group::isShare).limit(MAX_GROUPS).toList(),
         () -> nodeView.wallMs() <= untilMs);
   }
 }

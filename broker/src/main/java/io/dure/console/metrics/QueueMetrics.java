@@ -2,7 +2,8 @@ package io.dure.console.metrics;
 
 import io.dure.admin.QueueTotals;
 import io.dure.console.node.ClusterClient;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.GroupReader;
+import io.dure.console.node.GroupReader.Group;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class QueueMetrics {
    * that depends on a leader that did not respond is omitted, so that a total never appears to
    * decrease.
    */
-  static void add(Series page, ClusterClient client, List<Group> groups, BooleanSupplier hasTime) {
+  static void add(Series page, GroupReader reader, List<Group> groups, BooleanSupplier hasTime) {
     var members = gauge(page, "dure_queue_members", "Members of a share group");
     var lag = gauge(page, "dure_queue_lag_records", "Records that a share group has not completed");
     var inFlight =
@@ -46,8 +47,8 @@ final class QueueMetrics {
       String id = groups.get(i).id();
       QueueTotals totals;
       try {
-        totals = QueueTotals.of(client.queueAdmin().describe(id).partitions());
-        members.set(id, client.members(groups.get(i)).size());
+        totals = QueueTotals.of(reader.queue(id).partitions());
+        members.set(id, reader.members(groups.get(i)).size());
       } catch (ClusterClient.Rejected e) {
         continue; // the coordinator has moved, or the group was deleted
       }

@@ -1,114 +1,90 @@
 package io.dure.console.node;
 
 import io.dure.base.NodeId;
-import io.dure.rpc.ConsoleRequest.TopicPartition;
-import java.util.List;
-import java.util.Map;
+import io.dure.console.http.Response;
+import io.dure.console.login.ConsoleUser;
+import io.dure.rpc.AdminRequest;
+import io.dure.wire.WireError;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and modifies the cluster as a client would. All methods block, and throw {@link Rejected}
- * if the cluster rejects a request.
+ * Sends requests to the brokers' handlers, which authorize, throttle and audit them. Both methods
+ * block, and throw {@link Rejected} if the request is denied, throttled or times out. Thread-safe.
  */
 public interface ClusterClient {
+  long READ_TIMEOUT_MS = 2_000;
+
+  /** The timeout in a request that changes something. */
+  int CHANGE_TIMEOUT_MS = 10_000;
+
+  /** The time to wait for the response to a change. It exceeds the timeouts of the handlers. */
+  long RESPONSE_TIMEOUT_MS = 13_000;
+
+  /** Sends a Kafka request. The caller must {@link #check} the error codes of the response. */
+  @SuppressWarnings("TypeParameterUnusedInFormals") // the response class of the API
+  <R extends ApiMessage> R send(NodeId node, ApiMessage request, int version, long timeoutMs);
+
+  /** Sends an admin request to this broker. */
+  <R> R send(AdminRequest<R> request, long timeoutMs);
+
+  /** Provides the clients. */
+  interface Factory {
+    /**
+     * @param user empty for the broker itself, whose results must be filtered for each user
+     */
+    ClusterClient clientOf(Optional<ConsoleUser> user);
+  }
+
+  /**
+   * Throws {@link Rejected} if the code is an error.
+   *
+   * @param resource the name that precedes the message; may be empty
+   */
+  static void check(short code, @Nullable String message, String resource) {
+    WireError error = WireError.of(code);
+    if (error != WireError.NONE) {
+      throw Rejected.of(
+          error, (resource.isEmpty() ? "" : resource + ": ") + error.describe(message));
+    }
+  }
+
   /** Thrown if a request is rejected. The message is a human-readable reason. */
   final class Rejected extends RuntimeException {
+    private final transient Response response;
+
+    /** Creates a rejection with status 409. */
     public Rejected(String reason) {
+      this(409, reason);
+    }
+
+    public Rejected(int status, String reason) {
+      this(reason, Response.rejected(status, reason));
+    }
+
+    private Rejected(String reason, Response response) {
       super(reason);
+      this.response = response;
+    }
+
+    /** Returns the rejection for a handler's error. */
+    public static Rejected of(WireError error, String reason) {
+      return new Rejected(error.name().endsWith("AUTHORIZATION_FAILED") ? 403 : 409, reason);
+    }
+
+    /** Rejects a request that exceeds a quota. A delayed request would occupy a request slot. */
+    public static Rejected throttled(ConsoleUser user, String quota, long waitMs) {
+      long seconds = Math.ceilDiv(waitMs, 1_000L);
+      String reason =
+          "the %s quota of %s is exceeded; try again in %d s"
+              .formatted(quota, user.kafkaPrincipal(), seconds);
+      return new Rejected(
+          reason, Response.rejected(429, reason).with("Retry-After", String.valueOf(seconds)));
+    }
+
+    public Response response() {
+      return response;
     }
   }
-
-  SecurityClient security();
-
-  /** Returns the groups coordinated by {@code nodes}. Brokers that do not respond are omitted. */
-  List<Group> groups(List<NodeId> nodes);
-
-  /**
-   * @param type {@code classic}, {@code consumer} or {@code share}
-   */
-  record Group(String id, String type, String state, String protocol, NodeId coordinator) {
-    public boolean isShare() {
-      return type.equals("share");
-    }
-  }
-
-  /** Returns the members of a group with their partitions. */
-  List<Member> members(Group group);
-
-  record Member(String id, String client, String host, Map<String, List<Integer>> partitions) {
-    public Member {
-      partitions = Map.copyOf(partitions);
-    }
-  }
-
-  /** Returns the committed offsets of a group. */
-  List<Committed> committed(Group group);
-
-  record Committed(String topic, int partition, long offset) {
-    public TopicPartition topicPartition() {
-      return new TopicPartition(topic, partition);
-    }
-  }
-
-  GroupAdmin groupAdmin();
-
-  QueueAdmin queueAdmin();
-
-  TopicAdmin topicAdmin();
-
-  /** Returns the effective settings of a topic. */
-  List<Setting> settings(String topic);
-
-  /** Returns the effective settings of a group. */
-  List<Setting> groupSettings(String group);
-
-  /**
-   * @param source Kafka's name for the source of the value
-   * @param defaultValue the value that applies if the resource does not override it
-   * @param hasEffect false if the setting is accepted only for compatibility with Kafka
-   */
-  record Setting(
-      String name,
-      String value,
-      String source,
-      boolean isDefault,
-      String defaultValue,
-      String description,
-      boolean hasEffect) {}
-
-  /** Returns the balancer's plan; empty if it is not available. */
-  Optional<Plan> plan();
-
-  /**
-   * @param state {@code on} or {@code paused}
-   * @param loads the load of each broker; empty if not yet known
-   */
-  record Plan(String state, List<BrokerLoad> loads, List<PlannedMove> moves) {
-    public Plan {
-      loads = List.copyOf(loads);
-      moves = List.copyOf(moves);
-    }
-  }
-
-  /** The disk space of a broker's replicas, and the rate at which it receives records as leader. */
-  record BrokerLoad(int broker, long bytes, long bytesPerSecond) {}
-
-  /**
-   * A planned move: the replicas before and after, in order of preference, and the reasons in
-   * English and Korean.
-   */
-  record PlannedMove(
-      String partition, String from, String to, List<String> reasons, List<String> koreanReasons) {
-    public PlannedMove {
-      reasons = List.copyOf(reasons);
-      koreanReasons = List.copyOf(koreanReasons);
-    }
-  }
-
-  /** Creates a topic, and returns its number of partitions. */
-  int createTopic(String name, int partitions, int replicas, Map<String, String> settings);
-
-  void deleteTopic(String name);
-
-  DeletedTopicAdmin deletedTopicAdmin();
 }

@@ -26,14 +26,14 @@ public final class GroupLag {
   private static final int MAX_PARTITIONS_PER_REQUEST = 200;
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
+  private final GroupReader reader;
   private final LagMonitor monitor;
 
   /** The key includes the state and the coordinator, so a change of either causes a reload. */
-  private final Map<ClusterClient.Group, Cached> cached =
+  private final Map<GroupReader.Group, Cached> cached =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ClusterClient.Group, Cached> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<GroupReader.Group, Cached> eldest) {
           return size() > MAX_CACHED_GROUPS;
         }
       };
@@ -42,16 +42,24 @@ public final class GroupLag {
   private record Cached(
       CachedValue<List<Lag>> lags,
       CachedValue<List<Uncommitted>> uncommitted,
-      CachedValue<List<ClusterClient.Member>> members) {
+      CachedValue<List<GroupReader.Member>> members) {
     Cached(LongSupplier wallMs) {
       this(new CachedValue<>(wallMs), new CachedValue<>(wallMs), new CachedValue<>(wallMs));
     }
   }
 
-  public GroupLag(NodeView nodeView, ClusterClient clusterClient) {
+  /**
+   * @param client the broker's own client, because all users share the results
+   */
+  public GroupLag(NodeView nodeView, ClusterClient client) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
-    this.monitor = new LagMonitor(nodeView, clusterClient);
+    this.reader = new GroupReader(client);
+    this.monitor = new LagMonitor(nodeView, reader, new ClusterReader(nodeView, client));
+  }
+
+  /** Returns the reader, whose results are not cached. */
+  public GroupReader reader() {
+    return reader;
   }
 
   /** Returns the monitor of all groups, which has less detail but keeps a history. */
@@ -59,20 +67,20 @@ public final class GroupLag {
     return monitor;
   }
 
-  private synchronized Cached cached(ClusterClient.Group group) {
+  private synchronized Cached cached(GroupReader.Group group) {
     return cached.computeIfAbsent(group, _ -> new Cached(nodeView::wallMs));
   }
 
   /** Discards the cached results after the group has been changed. */
-  public void invalidate(ClusterClient.Group group) {
+  public void invalidate(GroupReader.Group group) {
     synchronized (this) {
       cached.keySet().removeIf(each -> each.id().equals(group.id()));
     }
     monitor.invalidate();
   }
 
-  public List<ClusterClient.Member> members(ClusterClient.Group group) {
-    return cached(group).members().get(() -> clusterClient.members(group));
+  public List<GroupReader.Member> members(GroupReader.Group group) {
+    return cached(group).members().get(() -> reader.members(group));
   }
 
   /**
@@ -96,13 +104,13 @@ public final class GroupLag {
   public record Uncommitted(String topic, int partition, long end) {}
 
   /** Returns the lag on each partition for which the group has committed an offset. */
-  public List<Lag> of(ClusterClient.Group group) {
+  public List<Lag> of(GroupReader.Group group) {
     long nowMs = nodeView.wallMs();
-    return cached(group).lags().get(() -> measure(clusterClient.committed(group), nowMs));
+    return cached(group).lags().get(() -> measure(reader.committed(group), nowMs));
   }
 
   /** Returns the assigned partitions without a committed offset, sorted by topic and partition. */
-  public List<Uncommitted> uncommitted(ClusterClient.Group group) {
+  public List<Uncommitted> uncommitted(GroupReader.Group group) {
     long nowMs = nodeView.wallMs();
     Set<TopicPartition> committed =
         of(group).stream()
@@ -114,16 +122,15 @@ public final class GroupLag {
   }
 
   private List<Uncommitted> assigned(
-      ClusterClient.Group group, Set<TopicPartition> except, long nowMs) {
-    List<ClusterClient.Committed> ends =
+      GroupReader.Group group, Set<TopicPartition> except, long nowMs) {
+    List<GroupReader.Committed> ends =
         members(group).stream()
             .flatMap(member -> member.partitions().entrySet().stream())
             .flatMap(topic ->
                 topic.getValue().stream()
                     // For an offset past the end, the leader returns the end offset without reading
                     // a record.
-                    .map(index ->
-                        new ClusterClient.Committed(topic.getKey(), index, Long.MAX_VALUE)))
+                    .map(index -> new GroupReader.Committed(topic.getKey(), index, Long.MAX_VALUE)))
             .filter(each ->
                 exists(each)
                     && !except.contains(new TopicPartition(each.topic(), each.partition())))
@@ -139,7 +146,7 @@ public final class GroupLag {
    * Returns whether the partition exists. Assignments of classic groups are written by clients and
    * may contain anything.
    */
-  private boolean exists(ClusterClient.Committed each) {
+  private boolean exists(GroupReader.Committed each) {
     return nodeView
         .image()
         .topic(each.topic())
@@ -147,9 +154,9 @@ public final class GroupLag {
         .isPresent();
   }
 
-  private List<Lag> measure(List<ClusterClient.Committed> committed, long nowMs) {
-    Map<NodeId, List<ClusterClient.Committed>> byLeader = new LinkedHashMap<>();
-    for (ClusterClient.Committed each : committed) {
+  private List<Lag> measure(List<GroupReader.Committed> committed, long nowMs) {
+    Map<NodeId, List<GroupReader.Committed>> byLeader = new LinkedHashMap<>();
+    for (GroupReader.Committed each : committed) {
       PeerConsoles.leader(nodeView, each.topic(), each.partition())
           .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(each));
     }
@@ -169,7 +176,7 @@ public final class GroupLag {
   }
 
   private static Lag lag(
-      ClusterClient.Committed each, Map<TopicPartition, Backlog> backlogs, long nowMs) {
+      GroupReader.Committed each, Map<TopicPartition, Backlog> backlogs, long nowMs) {
     var found =
         Optional.ofNullable(backlogs.get(new TopicPartition(each.topic(), each.partition())));
     long end = found.map(Backlog::end).orElse(-1L);

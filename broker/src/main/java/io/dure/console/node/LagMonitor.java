@@ -2,8 +2,8 @@ package io.dure.console.node;
 
 import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
-import io.dure.console.node.ClusterClient.Committed;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.QueueReport;
@@ -51,15 +51,17 @@ public final class LagMonitor implements AutoCloseable {
   private record Position(String group, Committed committed) {}
 
   private final NodeView nodeView;
-  private final ClusterClient clusterClient;
+  private final GroupReader reader;
+  private final ClusterReader cluster;
   private final LagHistory history = new LagHistory();
   private final CachedValue<Map<String, List<TopicLag>>> cache;
   private volatile Map<Position, Long> waitingSinceMs = Map.of();
   private volatile Optional<Thread> sampler = Optional.empty();
 
-  LagMonitor(NodeView nodeView, ClusterClient clusterClient) {
+  LagMonitor(NodeView nodeView, GroupReader reader, ClusterReader cluster) {
     this.nodeView = nodeView;
-    this.clusterClient = clusterClient;
+    this.reader = reader;
+    this.cluster = cluster;
     this.cache = new CachedValue<>(nodeView::wallMs);
   }
 
@@ -110,7 +112,7 @@ public final class LagMonitor implements AutoCloseable {
 
   /** Returns the groups of all live brokers. */
   public List<Group> groups() {
-    return clusterClient.groups(
+    return reader.groups(
         nodeView.image().brokers().stream()
             .filter(BrokerImage::live)
             .map(BrokerImage::node)
@@ -126,8 +128,7 @@ public final class LagMonitor implements AutoCloseable {
             .flatMap(List::stream)
             .map(Committed::topicPartition)
             .collect(Collectors.toSet());
-    Map<TopicPartition, Long> ends =
-        clusterClient.topicAdmin().offsets(partitions, TopicAdmin.LATEST);
+    Map<TopicPartition, Long> ends = cluster.offsets(partitions, ClusterReader.LATEST);
     long nowMs = nodeView.wallMs();
     Map<String, List<TopicLag>> lags = new TreeMap<>();
     Map<Position, Long> waiting = new HashMap<>();
@@ -157,7 +158,7 @@ public final class LagMonitor implements AutoCloseable {
       String group = groups.get(i).id();
       try {
         Map<String, TopicLag> topics = new TreeMap<>();
-        for (QueueReport.Partition each : clusterClient.queueAdmin().describe(group).partitions()) {
+        for (QueueReport.Partition each : reader.queue(group).partitions()) {
           QueueTotals totals = QueueTotals.of(each);
           topics.merge(
               each.topic(),
@@ -184,7 +185,7 @@ public final class LagMonitor implements AutoCloseable {
       try {
         for (int i = 0; i < ids.size() && offsets < MAX_OFFSETS; i += GROUPS_PER_REQUEST) {
           List<String> batch = ids.subList(i, Math.min(ids.size(), i + GROUPS_PER_REQUEST));
-          var found = clusterClient.groupAdmin().committed(coordinator.getKey(), batch);
+          var found = reader.committed(coordinator.getKey(), batch);
           committed.putAll(found);
           offsets += found.values().stream().mapToInt(List::size).sum();
         }

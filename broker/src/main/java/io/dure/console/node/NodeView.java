@@ -7,6 +7,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.Denial;
 import io.dure.rpc.TypedRequest;
+import io.dure.security.Authorizer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,8 +113,16 @@ public interface NodeView {
   /** Returns this broker's recent authorization denials, newest first. */
   List<Denial> denials();
 
-  /** Returns the quotas that apply to users of this console. */
-  UserQuotas quotas();
+  /** Counts bytes against a user's consume quota, and returns how long the user is throttled. */
+  long countConsumed(String principal, long bytes);
+
+  Security security();
+
+  /**
+   * @param isSecure whether the cluster was created as a secure cluster, or was converted to one
+   * @param authorizer the rules by which this broker evaluates ACLs; empty if ACLs are disabled
+   */
+  record Security(boolean isSecure, Optional<Authorizer> authorizer) {}
 
   /** Returns the clients that were throttled on this broker, and for how long. */
   List<Throttled> throttled();
@@ -140,7 +149,7 @@ public interface NodeView {
    */
   record Disk(String path, long totalBytes, long usableBytes, boolean low) {}
 
-  /** Sends a request to a broker, which may be this one. Blocks, and returns empty on timeout. */
+  /** Sends a query to a broker, which may be this one. Blocks, and returns empty on timeout. */
   <R> Optional<R> request(NodeId node, TypedRequest<R> request);
 
   /**

@@ -4,8 +4,13 @@ import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Rendered;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.TypedRequest;
 import io.dure.text.JsonWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -78,5 +83,16 @@ public final class PeerConsoles {
         .topic(topic)
         .filter(found -> partition >= 0 && partition < found.partitions().size())
         .flatMap(found -> found.partitions().get(partition).leader());
+  }
+
+  /** Groups partitions by leader. Partitions that do not exist or have no leader are omitted. */
+  public static Map<NodeId, List<TopicPartition>> byLeader(
+      NodeView nodeView, Collection<TopicPartition> partitions) {
+    Map<NodeId, List<TopicPartition>> byLeader = new HashMap<>();
+    for (TopicPartition each : partitions) {
+      leader(nodeView, each.topic(), each.partition())
+          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(each));
+    }
+    return byLeader;
   }
 }

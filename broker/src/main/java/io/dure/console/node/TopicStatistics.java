@@ -1,11 +1,9 @@
 package io.dure.console.node;
 
-import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.Sizes;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,13 +37,13 @@ public final class TopicStatistics {
   private record Written(long atMs, Map<TopicId, Long> records) {}
 
   private final NodeView nodeView;
-  private final TopicAdmin admin;
+  private final ClusterReader reader;
   private final CachedValue<Map<TopicId, Totals>> cache;
   private volatile Written previous = new Written(0, Map.of());
 
-  public TopicStatistics(NodeView nodeView, TopicAdmin admin) {
+  public TopicStatistics(NodeView nodeView, ClusterReader reader) {
     this.nodeView = nodeView;
-    this.admin = admin;
+    this.reader = reader;
     this.cache = new CachedValue<>(nodeView::wallMs);
   }
 
@@ -69,10 +67,10 @@ public final class TopicStatistics {
     Collection<TopicImage> topics = nodeView.image().topics();
     List<TopicPartition> all = topics.stream().flatMap(it -> partitions(it).stream()).toList();
     var now = new Written(nodeView.wallMs(), new HashMap<>());
-    Map<TopicPartition, Long> ends = admin.offsets(all, TopicAdmin.LATEST);
+    Map<TopicPartition, Long> ends = reader.offsets(all, ClusterReader.LATEST);
     // A leader that has not responded is not queried again.
     List<TopicPartition> available = all.stream().filter(ends::containsKey).toList();
-    Map<TopicPartition, Long> starts = admin.offsets(available, TopicAdmin.EARLIEST);
+    Map<TopicPartition, Long> starts = reader.offsets(available, ClusterReader.EARLIEST);
     Map<TopicPartition, Long> sizes = sizes(available);
     Map<TopicId, Totals> totals = new HashMap<>();
     for (TopicImage topic : topics) {
@@ -106,22 +104,18 @@ public final class TopicStatistics {
   }
 
   private Map<TopicPartition, Long> sizes(List<TopicPartition> partitions) {
-    Map<NodeId, List<TopicPartition>> byLeader = new HashMap<>();
-    for (TopicPartition each : partitions) {
-      PeerConsoles.leader(nodeView, each.topic(), each.partition())
-          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(each));
-    }
     Map<TopicPartition, Long> sizes = new HashMap<>();
-    byLeader.forEach((leader, led) -> {
-      for (int i = 0; i < led.size(); i += MAX_PARTITIONS_PER_REQUEST) {
-        var batch = led.subList(i, Math.min(led.size(), i + MAX_PARTITIONS_PER_REQUEST));
-        var response = nodeView.request(leader, new Sizes(List.copyOf(batch)));
-        if (response.isEmpty()) {
-          break;
-        }
-        sizes.putAll(response.get().bytes());
-      }
-    });
+    PeerConsoles.byLeader(nodeView, partitions)
+        .forEach((leader, led) -> {
+          for (int i = 0; i < led.size(); i += MAX_PARTITIONS_PER_REQUEST) {
+            var batch = led.subList(i, Math.min(led.size(), i + MAX_PARTITIONS_PER_REQUEST));
+            var response = nodeView.request(leader, new Sizes(List.copyOf(batch)));
+            if (response.isEmpty()) {
+              break;
+            }
+            sizes.putAll(response.get().bytes());
+          }
+        });
     return sizes;
   }
 }

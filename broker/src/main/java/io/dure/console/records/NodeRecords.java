@@ -6,8 +6,6 @@ import io.dure.schema.SchemaDecoder;
 public interface NodeRecords {
   LocalRecordReader reader();
 
-  RecordWriter writer();
-
   /** Returns the decoder of the schema registry, or {@link SchemaDecoder#NONE}. */
   SchemaDecoder decoder();
 }

@@ -1,5 +1,8 @@
 package io.dure.console.security;
 
+import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.check;
+
 import io.dure.admin.AclChange;
 import io.dure.admin.AclFields;
 import io.dure.console.access.AclCommands;
@@ -8,7 +11,6 @@ import io.dure.console.http.Response;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.SecurityClient;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.AclSet;
@@ -17,24 +19,31 @@ import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
 
 /** Lists, adds and removes ACLs. The preview and the change respond with the same fields. */
-final class AclApi {
+public final class AclApi {
   private static final int MAX_WARNINGS = 20;
 
   private final NodeView nodeView;
-  private final SecurityClient client;
+
   private final ConsoleUser visitor;
 
-  AclApi(NodeView nodeView, SecurityClient client, ConsoleUser visitor) {
+  public AclApi(NodeView nodeView, ConsoleUser visitor) {
     this.nodeView = nodeView;
-    this.client = client;
+
     this.visitor = visitor;
   }
 
   /** Returns the authorizer. As in Kafka, all requests for ACLs are rejected without one. */
-  static Authorizer requireAuthorizer(SecurityClient client) {
-    return client
+  static Authorizer requireAuthorizer(NodeView nodeView) {
+    return nodeView
+        .security()
         .authorizer()
         .orElseThrow(() ->
             new ClusterClient.Rejected(
@@ -54,8 +63,8 @@ final class AclApi {
             Optional.empty()));
   }
 
-  Response list(Query query) {
-    requireAuthorizer(client);
+  public Response list(Query query) {
+    requireAuthorizer(nodeView);
     AclSet acls = nodeView.image().acls();
     List<Acl> all =
         query
@@ -66,37 +75,37 @@ final class AclApi {
         query, "acls", all, AclCommands::text, (json, acl) -> json.value(AclFields.of(acl)));
   }
 
-  Response previewAdd(Query query) {
+  public Response previewAdd(Query query) {
     return response(addition(query));
   }
 
-  Response add(Query query) {
+  public Response add(Query query, ClusterClient client) {
     AclChange change = addition(query);
-    client.createAcls(change.acls());
+    create(client, change.acls());
     return response(change);
   }
 
   private AclChange addition(Query query) {
     return AclChange.adding(
-        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(client));
+        AclParameters.toAdd(query), nodeView.image().acls(), requireAuthorizer(nodeView));
   }
 
-  Response previewRemove(Query query) {
+  public Response previewRemove(Query query) {
     return response(removal(query));
   }
 
-  Response remove(Query query) {
+  public Response remove(Query query, ClusterClient client) {
     AclChange change = removal(query);
     if (change.acls().isEmpty()) {
       return Response.rejected(404, "no such ACL; it may have been removed already");
     }
-    client.deleteAcls(change.acls());
+    delete(client, change.acls());
     return response(change);
   }
 
   /** Selects one ACL or, with {@code all=true}, all ACLs of a principal. */
   private AclChange removal(Query query) {
-    Authorizer authorizer = requireAuthorizer(client);
+    Authorizer authorizer = requireAuthorizer(nodeView);
     AclSet acls = nodeView.image().acls();
     List<Acl> selected =
         query.flag("all")
@@ -118,5 +127,42 @@ final class AclApi {
                 .map(it -> new Warning(it.kind(), AclFields.of(it.acl())))
                 .toList());
     return Response.json(new JsonWriter().value(result).toString());
+  }
+
+  void create(ClusterClient client, List<Acl> acls) {
+    var request =
+        new CreateAclsRequestData().setCreations(acls.stream().map(AclApi::creation).toList());
+    CreateAclsResponseData response = client.send(nodeView.self(), request, 3, RESPONSE_TIMEOUT_MS);
+    response.results().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
+  }
+
+  private static AclCreation creation(Acl acl) {
+    return new AclCreation()
+        .setResourceType((byte) acl.resource().type().code())
+        .setResourceName(acl.resource().name())
+        .setResourcePatternType((byte) acl.resource().patternType().code())
+        .setPrincipal(acl.principal())
+        .setHost(acl.host())
+        .setOperation((byte) acl.operation().code())
+        .setPermissionType((byte) acl.permission().code());
+  }
+
+  /** Deletes exactly these ACLs. */
+  void delete(ClusterClient client, List<Acl> acls) {
+    var request =
+        new DeleteAclsRequestData().setFilters(acls.stream().map(AclApi::filter).toList());
+    DeleteAclsResponseData response = client.send(nodeView.self(), request, 3, RESPONSE_TIMEOUT_MS);
+    response.filterResults().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
+  }
+
+  private static DeleteAclsFilter filter(Acl acl) {
+    return new DeleteAclsFilter()
+        .setResourceTypeFilter((byte) acl.resource().type().code())
+        .setResourceNameFilter(acl.resource().name())
+        .setPatternTypeFilter((byte) acl.resource().patternType().code())
+        .setPrincipalFilter(acl.principal())
+        .setHostFilter(acl.host())
+        .setOperation((byte) acl.operation().code())
+        .setPermissionType((byte) acl.permission().code());
   }
 }

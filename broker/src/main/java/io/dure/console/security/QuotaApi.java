@@ -1,10 +1,13 @@
 package io.dure.console.security;
 
+import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.check;
+
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.SecurityClient;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage.Quotas;
 import io.dure.text.JsonWriter;
@@ -15,13 +18,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 
 /**
  * Lists, sets and removes client quotas. An entity is given by the parameters {@code user}, {@code
  * client-id} and {@code ip}, where an empty value denotes the default entity. The broker validates
  * the combination of entity and quotas.
  */
-final class QuotaApi {
+public final class QuotaApi {
   private static final List<String> KEYS =
       List.of(
           "producer_byte_rate",
@@ -32,14 +40,12 @@ final class QuotaApi {
   private static final int MAX_NAME_CHARS = 1_024;
 
   private final NodeView nodeView;
-  private final SecurityClient client;
 
-  QuotaApi(NodeView nodeView, SecurityClient client) {
+  public QuotaApi(NodeView nodeView) {
     this.nodeView = nodeView;
-    this.client = client;
   }
 
-  Response list(Query query) {
+  public Response list(Query query) {
     return Listing.of(
         query, "quotas", nodeView.image().quotas().all(), QuotaApi::text, QuotaApi::write);
   }
@@ -68,7 +74,7 @@ final class QuotaApi {
     json.end();
   }
 
-  Response set(Query query) {
+  public Response set(Query query, ClusterClient client) {
     QuotaEntity entity = entity(query);
     if (entity.parts().stream().anyMatch(it -> it.name().orElse("").length() > MAX_NAME_CHARS)) {
       throw new InvalidQueryException(
@@ -81,21 +87,34 @@ final class QuotaApi {
     if (values.isEmpty()) {
       throw new InvalidQueryException("specify at least one limit");
     }
-    return alter(entity, values);
+    return alter(client, entity, values);
   }
 
   /** Removes all quotas of an entity. */
-  Response remove(Query query) {
+  public Response remove(Query query, ClusterClient client) {
     QuotaEntity entity = entity(query);
     Map<String, Optional<Double>> values = new TreeMap<>();
     nodeView.image().quotas().of(entity).keySet().forEach(key -> values.put(key, Optional.empty()));
     return values.isEmpty()
         ? Response.rejected(404, "no such quota; it may have been removed already")
-        : alter(entity, values);
+        : alter(client, entity, values);
   }
 
-  private Response alter(QuotaEntity entity, Map<String, Optional<Double>> values) {
-    client.alterQuotas(entity, values);
+  private Response alter(
+      ClusterClient client, QuotaEntity entity, Map<String, Optional<Double>> values) {
+    var entry = new EntryData();
+    for (QuotaEntity.Part part : entity.parts()) {
+      var name = new EntityData().setEntityType(part.kind().kafkaName());
+      entry.entity().add(name.setEntityName(part.name().orElse(null)));
+    }
+    values.forEach((key, value) -> {
+      var change = new OpData().setKey(key).setValue(value.orElse(0.0)).setRemove(value.isEmpty());
+      entry.ops().add(change);
+    });
+    var request = new AlterClientQuotasRequestData().setEntries(List.of(entry));
+    AlterClientQuotasResponseData response =
+        client.send(nodeView.self(), request, 1, RESPONSE_TIMEOUT_MS);
+    response.entries().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
     var json = new JsonWriter().begin();
     json.array("changed", into -> values.keySet().forEach(into::item));
     return Response.json(json.end().toString());

@@ -1,83 +1,18 @@
 package io.dure.console.security;
 
 import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Page;
+import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.SecurityClient;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
-import java.util.Map;
 
-/**
- * The pages under {@code /api/security} for one user. Each page requires the permission on the
- * cluster that the corresponding Kafka request requires.
- */
-public final class SecurityApi {
-  private final SecurityClient client;
-  private final UserPermissions permissions;
-  private final boolean mayWrite;
-  private final UserApi users;
-  private final AclApi acls;
-  private final QuotaApi quotas;
-
-  public SecurityApi(
-      NodeView nodeView, SecurityClient client, UserPermissions permissions, boolean mayWrite) {
-    this.client = client;
-    this.permissions = permissions;
-    this.mayWrite = mayWrite;
-    this.users = new UserApi(nodeView, client, permissions.visitor());
-    this.acls = new AclApi(nodeView, client, permissions.visitor());
-    this.quotas = new QuotaApi(nodeView, client);
-  }
-
+/** Determines what the Security view offers to a user. */
+public record SecurityApi(NodeView nodeView, UserPermissions permissions, boolean mayWrite) {
   /** Returns whether the user may see any part of the Security view. */
   public static boolean isOffered(UserPermissions permissions) {
-    return permissions.showsCluster() || shows(permissions, AclOperation.DESCRIBE_CONFIGS);
-  }
-
-  /** Returns the pages for GET requests, by path. */
-  public Map<String, Page> reads() {
-    return Map.of(
-        "/api/security", _ -> summary(),
-        "/api/security/users", requiring(AclOperation.DESCRIBE, users::list),
-        "/api/security/acls", requiring(AclOperation.DESCRIBE, acls::list),
-        "/api/security/acls/add", requiring(AclOperation.ALTER, acls::previewAdd),
-        "/api/security/acls/remove", requiring(AclOperation.ALTER, acls::previewRemove),
-        "/api/security/quotas", requiring(AclOperation.DESCRIBE_CONFIGS, quotas::list));
-  }
-
-  /** Returns the pages for POST requests, by path. */
-  public Map<String, Page> changes() {
-    return Map.of(
-        "/api/security/users/create", changingAccess(users::create),
-        "/api/security/users/password", changingAccess(users::changePassword),
-        "/api/security/users/delete", changingAccess(users::delete),
-        "/api/security/acls/add", changingAccess(acls::add),
-        "/api/security/acls/remove", changingAccess(acls::remove),
-        "/api/security/quotas/set", requiring(AclOperation.ALTER_CONFIGS, quotas::set),
-        "/api/security/quotas/remove", requiring(AclOperation.ALTER_CONFIGS, quotas::remove));
-  }
-
-  private Page requiring(AclOperation operation, Page page) {
-    return query -> {
-      permissions.require(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-      return page.answer(query);
-    };
-  }
-
-  /** Wraps a page that changes passwords or ACLs. */
-  private Page changingAccess(Page page) {
-    return requiring(
-        AclOperation.ALTER,
-        query ->
-            needsAuthentication()
-                ? Response.rejected(
-                    403,
-                    "on a secure cluster, ANONYMOUS cannot change users or ACLs; log in as"
-                        + " another user")
-                : page.answer(query));
+    return permissions.showsCluster() || permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS);
   }
 
   /**
@@ -85,16 +20,19 @@ public final class SecurityApi {
    * plaintext clients are allowed, but must not grant lasting access.
    */
   private boolean needsAuthentication() {
-    return client.isSecure() && permissions.visitor().isAnonymous();
+    return nodeView.security().isSecure() && permissions.user().isAnonymous();
   }
 
   /** Returns what the view should offer, and the valid operations of each resource type. */
-  private Response summary() {
-    var json = new JsonWriter().begin().put("authorizer", client.authorizer().isPresent());
+  public Response summary(Query query) {
+    var json =
+        new JsonWriter().begin().put("authorizer", nodeView.security().authorizer().isPresent());
     json.put("describe", permissions.showsCluster())
-        .put("alter", mayWrite && shows(permissions, AclOperation.ALTER) && !needsAuthentication())
-        .put("describeQuotas", shows(permissions, AclOperation.DESCRIBE_CONFIGS))
-        .put("alterQuotas", mayWrite && shows(permissions, AclOperation.ALTER_CONFIGS));
+        .put(
+            "alter",
+            mayWrite && permissions.showsOnCluster(AclOperation.ALTER) && !needsAuthentication())
+        .put("describeQuotas", permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS))
+        .put("alterQuotas", mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS));
     json.object(
         "operations",
         into -> {
@@ -103,9 +41,5 @@ public final class SecurityApi {
           }
         });
     return Response.json(json.end().toString());
-  }
-
-  private static boolean shows(UserPermissions permissions, AclOperation operation) {
-    return permissions.shows(operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
   }
 }

@@ -1,41 +1,47 @@
 package io.dure.console.security;
 
+import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.check;
+
 import io.dure.admin.Grant;
+import io.dure.broker.security.ScramKeys;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.console.http.Response;
 import io.dure.console.login.ConsoleUser;
+import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.SecurityClient;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.Acl;
 import io.dure.security.SaslText;
 import io.dure.security.ScramMechanism;
-import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 
 /**
  * Lists, creates and deletes the users whose passwords are stored in the cluster, with the rules of
  * {@code dure user}. No message or response contains a password.
  */
-final class UserApi {
+public final class UserApi {
   /** The longest name with which a user can log in to the console. */
   private static final int MAX_NAME_CHARS = 255;
 
   private static final int MAX_PASSWORD_CHARS = 1_024;
 
   private final NodeView nodeView;
-  private final SecurityClient client;
+  private final AclApi aclApi;
   private final ConsoleUser visitor;
 
-  UserApi(NodeView nodeView, SecurityClient client, ConsoleUser visitor) {
+  public UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser visitor) {
     this.nodeView = nodeView;
-    this.client = client;
+    this.aclApi = aclApi;
     this.visitor = visitor;
   }
 
-  Response list(Query query) {
+  public Response list(Query query) {
     ClusterImage image = nodeView.image();
     return Listing.of(
         query,
@@ -55,7 +61,7 @@ final class UserApi {
   }
 
   /** Creates a user. The ACLs are added first, so that a failed request can be repeated. */
-  Response create(Query query) {
+  public Response create(Query query, ClusterClient client) {
     String name = newName(query.required("user"));
     String password = password(query);
     List<Acl> acls = AclParameters.ofNewUser(query, principal(name));
@@ -64,32 +70,39 @@ final class UserApi {
           409, "user %s already exists; change its password or add ACLs instead".formatted(name));
     }
     if (!acls.isEmpty()) {
-      AclApi.requireAuthorizer(client);
-      client.createAcls(acls);
+      AclApi.requireAuthorizer(nodeView);
+      aclApi.create(client, acls);
     }
-    setPassword(name, password);
-    return done("created", name);
+    setPassword(client, name, password);
+    return Response.field("created", name);
   }
 
-  Response changePassword(Query query) {
+  public Response changePassword(Query query, ClusterClient client) {
     String name = query.required("user");
     String password = password(query);
     if (!exists(name)) {
       return unknown(name);
     }
-    setPassword(name, password);
-    return done("changed", name);
+    setPassword(client, name, password);
+    return Response.field("changed", name);
   }
 
   /** Kafka rejects a request that changes a user twice, so each mechanism has its own request. */
-  private void setPassword(String name, String password) {
+  private void setPassword(ClusterClient client, String name, String password) {
     for (ScramMechanism mechanism : ScramMechanism.values()) {
-      client.setPassword(name, mechanism, password);
+      var credential = ScramKeys.upsertion(name, mechanism, password);
+      send(client, new AlterUserScramCredentialsRequestData().setUpsertions(List.of(credential)));
     }
   }
 
+  private void send(ClusterClient client, AlterUserScramCredentialsRequestData request) {
+    AlterUserScramCredentialsResponseData response =
+        client.send(nodeView.self(), request, 0, RESPONSE_TIMEOUT_MS);
+    response.results().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
+  }
+
   /** Deletes a user's credentials and then its ACLs. */
-  Response delete(Query query) {
+  public Response delete(Query query, ClusterClient client) {
     String name = query.required("user");
     if (!query.value("confirm").orElse("").equals(name)) {
       throw new InvalidQueryException("type the name of the user to confirm the deletion");
@@ -106,15 +119,20 @@ final class UserApi {
     if (mechanisms.isEmpty() && acls.isEmpty()) {
       return unknown(name);
     }
-    mechanisms.forEach(mechanism -> client.deleteCredential(name, mechanism));
-    if (!acls.isEmpty()) {
-      client.deleteAcls(acls);
+    for (ScramMechanism each : mechanisms) {
+      var deletion = new ScramCredentialDeletion().setName(name).setMechanism((byte) each.code());
+      send(client, new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion)));
     }
-    return done("deleted", name);
+    if (!acls.isEmpty()) {
+      aclApi.delete(client, acls);
+    }
+    return Response.field("deleted", name);
   }
 
   private List<Acl> aclsOf(String name, ClusterImage image) {
-    return client.authorizer().isPresent() ? AclApi.of(principal(name), image.acls()) : List.of();
+    return nodeView.security().authorizer().isPresent()
+        ? AclApi.of(principal(name), image.acls())
+        : List.of();
   }
 
   private boolean exists(String name) {
@@ -158,9 +176,5 @@ final class UserApi {
 
   private static Response unknown(String name) {
     return Response.rejected(404, "the cluster stores no password for user " + name);
-  }
-
-  private static Response done(String what, String name) {
-    return Response.json(new JsonWriter().begin().put(what, name).end().toString());
   }
 }

@@ -4,12 +4,12 @@ import io.dure.base.Clock;
 import io.dure.base.Latencies;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
+import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
 import io.dure.broker.telemetry.ClientReport;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
-import io.dure.console.node.UserQuotas;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -28,6 +28,7 @@ import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import java.io.File;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,6 +53,7 @@ public final class InProcessNodeView implements NodeView {
   private final ConsoleRpcClient consoleRpc;
   private final File directory;
   private final Optional<Tls> tls;
+  private final Security security;
   private final Clock clock;
 
   // The last values returned by the event loops. They are reused if a loop does not respond in
@@ -70,7 +72,9 @@ public final class InProcessNodeView implements NodeView {
       ConsoleRpcClient consoleRpc,
       File directory,
       Optional<Tls> tls,
+      Security security,
       Clock clock) {
+    this.security = security;
     this.tls = tls;
     this.self = self;
     this.node = node;
@@ -295,8 +299,17 @@ public final class InProcessNodeView implements NodeView {
   }
 
   @Override
-  public UserQuotas quotas() {
-    return new InProcessQuotas(handlers);
+  public long countConsumed(String principal, long bytes) {
+    return handlers
+        .get()
+        .map(
+            apis -> apis.quotas().countConsumed(principal, RequestContext.CONSOLE_CLIENT_ID, bytes))
+        .orElse(0L);
+  }
+
+  @Override
+  public Security security() {
+    return security;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.dure.server.console;
 
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
-import io.dure.console.records.RecordWriter;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
@@ -12,8 +11,8 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The console's access to the records of this broker and its cluster. */
-public record InProcessRecords(LocalRecordReader reader, RecordWriter writer, SchemaDecoder decoder)
+/** The console's access to the records of this broker. */
+public record InProcessRecords(LocalRecordReader reader, SchemaDecoder decoder)
     implements NodeRecords {
   private static final Logger log = LoggerFactory.getLogger(InProcessRecords.class);
 

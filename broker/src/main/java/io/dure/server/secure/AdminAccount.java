@@ -18,7 +18,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Manages the cluster's {@code admin} user through ordinary client requests. */
 public final class AdminAccount {
-  private static final int ITERATIONS = 8_192;
   private static final long TIMEOUT_MS = 5_000;
 
   private final NodeClient client;
@@ -66,7 +65,8 @@ public final class AdminAccount {
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       // Send one request per mechanism, because Kafka rejects two credentials for the same user in
       // one request.
-      Optional<String> rejection = store(client, self, credential(user, mechanism, password));
+      Optional<String> rejection =
+          store(client, self, ScramKeys.upsertion(user, mechanism, password));
       if (rejection.isPresent()) {
         return rejection;
       }
@@ -86,16 +86,5 @@ public final class AdminAccount {
     return result.errorCode() == WireError.NONE.code()
         ? Optional.empty()
         : Optional.of(WireError.of(result.errorCode()).describe(result.errorMessage()));
-  }
-
-  private static ScramCredentialUpsertion credential(
-      String user, ScramMechanism mechanism, String password) {
-    byte[] salt = ScramKeys.newSalt();
-    return new ScramCredentialUpsertion()
-        .setName(user)
-        .setMechanism((byte) mechanism.code())
-        .setIterations(ITERATIONS)
-        .setSalt(salt)
-        .setSaltedPassword(ScramKeys.saltedPassword(mechanism, password, salt, ITERATIONS));
   }
 }

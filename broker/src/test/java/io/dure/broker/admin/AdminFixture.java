@@ -168,6 +168,10 @@ public final class AdminFixture {
         cluster, new QueueReports(cluster, ShareDefaults.DEFAULTS), auditTrail);
   }
 
+  public JoinTokens tokens() {
+    return new Tokens();
+  }
+
   private final class Tokens implements JoinTokens {
     @Override
     public CreateJoinToken.Response create(CreateJoinToken request, String client) {

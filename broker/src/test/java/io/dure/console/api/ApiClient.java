@@ -5,31 +5,38 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.login.ConsoleUser;
-import io.dure.console.login.Permissions;
+import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.NodeView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
-/** Calls the API of a fake node as one user. A result is the status, a space, and the body. */
-final class ApiClient {
+/** Calls the API as one user. A result is the status, a space, and the body. */
+public final class ApiClient {
   private final Api api;
 
-  ApiClient(FakeNode node, Permissions permissions, boolean mayWrite) {
-    var user = new UserPermissions(new ConsoleUser("User:ann", "127.0.0.1", false), permissions);
-    var events = new Events(node::wallMs);
-    api =
-        Api.of(
-            node,
-            node,
-            node.writer(),
-            events,
-            new GroupLag(node, node),
-            user,
-            (_, _) -> permissions,
-            mayWrite);
+  /** Creates a client of a fake node without ACLs. */
+  ApiClient(FakeNode node, boolean mayWrite) {
+    this(
+        node,
+        new UserPermissions(new ConsoleUser("User:ann", "127.0.0.1", false), Optional.empty()),
+        mayWrite);
+  }
+
+  ApiClient(FakeNode node, UserPermissions permissions, boolean mayWrite) {
+    this(node, node, permissions, mayWrite);
+  }
+
+  public ApiClient(
+      NodeView node, ClusterClient.Factory clients, UserPermissions permissions, boolean mayWrite) {
+    var lag = new GroupLag(node, clients.clientOf(Optional.empty()));
+    ClusterClient client = clients.clientOf(Optional.of(permissions.user()));
+    api = new Api(node, client, new Events(node::wallMs), lag, permissions, mayWrite);
   }
 
   String get(String path, String parameters) {
@@ -40,14 +47,28 @@ final class ApiClient {
     return send(Query.of("POST", "/api/" + path, "", parameters));
   }
 
-  Set<String> changePaths() {
-    return api.changePaths();
+  /** Returns the routes, such as {@code GET topics}. */
+  public Set<String> routes() {
+    Set<String> routes = new TreeSet<>();
+    api.routes().reads().keySet().forEach(path -> routes.add(path.replace("/api/", "GET ")));
+    api.routes().changes().keySet().forEach(path -> routes.add(path.replace("/api/", "POST ")));
+    return routes;
   }
 
-  String send(Query query) {
+  /** Sends a request such as {@code GET topics?filter=a}. */
+  public String send(String request) {
+    String[] parts = request.split("[ ?]", 3);
+    return send(Query.of(parts[0], "/api/" + parts[1], parts.length > 2 ? parts[2] : "", ""));
+  }
+
+  private String send(Query query) {
     try {
       Response response = api.answer(query);
-      return response.status() + " " + new String(response.body(), StandardCharsets.UTF_8);
+      String headers = response.headers().isEmpty() ? "" : " " + response.headers();
+      return response.status()
+          + " "
+          + new String(response.body(), StandardCharsets.UTF_8)
+          + headers;
     } catch (Query.InvalidQueryException e) {
       return "400 " + e.getMessage();
     } catch (IOException e) {

@@ -17,7 +17,6 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.access.VisibleNode;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.FakeAccounts;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.rpc.Denial;
@@ -58,10 +57,8 @@ class DenialApiTest {
   }
 
   private String list(String user) {
-    var visitor = new ConsoleUser("User:" + user, "10.0.0.1", false);
-    var permissions =
-        new UserPermissions(visitor, accounts.permissions(visitor.principal(), visitor.host()));
-    var api = new DenialApi(new VisibleNode(node, permissions), permissions, accounts::permissions);
+    UserPermissions permissions = accounts.of(user);
+    var api = new DenialApi(new VisibleNode(node, permissions), permissions);
     Response response = api.list(new Query("GET", "/api/denials", Map.of()));
     return new String(response.body(), StandardCharsets.UTF_8);
   }

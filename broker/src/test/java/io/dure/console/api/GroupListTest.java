@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
 import io.dure.console.login.FakeAccounts;
-import io.dure.console.login.Permissions;
-import io.dure.console.node.ClusterClient.Committed;
-import io.dure.console.node.ClusterClient.Group;
-import io.dure.console.node.ClusterClient.Member;
+import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupReader.Group;
+import io.dure.console.node.GroupReader.Member;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the group list, with the trend and diagnosis of lag. All partitions end at offset 100. */
 class GroupListTest {
   private final FakeNode node = new FakeNode();
-  private final ApiClient api = new ApiClient(node, Permissions.ALL, true);
+  private final ApiClient api = new ApiClient(node, true);
 
   @BeforeEach
   void addTopic() {
@@ -92,7 +91,7 @@ class GroupListTest {
     node.committed = List.of(new Committed("orders", 0, 90), new Committed("hidden", 0, 0));
     var accounts = new FakeAccounts();
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
-    var ann = new ApiClient(node, accounts.permissions("User:ann", "127.0.0.1"), true);
+    var ann = new ApiClient(node, accounts.of("ann"), true);
     assertThat(ann.get("topics", "")).contains("\"groups\":0");
     assertThat(ann.get("groups", "topic=orders")).doesNotContain("billing");
 

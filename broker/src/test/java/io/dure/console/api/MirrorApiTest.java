@@ -14,15 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
-import io.dure.console.login.Permissions;
+import io.dure.console.login.FakeAccounts;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SyncStatus;
-import io.dure.security.AclOperation;
-import io.dure.security.ResourceType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the pages and metrics of the mirror {@code old}, which copies the topic {@code orders}. */
 class MirrorApiTest {
   private final FakeNode node = new FakeNode();
-  private final ApiClient api = new ApiClient(node, Permissions.ALL, true);
+  private final ApiClient api = new ApiClient(node, true);
 
   @BeforeEach
   void addMirror() {
@@ -45,7 +43,7 @@ class MirrorApiTest {
   }
 
   private String metrics() throws IOException {
-    var page = new MetricsPage(node, node, new Events(node::wallMs), new GroupLag(node, node));
+    var page = new MetricsPage(node, new Events(node::wallMs), new GroupLag(node, node.admin));
     return new String(
         page.answer(Query.of("GET", "/metrics", "", "")).body(), StandardCharsets.UTF_8);
   }
@@ -172,26 +170,7 @@ class MirrorApiTest {
 
   @Test
   void mirrorsRequireDescribeOnCluster() {
-    var denied =
-        new ApiClient(
-            node,
-            new Permissions() {
-              @Override
-              public boolean allows(AclOperation operation, ResourceType type, String name) {
-                return type != ResourceType.CLUSTER;
-              }
-
-              @Override
-              public boolean shows(AclOperation operation, ResourceType type, String name) {
-                return allows(operation, type, name);
-              }
-
-              @Override
-              public boolean showsOnAny(AclOperation operation, ResourceType type) {
-                return allows(operation, type, "");
-              }
-            },
-            true);
+    var denied = new ApiClient(node, new FakeAccounts().of("ann"), true);
 
     assertThat(denied.get("mirrors", "")).startsWith("403");
     assertThat(denied.get("mirror", "mirror=old")).startsWith("403");

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
 import io.dure.console.login.FakeAccounts;
-import io.dure.console.login.Permissions;
 import io.dure.console.metrics.MetricsPage;
-import io.dure.console.node.ClusterClient.Group;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -29,7 +28,7 @@ class QueueApiTest {
   private static final String REDRIVE = GROUP + "&topic=orders&partition=1&offset=7";
 
   private final FakeNode node = new FakeNode();
-  private final ApiClient api = new ApiClient(node, Permissions.ALL, true);
+  private final ApiClient api = new ApiClient(node, true);
 
   @BeforeEach
   void addGroup() {
@@ -52,7 +51,7 @@ class QueueApiTest {
   }
 
   private String metrics() throws IOException {
-    var page = new MetricsPage(node, node, new Events(node::wallMs), new GroupLag(node, node));
+    var page = new MetricsPage(node, new Events(node::wallMs), new GroupLag(node, node.admin));
     return new String(
         page.answer(Query.of("GET", "/metrics", "", "")).body(), StandardCharsets.UTF_8);
   }
@@ -103,15 +102,13 @@ class QueueApiTest {
 
   @Test
   void readOnlyConsoleOffersNoRedrive() {
-    assertThat(new ApiClient(node, Permissions.ALL, false).get("group", GROUP))
-        .contains("\"redrive\":[]");
+    assertThat(new ApiClient(node, false).get("group", GROUP)).contains("\"redrive\":[]");
   }
 
   @Test
-  void pageAndRedriveObeyAcls() {
+  void pageObeysAcls() {
     var accounts = new FakeAccounts();
-    Supplier<ApiClient> ann =
-        () -> new ApiClient(node, accounts.permissions("User:ann", "127.0.0.1"), true);
+    Supplier<ApiClient> ann = () -> new ApiClient(node, accounts.of("ann"), true);
     assertThat(ann.get().get("group", GROUP)).contains("group workers does not exist");
 
     accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "workers");
@@ -119,15 +116,8 @@ class QueueApiTest {
         .contains("\"lag\":0", "\"partitions\":[],\"problems", "\"readDeadLetters\":false")
         .doesNotContain("settings");
 
-    accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
-    assertThat(ann.get().post("group/redrive", REDRIVE))
-        .contains("403", "READ permission on topic");
-
     accounts.allow("ann", AclOperation.READ, ResourceType.TOPIC, "orders");
     assertThat(ann.get().get("group", GROUP)).contains("\"redrive\":[]");
-    assertThat(ann.get().post("group/redrive", REDRIVE))
-        .contains("403", "READ permission on group");
-    assertThat(node.operations).isEmpty();
 
     accounts.allow("ann", AclOperation.READ, ResourceType.GROUP, "workers");
     assertThat(ann.get().get("group", GROUP)).contains("\"redrive\":[\"orders\"]");

@@ -3,12 +3,7 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.login.FakeAccounts;
-import io.dure.console.login.Permissions;
 import io.dure.console.node.NodeView.LocalReplica;
-import io.dure.console.node.UserQuotas.Kind;
-import io.dure.security.AclOperation;
-import io.dure.security.ResourceType;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the topic list and the actions on a topic. */
 class TopicActionsTest {
   private final FakeNode node = new FakeNode();
-  private final ApiClient api = new ApiClient(node, Permissions.ALL, true);
+  private final ApiClient api = new ApiClient(node, true);
 
   @BeforeEach
   void addTopic() {
@@ -74,14 +69,10 @@ class TopicActionsTest {
   }
 
   @Test
-  void addedPartitionsAreSubjectToQuota() {
+  void numberOfPartitionsCanOnlyIncrease() {
     assertThat(api.post("topic/partitions", "topic=orders&to=2")).startsWith("400");
     assertThat(api.post("topic/partitions", "topic=orders&to=5")).startsWith("200");
-    assertThat(node.quotas.counted).containsEntry("PARTITIONS User:ann", 3L);
 
-    node.quotas.waitsMs.put(Kind.PARTITIONS, 1L);
-
-    assertThat(api.post("topic/partitions", "topic=orders&to=6")).startsWith("429");
     assertThat(node.operations).containsExactly("grow orders 5");
   }
 
@@ -113,37 +104,5 @@ class TopicActionsTest {
     assertThat(api.post("topic/reassign", "topic=orders&partition=1&to=1,x")).startsWith("400");
     assertThat(api.post("topic/reassign", "topic=orders&partition=1&to=3,+1")).startsWith("200");
     assertThat(node.operations).containsExactly("reassign 1 [3, 1]");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "settings,key=retention.ms&value=1,ALTER_CONFIGS,TOPIC,orders,configure",
-    "partitions,to=3,ALTER,TOPIC,orders,alter",
-    "truncate,to=latest&confirm=orders,DELETE,TOPIC,orders,delete",
-    "reassign,partition=0&to=1,ALTER,CLUSTER,kafka-cluster,reassign"
-  })
-  void actionRequiresThePermissionOfItsKafkaRequest(
-      String action,
-      String parameters,
-      AclOperation operation,
-      ResourceType type,
-      String name,
-      String right) {
-    var accounts = new FakeAccounts();
-    accounts.allow("ann", AclOperation.READ, ResourceType.TOPIC, "orders");
-    Permissions permissions = accounts.permissions("User:ann", "127.0.0.1");
-    var ann = new ApiClient(node, permissions, true);
-
-    assertThat(ann.get("topic/settings", "topic=orders")).startsWith("403");
-    assertThat(ann.get("rights", "topic=orders")).contains("\"" + right + "\":false");
-    assertThat(ann.post("topic/" + action, "topic=orders&" + parameters)).startsWith("403");
-    assertThat(node.operations).isEmpty();
-
-    accounts.allow("ann", operation, type, name);
-
-    assertThat(ann.get("rights", "topic=orders")).contains("\"" + right + "\":true");
-    assertThat(ann.post("topic/" + action, "topic=orders&" + parameters)).startsWith("200");
-    assertThat(new ApiClient(node, permissions, false).get("rights", "topic=orders"))
-        .contains("\"" + right + "\":false");
   }
 }

@@ -1,5 +1,7 @@
 package io.dure.console.login;
 
+import io.dure.broker.request.Access;
+import io.dure.console.access.UserPermissions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -19,7 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * Fake users with passwords and ACLs. The user {@code root} is a statically configured super user.
  */
-public final class FakeAccounts implements Accounts {
+public class FakeAccounts implements Accounts {
   public final Map<String, String> passwords = new ConcurrentHashMap<>(Map.of("root", "r:oot"));
 
   /** The denied operations, each as "PRINCIPAL OPERATION TYPE NAME". */
@@ -59,18 +61,31 @@ public final class FakeAccounts implements Accounts {
   }
 
   @Override
-  public Permissions permissions(String principal, String host) {
-    return new Permissions() {
+  public boolean hasAuthorizer() {
+    return true;
+  }
+
+  /** Returns the permissions of a user who is logged in. */
+  public UserPermissions of(String user) {
+    return new UserPermissions(
+        new ConsoleUser("User:" + user, "127.0.0.1", false), Optional.of(this));
+  }
+
+  @Override
+  public Optional<Access> access(String principal, String host) {
+    return hasCaughtUp ? Optional.of(accessOf(principal, host)) : Optional.empty();
+  }
+
+  private Access accessOf(String principal, String host) {
+    return new Access() {
       private ClientPermissions now() {
-        if (!hasCaughtUp) {
-          throw new Permissions.Unknown();
-        }
+
         return new Authorizer(Set.of("User:root"), false).permissionsOf(principal, host, acls);
       }
 
       @Override
       public boolean allows(AclOperation operation, ResourceType type, String name) {
-        boolean allowed = shows(operation, type, name);
+        boolean allowed = allowsQuietly(operation, type, name);
         if (!allowed) {
           denied.add("%s %s %s %s".formatted(principal, operation, type, name));
         }
@@ -78,12 +93,12 @@ public final class FakeAccounts implements Accounts {
       }
 
       @Override
-      public boolean shows(AclOperation operation, ResourceType type, String name) {
+      public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
         return now().decide(operation, type, name).allowed();
       }
 
       @Override
-      public boolean showsOnAny(AclOperation operation, ResourceType type) {
+      public boolean allowsOnAny(AclOperation operation, ResourceType type) {
         return now().allowsOnAny(operation, type);
       }
     };

@@ -42,8 +42,7 @@ class RecordDecodingTest {
   private final FakeNode node = new FakeNode();
   private final TreeMap<Long, Entry> log = new TreeMap<>();
   private final CompletableFuture<Boolean> registryResponds = new CompletableFuture<>();
-  private final RecordSearch search =
-      new RecordSearch(new InProcessRecords(node, node.writer(), this::decode));
+  private final RecordSearch search = new RecordSearch(new InProcessRecords(node, this::decode));
 
   private SchemaDecoder.Result decode(byte @Nullable [] data) {
     int id = SchemaDecoder.schemaId(data).orElse(0);

@@ -1,29 +1,20 @@
 package io.dure.console.security;
 
-import static io.dure.security.ResourceType.CLUSTER;
-import static io.dure.security.ResourceType.CLUSTER_NAME;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.console.FakeNode;
+import io.dure.broker.ConsoleFixture;
+import io.dure.broker.request.ResourcePermission;
 import io.dure.console.access.AclCommands;
-import io.dure.console.access.UserPermissions;
-import io.dure.console.http.Page;
-import io.dure.console.http.Query;
-import io.dure.console.http.Response;
-import io.dure.console.login.ConsoleUser;
-import io.dure.console.login.FakeAccounts;
-import io.dure.console.node.ClusterClient;
+import io.dure.console.node.NodeView;
+import io.dure.metadata.MetadataRecord;
 import io.dure.security.AclFilter;
 import io.dure.security.AclOperation;
 import io.dure.security.Authorizer;
 import io.dure.security.ScramCredential;
-import java.io.IOException;
+import io.dure.security.ScramMechanism;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,126 +23,62 @@ class SecurityApiTest {
   private static final String READ_ORDERS =
       "principal=User:app&operation=READ&type=TOPIC&name=orders";
 
-  /** A valid request for each page, and the operation on the cluster that Kafka requires. */
-  private static final Map<String, AclOperation> REQUESTS =
-      Map.ofEntries(
-          Map.entry("GET users?", AclOperation.DESCRIBE),
-          Map.entry("GET acls?", AclOperation.DESCRIBE),
-          Map.entry("GET quotas?", AclOperation.DESCRIBE_CONFIGS),
-          Map.entry("GET acls/add?" + READ_ORDERS, AclOperation.ALTER),
-          Map.entry("GET acls/remove?" + READ_ORDERS, AclOperation.ALTER),
-          Map.entry("POST users/create?user=new&password=p", AclOperation.ALTER),
-          Map.entry("POST users/password?user=app&password=p", AclOperation.ALTER),
-          Map.entry("POST users/delete?user=app&confirm=app", AclOperation.ALTER),
-          Map.entry("POST acls/add?principal=User:app&write=orders", AclOperation.ALTER),
-          Map.entry("POST acls/remove?" + READ_ORDERS, AclOperation.ALTER),
-          Map.entry("POST quotas/set?user=app&producer_byte_rate=5", AclOperation.ALTER_CONFIGS),
-          Map.entry("POST quotas/remove?user=app", AclOperation.ALTER_CONFIGS));
-
-  private final FakeNode node = new FakeNode();
-  private final FakeAccounts accounts = new FakeAccounts();
-
-  private SecurityApi api(String user, boolean mayWrite) {
-    var visitor = new ConsoleUser("User:" + user, "10.0.0.1", true);
-    var permissions =
-        new UserPermissions(visitor, accounts.permissions(visitor.principal(), visitor.host()));
-    return new SecurityApi(node, node.security, permissions, mayWrite);
-  }
+  private final ConsoleFixture console = new ConsoleFixture(true);
 
   /** Sends a request such as {@code GET users?filter=a}, and returns the status and the body. */
-  private String send(String user, String request) throws IOException {
-    String[] parts = request.split("[ ?]", 3);
-    Query query = Query.of(parts[0], "/api/security/" + parts[1], parts[2], "");
-    SecurityApi api = api(user, true);
-    Page page = (query.isPost() ? api.changes() : api.reads()).get(query.path());
-    try {
-      Response response = UserPermissions.explaining(page).answer(query);
-      return response.status() + " " + new String(response.body(), UTF_8);
-    } catch (Query.InvalidQueryException e) {
-      return "400 " + e.getMessage();
-    } catch (ClusterClient.Rejected e) {
-      return "409 " + e.getMessage();
-    }
+  private String send(String user, String request) {
+    return console.send(user, request.replaceFirst(" ", " security/"));
   }
 
-  private String summary(String user, boolean mayWrite) throws IOException {
-    Query query = Query.of("GET", "/api/security", "", "");
-    return new String(api(user, mayWrite).reads().get(query.path()).answer(query).body(), UTF_8);
-  }
-
-  private void succeed(String request) throws IOException {
+  private void succeed(String request) {
     assertThat(send("root", request)).startsWith("200");
   }
 
-  private void createApp() throws IOException {
+  private void createApp() {
     succeed("POST users/create?user=app&password=secret&read=orders");
     succeed("POST quotas/set?user=app&consumer_byte_rate=1024");
   }
 
   private List<String> acls() {
-    return node.image().acls().matching(AclFilter.ALL).stream().map(AclCommands::text).toList();
+    return console.cluster.image().acls().matching(AclFilter.ALL).stream()
+        .filter(it -> !it.principal().equals("User:root"))
+        .map(AclCommands::text)
+        .toList();
   }
 
   @Test
-  void everyPageIsCoveredByThePermissionTest() {
-    SecurityApi api = api("root", true);
-    assertThat(Stream.concat(api.reads().keySet().stream(), api.changes().keySet().stream()))
-        .filteredOn(path -> !path.equals("/api/security"))
-        .hasSize(REQUESTS.size());
-  }
-
-  @Test
-  void eachPageRequiresThePermissionOfItsKafkaRequest() throws IOException {
-    Map<AclOperation, AclOperation> implied =
-        Map.of(
-            AclOperation.ALTER, AclOperation.DESCRIBE,
-            AclOperation.ALTER_CONFIGS, AclOperation.DESCRIBE_CONFIGS);
-    for (Map.Entry<String, AclOperation> request : REQUESTS.entrySet()) {
-      for (AclOperation granted : CLUSTER.operations()) {
-        var test = new SecurityApiTest();
-        test.createApp();
-        test.accounts.allow("ann", granted, CLUSTER, CLUSTER_NAME);
-        long offset = test.node.image().endOffset();
-        boolean isAllowed =
-            granted == request.getValue() || implied.get(granted) == request.getValue();
-
-        assertThat(test.send("ann", request.getKey()))
-            .as("%s with %s", request.getKey(), granted)
-            .startsWith(isAllowed ? "200" : "403");
-        assertThat(test.node.image().endOffset() > offset)
-            .isEqualTo(isAllowed && request.getKey().startsWith("POST"));
-      }
-    }
-  }
-
-  @Test
-  void anonymousSuperUserOfSecureClusterCanChangeOnlyQuotas() throws IOException {
+  void anonymousSuperUserOfSecureClusterCanChangeOnlyQuotas() {
     createApp();
-    accounts.allow("ANONYMOUS", AclOperation.ALL, CLUSTER, CLUSTER_NAME);
-    assertThat(summary("ANONYMOUS", true)).contains("\"alter\":true");
-    node.security.isSecure = true;
+    console.allow("ANONYMOUS", ResourcePermission.onCluster(AclOperation.ALL));
 
-    assertThat(summary("ANONYMOUS", true)).contains("\"alter\":false", "\"alterQuotas\":true");
-    for (String request : REQUESTS.keySet()) {
-      boolean grantsAccess = request.startsWith("POST") && !request.contains("quotas");
-      assertThat(send("ANONYMOUS", request)).as(request).startsWith(grantsAccess ? "403" : "200");
-    }
+    assertThat(console.send("ANONYMOUS", "GET security"))
+        .contains("\"alter\":false", "\"alterQuotas\":true");
+    assertThat(
+            List.of(
+                "users/create?user=new&password=p",
+                "users/password?user=app&password=p",
+                "users/delete?user=app&confirm=app",
+                "acls/add?principal=User:app&write=orders",
+                "acls/remove?" + READ_ORDERS))
+        .allSatisfy(it -> assertThat(send("ANONYMOUS", "POST " + it)).startsWith("403"));
+    assertThat(send("ANONYMOUS", "POST quotas/remove?user=app")).startsWith("200");
   }
 
   @Test
-  void readOnlyConsoleOffersNoChanges() throws IOException {
-    assertThat(summary("root", false))
+  void readOnlyConsoleOffersNoChanges() {
+    assertThat(console.api("root", false).send("GET security"))
         .contains("\"describe\":true", "\"alter\":false", "\"alterQuotas\":false");
   }
 
   @Test
-  void passwordIsSetForBothMechanismsAndIsNeverReturned() throws IOException {
+  void passwordIsSetForBothMechanismsAndIsNeverReturned() {
     createApp();
+    var before = console.cluster.image().credentials().of("app");
     assertThat(send("root", "POST users/password?user=app&password=other")).doesNotContain("other");
 
-    assertThat(node.image().credentials().of("app").values())
-        .extracting(ScramCredential::storedKey)
-        .containsExactly("other", "other");
+    assertThat(console.cluster.image().credentials().of("app").values())
+        .hasSize(2)
+        .doesNotContainAnyElementsOf(before.values());
     assertThat(send("root", "GET users?"))
         .contains(
             "{\"name\":\"app\",\"acls\":1,\"mechanisms\":[\"SCRAM-SHA-256\",\"SCRAM-SHA-512\"]}");
@@ -185,30 +112,29 @@ class SecurityApiTest {
         "quotas/set?user=app&request_percentage=Infinity | 400 | decimal number",
         "quotas/remove?user= | 404 | no such quota"
       })
-  void invalidChangeIsRejectedWithoutEffect(String request, String status, String reason)
-      throws IOException {
+  void invalidChangeIsRejectedWithoutEffect(String request, String status, String reason) {
     createApp();
-    long offset = node.image().endOffset();
+    long offset = console.cluster.image().endOffset();
 
     assertThat(send("root", "POST " + request))
         .startsWith(status)
         .contains(reason)
         .doesNotContain("hunter2");
-    assertThat(node.image().endOffset()).isEqualTo(offset);
+    assertThat(console.cluster.image().endOffset()).isEqualTo(offset);
   }
 
   @Test
-  void deletingUserRemovesOnlyItsOwnAcls() throws IOException {
+  void deletingUserRemovesOnlyItsOwnAcls() {
     createApp();
     succeed("POST acls/add?principal=User:*&read=public");
     succeed("POST users/delete?user=app&confirm=app");
 
-    assertThat(node.image().credentials().users()).isEmpty();
+    assertThat(console.cluster.image().credentials().users()).isEmpty();
     assertThat(acls()).containsExactly("ALLOW READ TOPIC public, User:*, host *");
   }
 
   @Test
-  void tasksBecomeTheAclsOfTheCommandLine() throws IOException {
+  void tasksBecomeTheAclsOfTheCommandLine() {
     succeed(
         "POST acls/add?principal=User:a&read=x+y*&write=*&group=g+1&transactionalId=t*&host=::1");
     assertThat(acls())
@@ -224,17 +150,18 @@ class SecurityApiTest {
   }
 
   @Test
-  void removalDistinguishesLiteralAsteriskFromPrefix() throws IOException {
+  void removalDistinguishesLiteralAsteriskFromPrefix() {
     String group = "principal=User:a&operation=READ&type=GROUP";
     succeed("POST acls/add?" + group + "&name=g*");
     succeed("POST acls/add?" + group + "&name=g&pattern=PREFIXED");
     succeed("POST acls/remove?" + group + "&name=g*");
 
-    assertThat(send("root", "GET acls?")).contains("\"total\":1", "\"pattern\":\"PREFIXED\"");
+    assertThat(send("root", "GET acls?principal=User:a"))
+        .contains("\"total\":1", "\"pattern\":\"PREFIXED\"");
   }
 
   @Test
-  void previewWarnsAboutAclsThatMakeTheChangeIneffective() throws IOException {
+  void previewWarnsAboutAclsThatMakeTheChangeIneffective() {
     createApp();
     succeed("POST acls/add?principal=User:*&read=ord*");
     assertThat(send("root", "GET acls/remove?" + READ_ORDERS))
@@ -248,15 +175,18 @@ class SecurityApiTest {
   }
 
   @Test
-  void previewWarnsIfResourceIsClosedOrOpenedToEveryone() throws IOException {
-    node.security.authorizer = Optional.of(new Authorizer(Set.of("User:root"), true));
+  void previewWarnsIfResourceIsClosedOrOpenedToEveryone() {
+    succeed("POST acls/remove?principal=User:root&operation=ALL&type=TOPIC&name=*");
+
+    console.node.security =
+        new NodeView.Security(true, Optional.of(new Authorizer(Set.of("User:root"), true)));
     assertThat(send("root", "POST acls/add?" + READ_ORDERS)).contains("CLOSES");
     assertThat(send("root", "GET acls/remove?" + READ_ORDERS)).contains("OPENS");
   }
 
   @Test
-  void previewWarnsUserWhoWouldLoseThePermissionToChangeAcls() throws IOException {
-    accounts.allow("ann", AclOperation.ALTER, CLUSTER, CLUSTER_NAME);
+  void previewWarnsUserWhoWouldLoseThePermissionToChangeAcls() {
+
     succeed("POST acls/add?principal=User:ann&admin=true");
 
     String request = "GET acls/remove?principal=User:ann&all=true";
@@ -265,8 +195,8 @@ class SecurityApiTest {
   }
 
   @Test
-  void withoutAuthorizerUsersCanBeManagedButAclsCannot() throws IOException {
-    node.security.authorizer = Optional.empty();
+  void withoutAuthorizerUsersCanBeManagedButAclsCannot() {
+    console.node.security = new NodeView.Security(false, Optional.empty());
     assertThat(send("root", "GET acls?")).contains("ACLs are disabled");
     assertThat(send("root", "POST users/create?user=a&password=p&read=x")).startsWith("409");
     succeed("POST users/create?user=a&password=p");
@@ -274,7 +204,7 @@ class SecurityApiTest {
   }
 
   @Test
-  void defaultQuotaIsDistinctFromQuotaOfUserNamedAsterisk() throws IOException {
+  void defaultQuotaIsDistinctFromQuotaOfUserNamedAsterisk() {
     succeed("POST quotas/set?user=&request_percentage=0.0005");
     succeed("POST quotas/set?user=*&request_percentage=2");
     succeed("POST quotas/remove?user=*");
@@ -284,9 +214,12 @@ class SecurityApiTest {
   }
 
   @Test
-  void longListIsPagedAndFiltered() throws IOException {
+  void longListIsPagedAndFiltered() {
     for (int i = 100; i < 250; i++) {
-      succeed("POST users/create?password=p&user=user" + i);
+      var credential = Optional.of(new ScramCredential("salt", "key", "", 4_096));
+      console.cluster.write(
+          new MetadataRecord.ScramCredentialChanged(
+              "user" + i, ScramMechanism.values()[0], credential));
     }
     assertThat(send("root", "GET users?")).contains("user199").doesNotContain("user200");
     assertThat(send("root", "GET users?from=900")).contains("\"from\":100", "user249");

@@ -2,7 +2,7 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
-import io.dure.console.node.ClusterClient.Group;
+import io.dure.console.node.GroupReader.Group;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;

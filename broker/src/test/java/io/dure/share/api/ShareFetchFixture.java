@@ -102,6 +102,7 @@ abstract class ShareFetchFixture {
     private RequestContext context() {
       RequestContext it = cluster.request(2);
       return new RequestContext(
+          RequestContext.Origin.CLIENT,
           it.version(),
           it.clientId(),
           it.clientHost(),

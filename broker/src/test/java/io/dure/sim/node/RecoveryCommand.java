@@ -145,6 +145,7 @@ final class RecoveryCommand {
 
   private RequestContext context(short version) {
     return new RequestContext(
+        RequestContext.Origin.CLIENT,
         version,
         "dure",
         "operator",

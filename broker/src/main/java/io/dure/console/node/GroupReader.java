@@ -1,0 +1,217 @@
+package io.dure.console.node;
+
+import static io.dure.console.node.ClusterClient.READ_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
+import static io.dure.console.node.ClusterClient.check;
+
+import io.dure.base.NodeId;
+import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.rpc.AdminRequest.DescribeQueue;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.QueueReport;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerProtocolAssignment;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+
+/**
+ * Reads the state of groups, and cannot change it. The results are shared by all users, so it has
+ * the broker's permissions and the pages filter them. Methods block, and throw {@link Rejected}.
+ * Thread-safe.
+ */
+public final class GroupReader {
+  private final ClusterClient client;
+
+  public GroupReader(ClusterClient client) {
+    this.client = client;
+  }
+
+  /**
+   * @param type {@code classic}, {@code consumer} or {@code share}
+   */
+  public record Group(String id, String type, String state, String protocol, NodeId coordinator) {
+    public boolean isShare() {
+      return type.equals("share");
+    }
+  }
+
+  public record Member(
+      String id, String client, String host, Map<String, List<Integer>> partitions) {
+    public Member {
+      partitions = Map.copyOf(partitions);
+    }
+  }
+
+  public record Committed(String topic, int partition, long offset) {
+    public TopicPartition topicPartition() {
+      return new TopicPartition(topic, partition);
+    }
+  }
+
+  /** Returns the groups coordinated by {@code nodes}. Brokers that do not respond are omitted. */
+  public List<Group> groups(List<NodeId> nodes) {
+    List<Group> groups = new ArrayList<>();
+    for (NodeId node : nodes) {
+      try {
+        ListGroupsResponseData response =
+            client.send(node, new ListGroupsRequestData(), 5, READ_TIMEOUT_MS);
+        for (var it : response.groups()) {
+          groups.add(
+              new Group(
+                  it.groupId(), type(it.groupType()), it.groupState(), it.protocolType(), node));
+        }
+      } catch (Rejected _) {
+        // The broker did not respond.
+      }
+    }
+    return groups;
+  }
+
+  private static String type(String listed) {
+    String type = listed.toLowerCase(Locale.ROOT);
+    return type.equals("consumer") || type.equals("share") ? type : "classic";
+  }
+
+  /** Returns the members of a group with their partitions. */
+  public List<Member> members(Group group) {
+    return switch (group.type()) {
+      case "consumer" -> consumerMembers(group);
+      case "share" -> shareMembers(group);
+      default -> classicMembers(group);
+    };
+  }
+
+  private List<Member> shareMembers(Group group) {
+    var request = new ShareGroupDescribeRequestData().setGroupIds(List.of(group.id()));
+    ShareGroupDescribeResponseData response =
+        client.send(group.coordinator(), request, 1, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
+    check(described.errorCode(), described.errorMessage(), "group " + group.id());
+    List<Member> members = new ArrayList<>();
+    for (var member : described.members()) {
+      Map<String, List<Integer>> partitions = new HashMap<>();
+      member
+          .assignment()
+          .topicPartitions()
+          .forEach(it -> partitions.put(it.topicName(), it.partitions()));
+      members.add(
+          new Member(member.memberId(), member.clientId(), member.clientHost(), partitions));
+    }
+    return members;
+  }
+
+  private List<Member> consumerMembers(Group group) {
+    var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(group.id()));
+    ConsumerGroupDescribeResponseData response =
+        client.send(group.coordinator(), request, 1, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
+    check(described.errorCode(), described.errorMessage(), "group " + group.id());
+    List<Member> members = new ArrayList<>();
+    for (var member : described.members()) {
+      Map<String, List<Integer>> partitions = new HashMap<>();
+      member
+          .assignment()
+          .topicPartitions()
+          .forEach(topic -> partitions.put(topic.topicName(), topic.partitions()));
+      members.add(
+          new Member(member.memberId(), member.clientId(), member.clientHost(), partitions));
+    }
+    return members;
+  }
+
+  private List<Member> classicMembers(Group group) {
+    var request = new DescribeGroupsRequestData().setGroups(List.of(group.id()));
+    DescribeGroupsResponseData response =
+        client.send(group.coordinator(), request, 6, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
+    check(described.errorCode(), described.errorMessage(), "group " + group.id());
+    return described.members().stream()
+        .map(it ->
+            new Member(
+                it.memberId(), it.clientId(), it.clientHost(), assigned(it.memberAssignment())))
+        .toList();
+  }
+
+  /** Decodes an assignment of Kafka's consumer protocol. Other protocols use different formats. */
+  private static Map<String, List<Integer>> assigned(byte[] assignment) {
+    Map<String, List<Integer>> partitions = new HashMap<>();
+    if (assignment.length < 2) {
+      return partitions;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(assignment);
+    short version = bytes.getShort();
+    if (version >= 0 && version <= ConsumerProtocolAssignment.HIGHEST_SUPPORTED_VERSION) {
+      try {
+        new ConsumerProtocolAssignment(new ByteBufferAccessor(bytes), version)
+            .assignedPartitions()
+            .forEach(topic -> partitions.put(topic.topic(), topic.partitions()));
+      } catch (RuntimeException e) {
+        return Map.of();
+      }
+    }
+    return partitions;
+  }
+
+  /**
+   * Returns the committed offsets of several groups with one request. Groups that the broker does
+   * not coordinate are omitted.
+   */
+  public Map<String, List<Committed>> committed(NodeId coordinator, List<String> groups) {
+    Map<String, List<Committed>> committed = new HashMap<>();
+    for (OffsetFetchResponseGroup fetched : fetch(coordinator, groups)) {
+      if (fetched.errorCode() == WireError.NONE.code()) {
+        committed.put(fetched.groupId(), offsets(fetched));
+      }
+    }
+    return committed;
+  }
+
+  public List<Committed> committed(Group group) {
+    OffsetFetchResponseGroup fetched = fetch(group.coordinator(), List.of(group.id())).getFirst();
+    check(fetched.errorCode(), null, "group " + group.id());
+    return offsets(fetched);
+  }
+
+  private List<OffsetFetchResponseGroup> fetch(NodeId coordinator, List<String> groups) {
+    var request = new OffsetFetchRequestData();
+    for (String group : groups) {
+      request.groups().add(new OffsetFetchRequestGroup().setGroupId(group).setTopics(null));
+    }
+    OffsetFetchResponseData response = client.send(coordinator, request, 9, READ_TIMEOUT_MS);
+    return response.groups();
+  }
+
+  private static List<Committed> offsets(OffsetFetchResponseGroup fetched) {
+    List<Committed> committed = new ArrayList<>();
+    for (var topic : fetched.topics()) {
+      for (var each : topic.partitions()) {
+        if (each.committedOffset() >= 0) {
+          committed.add(new Committed(topic.name(), each.partitionIndex(), each.committedOffset()));
+        }
+      }
+    }
+    return committed;
+  }
+
+  /** Returns the delivery state of a share group. */
+  public QueueReport queue(String group) {
+    return client.send(new DescribeQueue(group), RESPONSE_TIMEOUT_MS);
+  }
+}

@@ -1,0 +1,344 @@
+package io.dure.broker;
+
+import static io.dure.broker.AuthorizationFixture.GROUP;
+import static io.dure.broker.AuthorizationFixture.TOPIC;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.request.ResourcePermission;
+import io.dure.console.records.LocalRecordReader;
+import io.dure.rpc.ShareRequest;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.wire.WireError;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Walks the console's route table with real handlers. Each route must require the permissions that
+ * {@link PermissionsTable} lists for its requests, and a GET request must change nothing.
+ */
+class ConsoleRoutesTest {
+  private static final String OF_TOPIC = "?topic=" + TOPIC;
+  private static final String OF_PARTITION = OF_TOPIC + "&partition=0";
+  private static final String OF_GROUP = "?group=" + GROUP;
+  private static final String RESET = OF_GROUP + "&topic=" + TOPIC + "&partition=0&to=earliest";
+  private static final String RIGHTS = "GET rights" + OF_TOPIC;
+  private static final String GROUP_PAGE = "GET group" + OF_GROUP;
+  private static final String ACL = "?principal=User:app&operation=READ&type=TOPIC&name=orders";
+  private static final String QUEUE = "the-queue";
+  private static final String DELETED = "the-deleted";
+
+  /** The ID of the deleted topic replaces this text. */
+  private static final String ID = "DELETED_ID";
+
+  /** What every user of these tests has, so that the resources are not hidden. */
+  private static final Set<ResourcePermission> VISIBLE =
+      Set.of(onTopic(DESCRIBE, "*"), new ResourcePermission(DESCRIBE, ResourceType.GROUP, "*"));
+
+  /**
+   * A valid request of a route.
+   *
+   * @param offer a GET request, and the field of its response that offers the action
+   */
+  private record Sample(String request, Set<ResourcePermission> needs, List<String> offer) {
+    String route() {
+      return request.split("\\?", 2)[0];
+    }
+
+    Sample and(ResourcePermission... more) {
+      Set<ResourcePermission> all = new HashSet<>(needs);
+      all.addAll(List.of(more));
+      return new Sample(request, all, offer);
+    }
+
+    Sample offeredBy(String page, String field) {
+      return new Sample(request, needs, List.of(page, field));
+    }
+  }
+
+  /** Returns a sample that needs the permissions of the first rule of each API. */
+  private static Sample sample(String request, ApiKeys... apis) {
+    Set<ResourcePermission> needs = new HashSet<>();
+    for (ApiKeys api : apis) {
+      PermissionsRule rule =
+          PermissionsTable.rules().stream().filter(it -> it.api() == api).findFirst().orElseThrow();
+      needs.addAll(rule.needs().keySet());
+    }
+    needs.removeIf(it -> it.operation() == DESCRIBE && it.type() != ResourceType.CLUSTER);
+    return new Sample(request, needs, List.of());
+  }
+
+  private static Sample ofCluster(String request) {
+    return sample(request).and(ResourcePermission.onCluster(DESCRIBE));
+  }
+
+  private static ResourcePermission onTopic(AclOperation operation, String name) {
+    return new ResourcePermission(operation, ResourceType.TOPIC, name);
+  }
+
+  static List<Sample> samples() {
+    return List.of(
+        sample("GET pulse"),
+        sample("GET map"),
+        sample("GET consoles"),
+        sample("GET topics"),
+        sample("GET topic" + OF_TOPIC),
+        sample(RIGHTS),
+        sample("GET topic/rates" + OF_TOPIC),
+        sample("GET topic/truncate" + OF_PARTITION + "&to=latest"),
+        sample("GET deleted"),
+        sample("GET groups"),
+        sample(GROUP_PAGE),
+        sample("GET group/reset" + RESET),
+        sample("GET security"),
+        ofCluster("GET moves").offeredBy("GET pulse", "cluster"),
+        ofCluster("GET numbers"),
+        ofCluster("GET findings"),
+        ofCluster("GET denials"),
+        ofCluster("GET clients"),
+        ofCluster("GET mirrors"),
+        ofCluster("GET mirror?mirror=old"),
+        ofCluster("GET topic/producers" + OF_TOPIC),
+        sample("GET topic/settings" + OF_TOPIC, ApiKeys.DESCRIBE_CONFIGS)
+            .offeredBy(RIGHTS, "settings"),
+        sample("GET messages" + OF_PARTITION, ApiKeys.FETCH),
+        sample("GET records" + OF_TOPIC, ApiKeys.FETCH).offeredBy(RIGHTS, "read"),
+        sample("GET record" + OF_PARTITION + "&offset=0", ApiKeys.FETCH),
+        sample("GET security/users", ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS),
+        sample("GET security/acls", ApiKeys.DESCRIBE_ACLS).offeredBy("GET security", "describe"),
+        sample("GET security/acls/add" + ACL, ApiKeys.CREATE_ACLS),
+        sample("GET security/acls/remove" + ACL, ApiKeys.DELETE_ACLS),
+        sample("GET security/quotas", ApiKeys.DESCRIBE_CLIENT_QUOTAS)
+            .offeredBy("GET security", "describeQuotas"),
+        sample("POST topics?topic=missing&partitions=1", ApiKeys.CREATE_TOPICS)
+            .offeredBy("GET pulse", "create"),
+        sample("POST topic/delete" + OF_TOPIC + "&confirm=" + TOPIC, ApiKeys.DELETE_TOPICS)
+            .offeredBy(RIGHTS, "delete"),
+        sample(
+                "POST topic/settings" + OF_TOPIC + "&key=retention.ms&value=2d",
+                ApiKeys.INCREMENTAL_ALTER_CONFIGS)
+            .offeredBy(RIGHTS, "configure"),
+        sample("POST topic/partitions" + OF_TOPIC + "&to=3", ApiKeys.CREATE_PARTITIONS)
+            .offeredBy(RIGHTS, "alter"),
+        sample(
+                "POST topic/truncate" + OF_PARTITION + "&to=latest&confirm=" + TOPIC,
+                ApiKeys.DELETE_RECORDS)
+            .offeredBy(RIGHTS, "delete"),
+        sample(
+                "POST topic/reassign" + OF_PARTITION + "&to=1,2",
+                ApiKeys.ALTER_PARTITION_REASSIGNMENTS)
+            .offeredBy(RIGHTS, "reassign"),
+        sample("POST deleted/restore?id=" + ID + "&as=new")
+            .and(onTopic(READ, DELETED), onTopic(DELETE, DELETED), onTopic(CREATE, "new")),
+        sample("POST deleted/purge?id=" + ID + "&confirm=" + DELETED)
+            .and(onTopic(DELETE, DELETED))
+            .offeredBy("GET deleted", "purge"),
+        sample("POST messages" + OF_PARTITION + "&value=1", ApiKeys.PRODUCE)
+            .offeredBy(RIGHTS, "write"),
+        sample(
+            "POST record/resend"
+                + OF_PARTITION
+                + "&source="
+                + TOPIC
+                + "&sourcePartition=0&sourceOffset=0",
+            ApiKeys.PRODUCE,
+            ApiKeys.FETCH),
+        sample("POST group/reset" + RESET, ApiKeys.OFFSET_COMMIT),
+        sample(
+            "POST group/undo" + OF_GROUP + "&offsets." + TOPIC + "=0::5",
+            ApiKeys.OFFSET_COMMIT,
+            ApiKeys.OFFSET_DELETE),
+        sample("POST group/delete" + OF_GROUP + "&confirm=" + GROUP, ApiKeys.DELETE_GROUPS)
+            .offeredBy(GROUP_PAGE, "delete"),
+        sample("POST group/redrive" + OF_PARTITION + "&offset=0&group=" + QUEUE)
+            .and(onTopic(READ, TOPIC), new ResourcePermission(READ, ResourceType.GROUP, QUEUE)),
+        sample(
+            "POST security/users/create?user=new&password=p", ApiKeys.ALTER_USER_SCRAM_CREDENTIALS),
+        sample(
+            "POST security/users/password?user=app&password=p",
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS),
+        sample(
+            "POST security/users/delete?user=app&confirm=app",
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS),
+        sample("POST security/acls/add?principal=User:app&write=orders", ApiKeys.CREATE_ACLS)
+            .offeredBy("GET security", "alter"),
+        sample("POST security/acls/remove" + ACL, ApiKeys.DELETE_ACLS),
+        sample(
+                "POST security/quotas/set?user=app&producer_byte_rate=5",
+                ApiKeys.ALTER_CLIENT_QUOTAS)
+            .offeredBy("GET security", "alterQuotas"),
+        sample("POST security/quotas/remove?user=app", ApiKeys.ALTER_CLIENT_QUOTAS));
+  }
+
+  /** A cluster in which every sample is valid, and whose user {@code ann} has these permissions. */
+  private static final class Scene {
+    final ConsoleFixture console = new ConsoleFixture(false);
+    final TopicId deleted;
+
+    Scene(Set<ResourcePermission> permissions) {
+      FakeCluster cluster = console.cluster;
+      for (String request :
+          List.of(
+              "topics?partitions=1&topic=" + DELETED,
+              "topic/delete?topic=" + DELETED + "&confirm=" + DELETED,
+              "security/users/create?user=app&password=p&read=orders",
+              "security/quotas/set?user=app&consumer_byte_rate=1024")) {
+        assertThat(console.send("root", "POST " + request)).startsWith("200");
+      }
+      deleted = cluster.image().deletedTopics().getFirst().id();
+      var partition =
+          new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(5);
+      var commit = new OffsetCommitRequestData().setGroupId(GROUP);
+      commit
+          .topics()
+          .add(
+              new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                  .setName(TOPIC)
+                  .setPartitions(List.of(partition)));
+      console.broker.call(ApiKeys.OFFSET_COMMIT, 9, commit);
+      var join = new ShareGroupHeartbeatRequestData().setGroupId(QUEUE).setMemberId("member");
+      console.broker.call(
+          ApiKeys.SHARE_GROUP_HEARTBEAT, 1, join.setSubscribedTopicNames(List.of(TOPIC)));
+      cluster
+          .handlersOf(cluster.self())
+          .register(
+              ShareRequest.Redrive.class,
+              (_, respond) ->
+                  respond.accept(
+                      Optional.of(
+                          new ShareRequest.Redrive.Response(
+                              WireError.NONE.code(), Optional.empty(), 1))));
+      var record =
+          new LocalRecordReader.Entry(
+              0, 5, Optional.empty(), Optional.empty(), List.of(), LocalRecordReader.Visible.YES);
+      console.node.stored.put(
+          new PartitionId(console.broker.topic, 0), new TreeMap<>(Map.of(0L, record)));
+      VISIBLE.forEach(it -> console.allow("ann", it));
+      permissions.forEach(it -> console.allow("ann", it));
+      console.broker.audited.clear();
+    }
+
+    String send(String request) {
+      return console.send("ann", request.replace(ID, deleted.toString()));
+    }
+
+    /** Returns the state of the metadata, the logs, the groups and the audit log. */
+    List<Object> state() {
+      var groups =
+          console.broker.call(
+              ApiKeys.OFFSET_FETCH,
+              7,
+              new OffsetFetchRequestData().setGroupId(GROUP).setTopics(null));
+      return List.of(
+          console.cluster.image().endOffset(),
+          Map.copyOf(console.broker.partitions.ends),
+          groups,
+          List.copyOf(console.broker.audited));
+    }
+
+    void assertOffered(Sample sample, boolean isOffered) {
+      if (!sample.offer().isEmpty()) {
+        assertThat(send(sample.offer().getFirst()))
+            .contains("\"%s\":%s".formatted(sample.offer().getLast(), isOffered));
+      }
+    }
+  }
+
+  /** This test fails when a route is added. Add a sample for it. */
+  @Test
+  void everyRouteHasSample() {
+    assertThat(samples().stream().map(Sample::route))
+        .containsExactlyInAnyOrderElementsOf(new ConsoleFixture(false).api("ann", true).routes());
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void listedPermissionsAreSufficientAndOnlyPostChangesAnything(Sample sample) {
+    var scene = new Scene(sample.needs());
+    List<Object> before = scene.state();
+    scene.assertOffered(sample, true);
+
+    // The fixture has no mirror.
+    assertThat(scene.send(sample.request()))
+        .startsWith(sample.route().equals("GET mirror") ? "404" : "200");
+
+    assertThat(scene.state().equals(before)).isEqualTo(sample.request().startsWith("GET"));
+    assertThat(scene.console.broker.audited)
+        .allMatch(it -> it.startsWith("User:ann, console at 10.0.0.9 "));
+    assertThat(scene.console.broker.handlers.accessLog().denials()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void eachListedPermissionIsRequired(Sample sample) {
+    for (ResourcePermission missing : sample.needs()) {
+      Set<ResourcePermission> others = new HashSet<>(sample.needs());
+      others.remove(missing);
+      var scene = new Scene(others);
+      List<Object> before = scene.state();
+      scene.assertOffered(sample, false);
+
+      assertThat(scene.send(sample.request()))
+          .startsWith("403")
+          .contains(
+              "ann does not have the " + missing.operation() + " permission",
+              "./dure acl add ann ");
+
+      assertThat(scene.state()).isEqualTo(before);
+      assertThat(scene.console.broker.handlers.accessLog().denials())
+          .singleElement()
+          .asString()
+          .contains("User:ann", "10.0.0.9", missing.name());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("samples")
+  void getAndHeadChangeNothingWithTheParametersOfAnyRoute(Sample sample) {
+    var scene = new Scene(sample.needs());
+    List<Object> before = scene.state();
+
+    for (String method : List.of("GET", "HEAD")) {
+      scene.send(sample.request().replaceFirst("\\w+", method));
+    }
+
+    assertThat(scene.state()).isEqualTo(before);
+  }
+
+  @Test
+  void resetAndItsUndoAreBothAudited() {
+    var scene = new Scene(sample("", ApiKeys.OFFSET_COMMIT).needs());
+
+    scene.send("POST group/reset" + RESET);
+    scene.send("POST group/undo" + OF_GROUP + "&offsets." + TOPIC + "=0:5:0");
+
+    assertThat(scene.console.broker.audited).hasSize(2);
+  }
+
+  @Test
+  void deletedTopicIsHiddenFromUserWhoMayNotDescribeIt() {
+    var scene = new Scene(Set.of());
+
+    assertThat(scene.console.send("bob", "GET deleted")).contains("\"total\":0");
+    assertThat(scene.console.send("bob", "POST deleted/restore?as=a&id=" + scene.deleted))
+        .startsWith("409")
+        .doesNotContain(DELETED);
+  }
+}
