@@ -94,9 +94,17 @@ class RegistrySettingsTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void tlsSettingsAreApplied(Reader reader) throws Exception {
+  @Test
+  void consumeAppliesTlsSettings() throws Exception {
+    assertAppliesTlsSettings(Reader.CONSUME);
+  }
+
+  @Test
+  void consoleAppliesTlsSettings() throws Exception {
+    assertAppliesTlsSettings(Reader.CONSOLE);
+  }
+
+  private void assertAppliesTlsSettings(Reader reader) throws Exception {
     KeyStore.PrivateKeyEntry ca = TestCertificates.newCa("CN=ca");
     KeyStore.PrivateKeyEntry own =
         TestCertificates.issue(ca, "CN=own", Duration.ofDays(1), List.of("other.example"));

@@ -97,20 +97,24 @@ class OperatorSettingsTest {
     config("zookeeper.connect=zk:2181", evidence);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=2",
-        "zookeeper.connect=zk:2181 broker.id=3 offsets.topic.replication.factor=1",
-        "KAFKA_CFG_ZOOKEEPER_CONNECT=zk1:12181,zk2:22181,zk3:32181/kafka KAFKA_BROKER_ID=1",
-        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
-        "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_CONFLUENT_SUPPORT_METRICS_ENABLE=false"
-      })
-  void newBrokerThatAppearsToHaveZooKeeperPeersIsRejected(String lines) throws Exception {
-    assertThatThrownBy(() -> config(lines.split(" "))).hasMessageContaining("DURE_CLUSTER");
-    config((lines + " join=127.0.0.1:1").split(" "));
+  @Test
+  void newBrokerThatAppearsToHaveZooKeeperPeersIsRejected() throws Exception {
+    List<String> cases =
+        List.of(
+            "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=2",
+            "zookeeper.connect=zk:2181 broker.id=3 offsets.topic.replication.factor=1",
+            "KAFKA_CFG_ZOOKEEPER_CONNECT=zk1:12181,zk2:22181,zk3:32181/kafka KAFKA_BROKER_ID=1",
+            "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
+            "KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_CONFLUENT_SUPPORT_METRICS_ENABLE=false");
+    for (String lines : cases) {
+      assertThatThrownBy(() -> config(lines.split(" ")), lines)
+          .hasMessageContaining("DURE_CLUSTER");
+      config((lines + " join=127.0.0.1:1").split(" "));
+    }
     existingData(1, "1"); // an earlier release has started it
-    config(lines.split(" "));
+    for (String lines : cases) {
+      config(lines.split(" "));
+    }
   }
 
   @ParameterizedTest
