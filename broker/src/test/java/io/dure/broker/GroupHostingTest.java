@@ -20,6 +20,7 @@ import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.group.Protocol;
 import io.dure.log.format.BatchFormat;
+import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.PeerComparedClock;
@@ -49,8 +50,9 @@ class GroupHostingTest {
   private final TopicId read = cluster.topic("t", 1);
   private final PartitionId partition = new PartitionId(offsets, 0);
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
+  private final MemoryBudgets memory = MemoryBudgets.ofHeap(1L << 30);
   private final GroupShards groups =
-      new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
+      new GroupShards(cluster, GroupSettings.DEFAULTS, memory, clock());
 
   private long wallAheadMs;
 
@@ -110,6 +112,43 @@ class GroupHostingTest {
       groups.tick(partition, loop.nowMs());
       loop.turn();
     }
+  }
+
+  @Test
+  void storedStateBeyondTheBudgetIsLoadedWhileTheHeapHasRoom() {
+    groups.opened(partition, 5, log);
+    commit(7);
+    groups.resigned(partition, 5);
+    memory.of(Budget.GROUPS).setLimitBytes(100);
+
+    groups.opened(partition, 6, log);
+    advance(100);
+
+    assertThat(fetched()).contains(7L);
+    assertThat(memory.of(Budget.GROUPS).isExceeded()).isTrue();
+  }
+
+  @Test
+  void storedStateBeyondTheHeapIsUnavailableUntilAllOfItFits() {
+    groups.opened(partition, 5, log);
+    commit(7);
+    commit(8);
+    groups.resigned(partition, 5);
+    memory.of(Budget.GROUPS).setLimitBytes(100);
+    long others = memory.state().limitBytes();
+    memory.of(Budget.METADATA).add(others);
+
+    groups.opened(partition, 6, log);
+    advance(2_000);
+
+    assertUnavailable(commit(9), WireError.COORDINATOR_NOT_AVAILABLE);
+    assertThat(memory.of(Budget.GROUPS).usedBytes()).isZero();
+    assertThat(memory.of(Budget.GROUPS).rejections()).isOne();
+
+    memory.of(Budget.METADATA).release(others);
+    advance(100);
+
+    assertThat(fetched()).contains(8L);
   }
 
   @Test

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   Loading ── log replayed ─▶ Serving ── append failed ─▶ Loading (after a backoff)
+ *   Loading ── out of memory ─▶ Loading (from the start, once more memory is free)
  *   any ── resigned ─▶ Closed
  * </pre>
  *
@@ -60,6 +61,9 @@ public final class CoordinatorHost<C, A> {
 
   private static final int REPLAY_BYTES = 1 << 20;
   private static final long PAUSE_AFTER_FAILURE_MS = 300;
+
+  /** An upper bound of the heap that a replayed record adds, for each of its bytes. */
+  private static final int HEAP_PER_STORED_BYTE = 16;
 
   /** Creates an empty core for each replay. */
   public interface CoreFactory<C, A> {
@@ -121,6 +125,10 @@ public final class CoordinatorHost<C, A> {
   private long replayedTo;
   private boolean replayPosted;
   private long replayFromMs;
+
+  /** The memory that the last replay would have needed to continue, or 0. */
+  private long neededBytes;
+
   private long appendedBatches;
   private long committedBatches;
 
@@ -199,7 +207,12 @@ public final class CoordinatorHost<C, A> {
             ? log.readCommitted(replayedTo, REPLAY_BYTES).filter(ByteBuffer::hasRemaining)
             : Optional.empty();
     if (piece.isPresent()) {
+      neededBytes = 0;
       RecordWalk.replay(piece.get(), replayedTo, new Replay());
+      if (neededBytes > 0) {
+        onOutOfMemory();
+        return;
+      }
       replayedTo = LogRecord.endOf(piece.get());
       int loading = incarnation;
       replayPosted = true;
@@ -218,10 +231,27 @@ public final class CoordinatorHost<C, A> {
     // Otherwise the remaining records are not committed yet, and the next tick retries.
   }
 
+  /** A coordinator never serves a part of its state. The state remains in the log. */
+  private void onOutOfMemory() {
+    LOG.error(
+        "the coordinator for {} is unavailable because its stored state needs more than {} KiB,"
+            + " which do not fit into the heap; increase the heap size (docs/sizing.md)",
+        partition,
+        neededBytes >> 10);
+    memory.countRejection("a coordinator");
+    loadingError = WireError.COORDINATOR_NOT_AVAILABLE;
+    load(PAUSE_AFTER_FAILURE_MS);
+  }
+
   /** Replays records, skipping any that were not written by a coordinator. */
   private final class Replay implements RecordWalk.Reader {
     @Override
     public boolean record(LogRecord record) {
+      long bytes = (long) HEAP_PER_STORED_BYTE * record.contentBytes();
+      if (!memory.canLoad(bytes)) {
+        neededBytes = memory.usedBytes() + bytes;
+        return false;
+      }
       try {
         if (record.offset() >= replayedTo) {
           core.replay(record);
@@ -396,7 +426,7 @@ public final class CoordinatorHost<C, A> {
     switch (phase) {
       case CLOSED -> {}
       case LOADING -> {
-        if (!replayPosted && clock.nowMs() >= replayFromMs) {
+        if (!replayPosted && clock.nowMs() >= replayFromMs && memory.canLoad(neededBytes)) {
           replayNextChunk();
         }
       }
