@@ -51,7 +51,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns a part of this budget. The limits of all parts must add up to at most this one.
+   * Returns a part of this budget. Growth is checked against the part and the total, so the caller
+   * divides this budget among its parts.
    *
    * @param owner the name of the part in log messages
    */

@@ -6,6 +6,7 @@ import io.dure.memory.MemoryBudget.Growth;
 public final class Reservation {
   private final MemoryBudget budget;
   private long bytes;
+  private boolean isClosed;
 
   public Reservation(MemoryBudget budget) {
     this.budget = budget;
@@ -15,9 +16,13 @@ public final class Reservation {
     return bytes;
   }
 
-  /** Changes the size if the budget has room for it. Shrinking always succeeds. */
+  public MemoryBudget budget() {
+    return budget;
+  }
+
+  /** Changes the size if the budget has room for it. Shrinking succeeds until it is closed. */
   public boolean tryResize(Growth growth, long newBytes) {
-    boolean fits = budget.tryReserve(growth, newBytes - bytes);
+    boolean fits = !isClosed && budget.tryReserve(growth, newBytes - bytes);
     bytes = fits ? newBytes : bytes;
     return fits;
   }
@@ -26,5 +31,11 @@ public final class Reservation {
   public void resize(long newBytes) {
     budget.add(newBytes - bytes);
     bytes = newBytes;
+  }
+
+  /** Releases the memory permanently, so that a late callback of the owner cannot reserve more. */
+  public void close() {
+    resize(0);
+    isClosed = true;
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.base.NodeId;
+import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ public record QueueReport(
    * @param status empty if the partition has no start offset yet. If the leader has not loaded the
    *     share-partition, it contains the stored summary and no holders
    * @param isLoaded whether the leader has loaded the share-partition
+   * @param loadProblem why the leader cannot load it, with the remedy
    */
   public record Partition(
       String topic,
@@ -27,7 +29,12 @@ public record QueueReport(
       Optional<NodeId> leader,
       Optional<Long> logEnd,
       Optional<ShareStatus> status,
-      boolean isLoaded) {
+      boolean isLoaded,
+      @Tag(0) Optional<String> loadProblem) {
+    /** Returns why records cannot be delivered or dead letters cannot be written. */
+    public Optional<String> problem() {
+      return loadProblem.or(() -> status.flatMap(ShareStatus::problem));
+    }
 
     /** Returns the number of offsets that are not completed, or empty if that is unknown. */
     public Optional<Long> lag() {

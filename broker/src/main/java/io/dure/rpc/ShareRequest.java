@@ -2,6 +2,7 @@ package io.dure.rpc;
 
 import io.dure.base.PartitionId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +96,13 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
     /**
      * @param logEnd the high watermark
      * @param status empty if the share-partition is not loaded
+     * @param loadProblem why it cannot be loaded, with the remedy
      */
-    public record Partition(long logStart, long logEnd, Optional<ShareStatus> status) {}
+    public record Partition(
+        long logStart,
+        long logEnd,
+        Optional<ShareStatus> status,
+        @Tag(0) Optional<String> loadProblem) {}
   }
 
   /** Requests that the leader load a share-partition and write its outstanding dead letters. */

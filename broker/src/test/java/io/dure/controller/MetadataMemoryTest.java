@@ -89,6 +89,7 @@ class MetadataMemoryTest {
   void everyKindOfGrowthIsRejectedWhenFull() {
     fill();
     cluster.takeOver(2);
+    long rejections = cluster.budget.of(Budget.METADATA).rejections();
 
     assertThat(MetadataSize.of(cluster.image)).isBetween(LIMIT * 7L / 8, (long) LIMIT);
     assertThat(cluster.create("new", 1, 1).result().error()).isEqualTo(WireError.POLICY_VIOLATION);
@@ -101,7 +102,7 @@ class MetadataMemoryTest {
     var entity = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("b".repeat(100))));
     var quota = new Command.QuotaChange(entity, Map.of("producer_byte_rate", Optional.of(1e6)));
     assertRejected(new Command.AlterQuotas(List.of(quota), false));
-    assertThat(cluster.budget.of(Budget.METADATA).rejections()).isEqualTo(6);
+    assertThat(cluster.budget.of(Budget.METADATA).rejections()).isEqualTo(rejections + 6);
   }
 
   @Test

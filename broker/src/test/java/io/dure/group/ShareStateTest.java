@@ -216,13 +216,23 @@ class ShareStateTest {
   }
 
   @Test
-  void onlyALargeStateIsToldToStopGrowing() {
+  void smallStateIsToldToStopGrowingAtTheLimit() {
     open(1);
     shard.memory.setLimitBytes(shard.memory.usedBytes());
 
+    assertThat(write(1, 1, page(0, 10, 100))).isEqualTo(new Written((short) 0, true));
+    assertThat(shard.memory.isExceeded()).isFalse();
+  }
+
+  @Test
+  void onlyALargeStateIsDeniedTheReserves() {
+    open(1);
+    shard.memory.setLimitBytes(1_000_000);
+    shard.memory.add(900_000);
+
     assertThat(write(1, 1, page(0, 10, 4_000))).isEqualTo(CONFIRMED);
     assertThat(write(1, 2, page(0, 10, 9_000))).isEqualTo(new Written((short) 0, true));
-    shard.memory.setLimitBytes(1 << 20);
+    shard.memory.release(900_000);
     assertThat(verify(1)).isEqualTo(CONFIRMED);
   }
 

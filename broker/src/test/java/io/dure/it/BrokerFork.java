@@ -71,6 +71,10 @@ public final class BrokerFork {
     return "http://" + process.awaitReady(READY_WITHIN).replaceFirst(".*console=", "");
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   public void freeze() {
     process.freeze();
   }

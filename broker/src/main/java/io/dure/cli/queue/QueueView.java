@@ -100,7 +100,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
   private static Optional<String> problem(QueueReport.Partition partition) {
     return partition.logEnd().isEmpty()
         ? Optional.of("the leader did not respond; run " + DURE + " doctor")
-        : partition.status().flatMap(ShareStatus::problem);
+        : partition.problem();
   }
 
   /** Returns the JSON fields that {@code list} and {@code describe} have in common. */

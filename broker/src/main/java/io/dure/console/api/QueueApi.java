@@ -59,8 +59,7 @@ final class QueueApi {
     Map<String, List<Partition>> problems() {
       Map<String, List<Partition>> problems = new LinkedHashMap<>();
       for (Partition each : partitions) {
-        each.status()
-            .flatMap(ShareStatus::problem)
+        each.problem()
             .ifPresent(text -> problems.computeIfAbsent(text, _ -> new ArrayList<>()).add(each));
       }
       return problems;

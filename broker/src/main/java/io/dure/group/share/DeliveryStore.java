@@ -27,7 +27,7 @@ import java.util.Optional;
  * </ol>
  */
 final class DeliveryStore {
-  /** A share-partition may always grow to this size, so that it can make progress. */
+  /** A share-partition below this size may use the reserves of the budget. */
   private static final int MIN_STATE_BYTES = 8 << 10;
 
   /** Records up to this total size are appended in one batch, and so are stored atomically. */
@@ -174,8 +174,8 @@ final class DeliveryStore {
   }
 
   private Written confirmed(StoredPartition partition) {
-    boolean isFull =
-        partition.pagesBytes() > MIN_STATE_BYTES && !table.memory().fits(Growth.NEW, 1);
+    Growth growth = partition.pagesBytes() > MIN_STATE_BYTES ? Growth.NEW : Growth.OPERATION;
+    boolean isFull = !table.memory().fits(growth, MIN_STATE_BYTES);
     return new Written(WireError.NONE.code(), isFull);
   }
 

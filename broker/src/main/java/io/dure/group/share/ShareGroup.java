@@ -142,6 +142,6 @@ final class ShareGroup {
   }
 
   private long sizeOf(StoredPartition partition) {
-    return partition.isUnused() ? 0 : ShareSize.ofPartition(id) + partition.pagesBytes();
+    return partition.isUnused() ? 0 : ShareSize.ofPartition(id, partition.pagesBytes());
   }
 }

@@ -17,6 +17,9 @@ final class ShareSize {
   private static final int PARTITION_BYTES = 360;
   private static final int PAGE_BYTES = 160;
 
+  /** The page of a share-partition with a few pending records, which is admitted along with it. */
+  private static final int FIRST_PAGE_BYTES = PAGE_BYTES + 100;
+
   private ShareSize() {}
 
   /** Returns the charge for a long group ID, which the key of every record repeats. */
@@ -38,9 +41,14 @@ final class ShareSize {
     return bytes;
   }
 
-  /** Returns the size of a share-partition without pages. */
+  /** Returns the minimum size of a share-partition. */
   static long ofPartition(String groupId) {
-    return PARTITION_BYTES + ofKey(groupId);
+    return ofPartition(groupId, 0);
+  }
+
+  static long ofPartition(String groupId, long pagesBytes) {
+    long keyBytes = ofKey(groupId);
+    return PARTITION_BYTES + keyBytes + Math.max(keyBytes + FIRST_PAGE_BYTES, pagesBytes);
   }
 
   static long ofPage(SharePage page) {

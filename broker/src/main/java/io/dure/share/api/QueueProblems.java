@@ -50,14 +50,12 @@ public record QueueProblems(LocalSummaries summaries, QueueReports reports, Loop
 
   private static List<QueueProblem> of(QueueReport report) {
     return report.partitions().stream()
-        .flatMap(each ->
-            each.status().stream()
-                .map(status ->
-                    new QueueProblem(
-                        report.groupId(),
-                        each.topic() + "-" + each.index(),
-                        status.problem(),
-                        status.summary().deleted())))
+        .map(each ->
+            new QueueProblem(
+                report.groupId(),
+                each.topic() + "-" + each.index(),
+                each.problem(),
+                each.status().map(it -> it.summary().deleted()).orElse(0L)))
         .filter(it -> it.problem().isPresent() || it.deleted() > 0)
         .sorted(Comparator.comparing(it -> it.problem().isEmpty()))
         .limit(MAX_PARTITIONS)

@@ -191,7 +191,8 @@ public final class QueueReports {
               stored.leader(),
               live.map(DescribePartitions.Partition::logEnd),
               status,
-              live.flatMap(DescribePartitions.Partition::status).isPresent()));
+              live.flatMap(DescribePartitions.Partition::status).isPresent(),
+              live.flatMap(DescribePartitions.Partition::loadProblem)));
     }
 
     /** Accounts for the records that were deleted while the share-partition was not loaded. */

@@ -9,6 +9,9 @@ import java.util.Arrays;
 final class LastOffsets {
   static final long NONE = -1;
 
+  /** The most that a growing table needs for each key. */
+  static final int KEY_BYTES = 30;
+
   private static final int MIN_CAPACITY = 16;
 
   private final long seed;
@@ -58,6 +61,11 @@ final class LastOffsets {
     keys = new long[0];
     offsets = new long[0];
     size = 0;
+  }
+
+  /** Returns the size to which the table can grow with this many keys. */
+  static long maxBytes(int keys) {
+    return 16L * MIN_CAPACITY + (long) KEY_BYTES * keys;
   }
 
   long sizeBytes() {

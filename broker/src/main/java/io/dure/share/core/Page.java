@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Page {
   static final int MAX_RECORDS = 512;
 
-  private static final int FIXED_BYTES = 300;
+  static final int FIXED_BYTES = 300;
   private static final int RECORD_BYTES = 20;
   private static final int KEY_BYTES = 16;
   private static final int LOCK_BYTES = 4;
@@ -169,10 +169,17 @@ final class Page {
     }
   }
 
-  long sizeBytes() {
-    return FIXED_BYTES
-        + (long) RECORD_BYTES * offsets.length
-        + (long) KEY_BYTES * keys.length
-        + (long) LOCK_BYTES * locks.length;
+  /** Releases the unused capacity. */
+  void trim() {
+    resize(size);
+  }
+
+  /** Returns the size of one record, including the lock and the key that it may get later. */
+  static int recordBytes(boolean hasKeys) {
+    return RECORD_BYTES + LOCK_BYTES + (hasKeys ? KEY_BYTES : 0);
+  }
+
+  long sizeBytes(boolean keyOrder) {
+    return FIXED_BYTES + (long) recordBytes(keyOrder || keys.length > 0) * offsets.length;
   }
 }

@@ -179,10 +179,26 @@ final class PendingRecords {
     pages = merged;
   }
 
-  long sizeBytes() {
+  void trim() {
+    pages.forEach(Page::trim);
+  }
+
+  /** Returns an upper bound of the memory for {@code count} more records at the end. */
+  long growthBytes(int count, boolean keyOrder) {
+    Page last = pages.getLast();
+    int size = last.size + count;
+    if (size <= last.offsets.length) {
+      return 0;
+    }
+    long capacity = Math.clamp(4L * size, 8, size + Page.MAX_RECORDS);
+    return (capacity - last.offsets.length) * Page.recordBytes(keyOrder || last.keys.length > 0)
+        + (long) (size / Page.MAX_RECORDS) * Page.FIXED_BYTES;
+  }
+
+  long sizeBytes(boolean keyOrder) {
     long bytes = 0;
     for (Page page : pages) {
-      bytes += page.sizeBytes();
+      bytes += page.sizeBytes(keyOrder);
     }
     return bytes;
   }

@@ -38,6 +38,7 @@ public final class SharePartition {
     this.window = new Window(summary, records, seed);
     this.locks = new Locks(records);
     this.failed = summary.failed();
+    records.trim();
   }
 
   public Window window() {
@@ -231,6 +232,7 @@ public final class SharePartition {
       reopened += window.reopen(offset) ? 1 : 0;
     }
     if (reopened > 0) {
+      records.trim();
       window.restartScan();
     }
     return reopened;
@@ -269,8 +271,31 @@ public final class SharePartition {
     return records.counts.pending;
   }
 
-  /** Returns the estimated heap size. */
+  /**
+   * Returns the estimated heap size, including all that the pending records may need later. It
+   * grows only when records become pending, or when the settings change.
+   */
   public long sizeBytes() {
-    return window.sizeBytes();
+    return window.sizeBytes(settings.keyOrder()) + lockBytes(pendingRecords(), settings);
+  }
+
+  /** Returns an upper bound of the growth if the scan adds {@code count} records. */
+  public long growthBytes(int count) {
+    return records.growthBytes(count, settings.keyOrder())
+        + lockBytes(count, settings)
+        + (settings.keyOrder() ? (long) LastOffsets.KEY_BYTES * count : 0);
+  }
+
+  /** Returns the size of {@code count} records that are loaded or redriven. */
+  public static long sizeBytes(int count, ShareSettings settings) {
+    return (1L + count / Page.MAX_RECORDS) * Page.FIXED_BYTES
+        + (long) count * Page.recordBytes(settings.keyOrder())
+        + (settings.keyOrder() ? LastOffsets.maxBytes(count) : 0)
+        + lockBytes(count, settings);
+  }
+
+  /** Returns the size of the offsets in the locks that this many records can have. */
+  private static long lockBytes(int count, ShareSettings settings) {
+    return (long) Long.BYTES * Math.min(count, settings.maxLocks());
   }
 }

@@ -50,8 +50,10 @@ public final class Window {
     return deleted;
   }
 
-  long sizeBytes() {
-    return records.sizeBytes() + lastOffsets.sizeBytes();
+  long sizeBytes(boolean keyOrder) {
+    return records.sizeBytes(keyOrder)
+        + Math.max(
+            lastOffsets.sizeBytes(), keyOrder ? LastOffsets.maxBytes(records.counts.pending) : 0);
   }
 
   /** Advances the wall clock, and makes the records available that are due. */

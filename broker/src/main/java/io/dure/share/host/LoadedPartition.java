@@ -4,6 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Moment;
 import io.dure.log.segment.LogSlice;
+import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.Redrive;
@@ -36,6 +37,11 @@ final class LoadedPartition {
   static final ShareError TIMED_OUT =
       new ShareError(WireError.REQUEST_TIMED_OUT, "Timed out waiting for the group's coordinator.");
 
+  static final ShareError NO_MEMORY =
+      new ShareError(
+          WireError.POLICY_VIOLATION,
+          "The partition's leader has no memory for more pending records. Retry when earlier records are completed, or increase the heap size of all brokers.");
+
   private final ShareServices services;
   private final ShareKey key;
   private final SharePartition core;
@@ -44,6 +50,7 @@ final class LoadedPartition {
   private final WindowFeed feed;
   private final DeadLetterWriter deadLetters;
   private ClusterImage configuredFrom = ClusterImage.EMPTY;
+  private long lastDeliveryMs;
   private boolean isClosed;
 
   LoadedPartition(
@@ -52,13 +59,15 @@ final class LoadedPartition {
       SharePartition core,
       long owner,
       Fetchers fetchers,
+      Reservation memory,
       Runnable onFenced) {
     this.services = services;
     this.key = key;
     this.core = core;
     this.fetchers = fetchers;
+    this.lastDeliveryMs = services.clock().nowMs();
     this.writer = new StateWriter(services, key, owner, core, onFenced);
-    this.feed = new WindowFeed(services, key, core, writer, this::proceed);
+    this.feed = new WindowFeed(services, key, core, writer, memory, this::proceed);
     this.deadLetters = new DeadLetterWriter(services, key, core, writer, this::proceed);
     writer.write();
   }
@@ -140,6 +149,7 @@ final class LoadedPartition {
   }
 
   private PendingGrant grant(Lock lock) {
+    lastDeliveryMs = services.clock().nowMs();
     var grant =
         new PendingGrant(
             services.loop(),
@@ -183,8 +193,9 @@ final class LoadedPartition {
   void redrive(List<Long> offsets, Consumer<Redrive.Response> done) {
     Optional<ShareError> rejection =
         refresh(services.now()).map(log -> outOfRange(offsets, log)).orElse(Optional.of(NOT_OWNER));
-    if (rejection.isPresent()) {
-      done.accept(rejected(rejection.get()));
+    long bytes = SharePartition.sizeBytes(offsets.size(), core.settings());
+    if (rejection.isPresent() || !feed.reserve(bytes)) {
+      done.accept(rejected(rejection.orElse(NO_MEMORY)));
       return;
     }
     int redriven = core.redrive(offsets);
@@ -220,10 +231,17 @@ final class LoadedPartition {
     return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)));
   }
 
-  void onTick(long nowMs) {
+  /** Returns false if the share-partition has outgrown its memory, as after enabling key order. */
+  boolean onTick(long nowMs) {
     proceed();
     services.partitions().leaderLog(key.partition()).ifPresent(log -> feed.onTick(log, nowMs));
     writer.onTick(nowMs);
+    return isClosed || feed.reserve(0);
+  }
+
+  /** Returns the time of the last delivery or scan step. */
+  long lastActiveMs() {
+    return Math.max(lastDeliveryMs, feed.lastScanMs());
   }
 
   /** Returns whether the share-partition can be unloaded without losing or delaying anything. */

@@ -22,7 +22,7 @@ final class LogScanner implements RecordWalk.Reader {
   private static final int STEP_BYTES = 2 << 20;
 
   /** A step ends within a batch after this many records, since a header can claim any number. */
-  private static final int MAX_RECORDS = 32_768;
+  static final int MAX_RECORDS = 32_768;
 
   private final Window window;
   private final Isolation isolation;
@@ -31,7 +31,14 @@ final class LogScanner implements RecordWalk.Reader {
   private int records;
   private long decodedBytes;
 
-  LogScanner(SharePartition core, boolean readsTimes) {
+  /** The number of further records that may become pending. */
+  private int room;
+
+  /** Whether the step has ended within a batch, whose rest must not be skipped. */
+  private boolean isCut;
+
+  LogScanner(SharePartition core, boolean readsTimes, int room) {
+    this.room = room;
     this.window = core.window();
     this.isolation = isolationOf(core);
     this.readsKeys = core.settings().keyOrder();
@@ -45,7 +52,10 @@ final class LogScanner implements RecordWalk.Reader {
   /** Scans batches while {@code isNeeded}, up to the limits of a step or the end of the log. */
   void run(LeaderLog log, BooleanSupplier isNeeded) {
     var batches = new BatchIterator(log, isolation);
-    while (records < STEP_RECORDS && decodedBytes < STEP_BYTES && isNeeded.getAsBoolean()) {
+    while (!isCut
+        && records < STEP_RECORDS
+        && decodedBytes < STEP_BYTES
+        && isNeeded.getAsBoolean()) {
       long from = window.scanOffset();
       Optional<Batch> batch =
           from < log.visibleEnd(isolation) ? batches.seek(from) : Optional.empty();
@@ -66,29 +76,41 @@ final class LogScanner implements RecordWalk.Reader {
       return;
     }
     if (batch.isMarker()) {
-      window.onMarker(first);
+      if (admits(first)) {
+        window.onMarker(first);
+      }
     } else if (readsKeys || readsTimes || batch.records() != end - first) {
       decodedBytes += batch.slice().sizeBytes();
       RecordWalk.walkBounded(batch.read(), from, this);
     } else {
       addAll(first, end);
     }
-    if (records < MAX_RECORDS) {
+    if (!isCut) {
       window.onNoRecords(end, true);
     }
+  }
+
+  /** Counts a record, or ends the step before it. */
+  private boolean admits(long offset) {
+    boolean isNew = offset >= window.end();
+    isCut |= records >= MAX_RECORDS || (isNew && room == 0);
+    if (!isCut) {
+      records++;
+      room -= isNew ? 1 : 0;
+    }
+    return !isCut;
   }
 
   @Override
   public boolean record(LogRecord record) {
     decodedBytes += record.contentBytes();
-    if (record.offset() >= window.scanOffset()) {
-      records++;
+    if (record.offset() >= window.scanOffset() && admits(record.offset())) {
       window.onRecord(
           record.offset(),
           readsKeys ? record.key() : Optional.empty(),
           readsTimes ? deliveryTimeMs(record) : 0);
     }
-    return records < MAX_RECORDS;
+    return !isCut;
   }
 
   /** Records that the broker cannot decode are delivered without a key and without a delay. */
@@ -101,9 +123,8 @@ final class LogScanner implements RecordWalk.Reader {
 
   private void addAll(long from, long to) {
     long offset = Math.max(from, window.scanOffset());
-    while (offset < to && records < MAX_RECORDS) {
+    while (offset < to && admits(offset)) {
       window.onRecord(offset, Optional.empty(), 0);
-      records++;
       offset = window.scanOffset();
     }
   }

@@ -1,23 +1,42 @@
 package io.dure.share.host;
 
 import io.dure.base.PartitionId;
+import io.dure.memory.Budget;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareStatus;
 import io.dure.share.core.ShareError;
 import io.dure.wire.WireError;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
-/** The share-partitions of one event loop, which ticks only while it has any. */
+/**
+ * The share-partitions of one event loop, which ticks only while it has any. If they do not all fit
+ * into the memory budget, they are loaded in the order of their requests, in place of idle ones.
+ */
 final class LoopSharePartitions {
   private static final int TICK_MS = 50;
 
+  /** The time without a delivery or scan after which a share-partition yields its memory. */
+  private static final int EVICTABLE_AFTER_MS = 2_000;
+
+  private static final String WAITING =
+      "The leader has no memory to load this partition for the group, so fetches wait. "
+          + Budget.QUEUES.advice();
+
   private final ShareServices services;
   private final Map<ShareKey, SharePartitionHost> hosts = new LinkedHashMap<>();
+  private final SequencedSet<SharePartitionHost> waiting = new LinkedHashSet<>();
+
+  /** Whether a request has found no memory for its host since the last tick. */
+  private boolean lacksHost;
+
   private boolean isTicking;
 
   LoopSharePartitions(ShareServices services) {
@@ -47,12 +66,59 @@ final class LoopSharePartitions {
     return Optional.ofNullable(hosts.get(key));
   }
 
-  SharePartitionHost getOrCreate(ShareKey key) {
+  /** Returns empty if there is no memory for another host. */
+  Optional<SharePartitionHost> getOrCreate(ShareKey key) {
     if (!isTicking) {
       isTicking = true;
       services.loop().schedule(TICK_MS, this::tick);
     }
-    return hosts.computeIfAbsent(key, _ -> new SharePartitionHost(services, key));
+    if (!hosts.containsKey(key)) {
+      if (services.memory().tryAddHost()) {
+        hosts.put(key, new SharePartitionHost(services, key, this::enqueue));
+      } else {
+        lacksHost |= services.memory().allowsAnotherHost();
+        services.memory().budget().countRejection(services.nameOf(key));
+      }
+    }
+    return find(key);
+  }
+
+  private void enqueue(SharePartitionHost host) {
+    if (!(waiting.isEmpty() && host.tryLoad())) {
+      waiting.add(host);
+      services.memory().budget().countRejection(host.name());
+    }
+  }
+
+  /** Loads waiting hosts in order, and returns the memory that unloading others could provide. */
+  private long loadWaiting() {
+    long awaitedBytes = 0;
+    for (SharePartitionHost host : List.copyOf(waiting)) {
+      // An oversized one depends on the other budgets, so it must not block the queue.
+      boolean isOversized = services.memory().isOversized(host.awaitedBytes());
+      if ((awaitedBytes == 0 || isOversized) && host.tryLoad()) {
+        waiting.remove(host);
+      } else if (!isOversized) {
+        awaitedBytes += host.awaitedBytes();
+      }
+    }
+    return awaitedBytes;
+  }
+
+  /** Unloads idle share-partitions, the longest idle first, while any loop waits for memory. */
+  private void evictIdle(long nowMs) {
+    List<SharePartitionHost> idle =
+        hosts.values().stream()
+            .filter(host ->
+                host.loaded()
+                    .filter(it -> nowMs - it.lastActiveMs() >= EVICTABLE_AFTER_MS && it.isAtRest())
+                    .isPresent())
+            .sorted(Comparator.comparingLong(host -> host.loaded().orElseThrow().lastActiveMs()))
+            .toList();
+    for (int i = 0; i < idle.size() && services.memory().isShort(); i++) {
+      idle.get(i).unload();
+      services.memory().budget().countEvictions(1);
+    }
   }
 
   private void tick() {
@@ -60,9 +126,17 @@ final class LoopSharePartitions {
     for (Map.Entry<ShareKey, SharePartitionHost> each : List.copyOf(hosts.entrySet())) {
       if (!each.getValue().onTick(nowMs)) {
         hosts.remove(each.getKey());
+        waiting.remove(each.getValue());
+        services.memory().removeHost();
       }
     }
-    isTicking = !hosts.isEmpty();
+    if (services.memory().isShort()) {
+      evictIdle(nowMs);
+    }
+    long awaitedBytes = loadWaiting() + (lacksHost ? WindowFeed.MIN_BYTES : 0);
+    lacksHost = false;
+    services.memory().setAwaitedBytes(services.loop(), awaitedBytes);
+    isTicking = !hosts.isEmpty() || awaitedBytes > 0;
     if (isTicking) {
       services.loop().schedule(TICK_MS, this::tick);
     }
@@ -70,6 +144,9 @@ final class LoopSharePartitions {
 
   /** Describes a share-partition; empty if this node does not lead the partition. */
   void describe(ShareKey key, Consumer<Optional<DescribePartitions.Partition>> done) {
+    boolean isWaiting =
+        find(key).map(waiting::contains).orElseGet(() -> !services.memory().hasRoomForHost());
+    Optional<String> loadProblem = isWaiting ? Optional.of(WAITING) : Optional.empty();
     Consumer<Optional<ShareStatus>> respond =
         status ->
             done.accept(
@@ -78,7 +155,7 @@ final class LoopSharePartitions {
                     .leaderLog(key.partition())
                     .map(log ->
                         new DescribePartitions.Partition(
-                            log.startOffset(), log.highWatermark(), status)));
+                            log.startOffset(), log.highWatermark(), status, loadProblem)));
     find(key)
         .flatMap(SharePartitionHost::loaded)
         .ifPresentOrElse(

@@ -1,5 +1,6 @@
 package io.dure.share.host;
 
+import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -13,11 +14,12 @@ import java.util.function.Consumer;
 
 /**
  * The life cycle of a share-partition on the leader of its partition. It is loaded while it is in
- * use. Confined to the partition's event loop.
+ * use and its memory is reserved. Confined to the partition's event loop.
  *
  * <pre>
- *   Unloaded ── used ─▶ Loading ─▶ Loaded ── fenced ─▶ Unloaded
- *      ▲──── failed ──────┘
+ *   Unloaded ── used ─▶ Waiting ── reserved ─▶ Loading ─▶ Loaded ── fenced or evicted ─▶ Unloaded
+ *      ▲                   ▲─── too large ───────┤
+ *      └────────────────────── failed ───────────┘
  *   any ── idle, or another leader ─▶ Closed
  * </pre>
  */
@@ -36,9 +38,11 @@ final class SharePartitionHost implements StateLoader.Listener {
      */
     record Unloaded(long retryMs, Optional<ShareError> error) implements State {}
 
-    record Loading() implements State {}
+    record Waiting(long neededBytes) implements State {}
 
-    record Loaded(LoadedPartition partition) implements State {}
+    record Loading(Reservation memory) implements State {}
+
+    record Loaded(LoadedPartition partition, Reservation memory) implements State {}
 
     record Closed() implements State {}
   }
@@ -49,21 +53,26 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private final ShareServices services;
   private final ShareKey key;
+  private final Consumer<SharePartitionHost> enqueue;
   private final Fetchers fetchers = new Fetchers();
 
   /** The requests of other nodes that wait for the load, each within its limit of requests. */
-  private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+  private final ArrayDeque<Task> tasks = new ArrayDeque<>(0);
 
   private State state = UNLOADED;
   private long lastUseMs;
 
-  SharePartitionHost(ShareServices services, ShareKey key) {
+  /**
+   * @param enqueue receives this host when it needs memory, and later calls {@link #tryLoad}
+   */
+  SharePartitionHost(ShareServices services, ShareKey key, Consumer<SharePartitionHost> enqueue) {
+    this.enqueue = enqueue;
     this.services = services;
     this.key = key;
   }
 
   Optional<LoadedPartition> loaded() {
-    return state instanceof State.Loaded(LoadedPartition partition)
+    return state instanceof State.Loaded(LoadedPartition partition, _)
         ? Optional.of(partition)
         : Optional.empty();
   }
@@ -71,7 +80,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   Acquisition acquire(Demand demand, Loop caller) {
     boolean isNew = fetchers.onFetch(demand.memberId(), services.clock().nowMs());
     use();
-    if (state instanceof State.Loaded(LoadedPartition partition)) {
+    if (state instanceof State.Loaded(LoadedPartition partition, _)) {
       if (isNew) {
         // Offsets can be reset only while the group is empty, so that may just have happened.
         partition.verify(_ -> {});
@@ -104,21 +113,65 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private void loadIfDue() {
     if (state instanceof State.Unloaded unloaded
-        && services.clock().nowMs() >= unloaded.retryMs()) {
-      Optional<Leadership> leader = services.cluster().leaderForClients(key.partition());
-      if (leader.isPresent() && services.partitions().leaderLog(key.partition()).isPresent()) {
-        state = new State.Loading();
-        new StateLoader(services, key, this).start(leader.get().epoch());
-      }
+        && services.clock().nowMs() >= unloaded.retryMs()
+        && leadership().isPresent()) {
+      awaitMemory(WindowFeed.MIN_BYTES);
+    }
+  }
+
+  private Optional<Leadership> leadership() {
+    return services
+        .partitions()
+        .leaderLog(key.partition())
+        .flatMap(_ -> services.cluster().leaderForClients(key.partition()));
+  }
+
+  private void awaitMemory(long bytes) {
+    state = new State.Waiting(bytes);
+    enqueue.accept(this);
+  }
+
+  /** Returns the memory that the share-partition waits for, or 0. */
+  long awaitedBytes() {
+    return state instanceof State.Waiting(long bytes) ? bytes : 0;
+  }
+
+  /** Starts loading if the memory can be reserved. Returns whether the host has stopped waiting. */
+  boolean tryLoad() {
+    if (!(state instanceof State.Waiting(long bytes))) {
+      return true;
+    }
+    Optional<Leadership> leader = leadership();
+    if (leader.isEmpty()) {
+      state = UNLOADED;
+      return true;
+    }
+    Optional<Reservation> reserved = services.memory().tryReserve(name(), bytes);
+    reserved.ifPresent(memory -> {
+      state = new State.Loading(memory);
+      new StateLoader(services, key, memory, this).start(leader.get().epoch());
+    });
+    return reserved.isPresent();
+  }
+
+  String name() {
+    return services.nameOf(key);
+  }
+
+  @Override
+  public void onOutOfMemory(long neededBytes) {
+    if (state instanceof State.Loading(Reservation memory)) {
+      memory.close();
+      awaitMemory(neededBytes);
     }
   }
 
   @Override
   public void onLoaded(SharePartition core, long owner) {
-    if (state instanceof State.Loading) {
+    if (state instanceof State.Loading(Reservation memory)) {
       var partition =
-          new LoadedPartition(services, key, core, owner, fetchers, () -> unload(UNLOADED));
-      state = new State.Loaded(partition);
+          new LoadedPartition(services, key, core, owner, fetchers, memory, this::unload);
+      state = new State.Loaded(partition, memory);
       while (!tasks.isEmpty()) {
         tasks.removeFirst().run().accept(partition);
       }
@@ -128,7 +181,8 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   @Override
   public void onLoadFailed(Optional<ShareError> error) {
-    if (state instanceof State.Loading) {
+    if (state instanceof State.Loading(Reservation memory)) {
+      memory.close();
       long delayMs = error.isPresent() ? ERROR_MS : ShareServices.RETRY_MS;
       state = new State.Unloaded(services.clock().nowMs() + delayMs, error);
       if (error.isPresent()) {
@@ -144,10 +198,19 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
   }
 
+  void unload() {
+    unload(UNLOADED);
+  }
+
   private void unload(State next) {
-    Optional<LoadedPartition> partition = loaded();
+    State last = state;
     state = next;
-    partition.ifPresent(LoadedPartition::close);
+    if (last instanceof State.Loading(Reservation memory)) {
+      memory.close();
+    } else if (last instanceof State.Loaded(LoadedPartition partition, Reservation memory)) {
+      memory.close();
+      partition.close();
+    }
     fetchers.wakeAll();
   }
 
@@ -167,7 +230,9 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (fetchers.hasWaiters() || !tasks.isEmpty()) {
       loadIfDue();
     }
-    loaded().ifPresent(partition -> partition.onTick(nowMs));
+    if (state instanceof State.Loaded(LoadedPartition partition, _) && !partition.onTick(nowMs)) {
+      unload();
+    }
     return true;
   }
 

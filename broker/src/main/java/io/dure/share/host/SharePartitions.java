@@ -6,7 +6,6 @@ import io.dure.base.Rng;
 import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
-import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
@@ -60,12 +59,12 @@ public final class SharePartitions implements Deliveries {
       Rng rng) {
     this.cluster = cluster;
     this.partitions = partitions;
-    var share = memory.of(Budget.QUEUES);
+    var admission = new QueueMemory(memory);
     this.factory =
         loop ->
             new LoopSharePartitions(
                 new ShareServices(
-                    cluster, partitions, defaults, settings, share, clock, rng, loop));
+                    cluster, partitions, defaults, settings, admission, clock, rng, loop));
   }
 
   private void post(PartitionId partition, Consumer<LoopSharePartitions> task) {
@@ -102,7 +101,10 @@ public final class SharePartitions implements Deliveries {
           Acquisition result =
               all.rejection(key.partition())
                   .<Acquisition>map(Acquisition.Failed::new)
-                  .orElseGet(() -> all.getOrCreate(key).acquire(demand, caller));
+                  .orElseGet(() ->
+                      all.getOrCreate(key)
+                          .map(host -> host.acquire(demand, caller))
+                          .orElseGet(Acquisition.None::new));
           caller.execute(() -> done.accept(result));
         });
   }
@@ -139,7 +141,13 @@ public final class SharePartitions implements Deliveries {
         key.partition(),
         all ->
             all.rejection(key.partition())
-                .ifPresentOrElse(fail, () -> all.getOrCreate(key).whenLoaded(run, fail)));
+                .ifPresentOrElse(
+                    fail,
+                    () ->
+                        all.getOrCreate(key)
+                            .ifPresentOrElse(
+                                host -> host.whenLoaded(run, fail),
+                                () -> fail.accept(LoadedPartition.NO_MEMORY))));
   }
 
   private void describe(DescribePartitions request, Consumer<DescribePartitions.Response> done) {

@@ -7,7 +7,6 @@ import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
-import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -25,7 +24,7 @@ record ShareServices(
     Partitions partitions,
     ShareDefaults defaults,
     BrokerSettings settings,
-    MemoryBudget memory,
+    QueueMemory memory,
     Clock clock,
     Rng rng,
     Loop loop) {

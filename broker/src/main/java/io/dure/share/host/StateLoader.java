@@ -1,6 +1,8 @@
 package io.dure.share.host;
 
 import io.dure.codec.MalformedData;
+import io.dure.memory.MemoryBudget.Growth;
+import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
@@ -29,6 +31,9 @@ final class StateLoader {
 
   /** Receives the result. Exactly one method is called, once. */
   interface Listener {
+    /** The stored state needs a larger reservation than is available now. */
+    void onOutOfMemory(long neededBytes);
+
     void onLoaded(SharePartition core, long owner);
 
     /**
@@ -40,10 +45,12 @@ final class StateLoader {
   private final ShareServices services;
   private final ShareKey key;
   private final Listener listener;
+  private final Reservation memory;
   private final long owner;
   private final List<SharePage> pages = new ArrayList<>();
 
-  StateLoader(ShareServices services, ShareKey key, Listener listener) {
+  StateLoader(ShareServices services, ShareKey key, Reservation memory, Listener listener) {
+    this.memory = memory;
     this.services = services;
     this.key = key;
     this.listener = listener;
@@ -68,6 +75,10 @@ final class StateLoader {
       listener.onLoadFailed(permanentError(stored.errorCode()));
       return;
     }
+    int pending = stored.summary().map(ShareSummary::pending).orElse(0);
+    if (!reserve(SharePartition.sizeBytes(pending, settings()))) {
+      return;
+    }
     pages.addAll(stored.pages());
     if (stored.hasMore()) {
       request(new ShareRequest.ReadPages(key, owner, pages.getLast().from()));
@@ -76,6 +87,16 @@ final class StateLoader {
     } else {
       reset();
     }
+  }
+
+  /** Ends the attempt if the reservation cannot grow to hold a core of this size. */
+  private boolean reserve(long coreBytes) {
+    long bytes = Math.max(memory.bytes(), WindowFeed.reservationFor(coreBytes));
+    boolean fits = memory.tryResize(Growth.EXTENSION, bytes);
+    if (!fits) {
+      listener.onOutOfMemory(bytes);
+    }
+    return fits;
   }
 
   private static Optional<ShareError> permanentError(short code) {
@@ -167,6 +188,9 @@ final class StateLoader {
                       .formatted(e.getMessage()))));
       return;
     }
-    listener.onLoaded(core, owner);
+    // After an interrupted write, the pages can hold more records than the summary counts.
+    if (reserve(core.sizeBytes())) {
+      listener.onLoaded(core, owner);
+    }
   }
 }

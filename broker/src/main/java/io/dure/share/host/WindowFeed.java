@@ -1,5 +1,7 @@
 package io.dure.share.host;
 
+import io.dure.memory.MemoryBudget.Growth;
+import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
@@ -18,10 +20,13 @@ final class WindowFeed {
   static final int MAX_PENDING_RECORDS = 2_000_000;
 
   /** A share-partition can always have this many pending records, so that it makes progress. */
-  private static final int MIN_PENDING_RECORDS = 256;
+  private static final int MIN_PENDING_RECORDS = 8;
 
   /** The size of a share-partition without its records. */
   private static final int FIXED_BYTES = 2_000;
+
+  /** Suffices for {@link #MIN_PENDING_RECORDS} with key order, in arrays with spare capacity. */
+  static final int MIN_BYTES = FIXED_BYTES + 2_200;
 
   private static final int WARNING_INTERVAL_MS = 60_000;
 
@@ -31,11 +36,13 @@ final class WindowFeed {
   private final ShareKey key;
   private final SharePartition core;
   private final StateWriter writer;
+  private final Reservation memory;
   private final Runnable onRecords;
   private Optional<Position> watched = Optional.empty();
   private Partitions.Watch watch = () -> {};
   private boolean readsTimes;
-  private long reportedBytes;
+  private long usedBytes;
+  private long lastScanMs;
   private long reportedDeleted;
   private long nextWarningMs = Long.MIN_VALUE;
 
@@ -47,13 +54,25 @@ final class WindowFeed {
       ShareKey key,
       SharePartition core,
       StateWriter writer,
+      Reservation memory,
       Runnable onRecords) {
     this.services = services;
     this.key = key;
     this.core = core;
     this.writer = writer;
+    this.memory = memory;
+    this.usedBytes = FIXED_BYTES + core.sizeBytes();
     this.onRecords = onRecords;
     this.reportedDeleted = core.window().deleted();
+  }
+
+  /** Returns what a share-partition reserves whose core has this size. */
+  static long reservationFor(long coreBytes) {
+    return Math.max(MIN_BYTES, FIXED_BYTES + coreBytes);
+  }
+
+  long lastScanMs() {
+    return lastScanMs;
   }
 
   void setReadsTimes(boolean value) {
@@ -68,12 +87,41 @@ final class WindowFeed {
     return core.window().isRescanning() || (core.needsRecords(maxRecords) && hasRoom());
   }
 
-  /** Runs one scan step if it is needed. */
+  /** Runs one scan step if it is needed, for as many new records as it can reserve. */
   void scan(LeaderLog log, int maxRecords) {
-    if (needsScan(maxRecords) && hasUnscannedRecords(log)) {
-      new LogScanner(core, readsTimes).run(log, () -> needsScan(maxRecords));
-      reportMemory();
+    if (needsScan(maxRecords) && hasUnscannedRecords(log) && reserve(0)) {
+      long unscanned = log.visibleEnd(LogScanner.isolationOf(core)) - core.window().end();
+      int room = Math.clamp(Math.min(unscanned, allowedRecords()), 0, LogScanner.MAX_RECORDS);
+      while (room > 0 && !memory.tryResize(growth(room), bytesWith(room))) {
+        room /= 2;
+      }
+      lastScanMs = services.clock().nowMs();
+      new LogScanner(core, readsTimes, room)
+          .run(log, () -> core.window().isRescanning() || core.needsRecords(maxRecords));
+      reserve(0);
     }
+  }
+
+  /** Adjusts the reservation to the current size plus {@code moreBytes}, if that fits. */
+  boolean reserve(long moreBytes) {
+    usedBytes = FIXED_BYTES + core.sizeBytes();
+    return memory.tryResize(Growth.OPERATION, Math.max(MIN_BYTES, usedBytes + moreBytes));
+  }
+
+  private long bytesWith(int records) {
+    return Math.max(memory.bytes(), usedBytes + core.growthBytes(records));
+  }
+
+  /** The last eighth of the budget is reserved for share-partitions with few records. */
+  private Growth growth(int records) {
+    return core.pendingRecords() + records <= core.settings().maxLocks()
+        ? memory.budget().stepOf(bytesWith(records))
+        : Growth.NEW;
+  }
+
+  private int allowedRecords() {
+    return (writer.isCoordinatorFull() ? MIN_PENDING_RECORDS : MAX_PENDING_RECORDS)
+        - core.pendingRecords();
   }
 
   private boolean hasUnscannedRecords(LeaderLog log) {
@@ -103,16 +151,8 @@ final class WindowFeed {
                 });
   }
 
-  /** The last eighth of the memory share is reserved for share-partitions with few records. */
   private boolean hasRoom() {
-    int pending = core.pendingRecords();
-    long free = services.memory().limitBytes() - services.memory().usedBytes();
-    if (pending < core.settings().maxLocks()) {
-      return pending < MIN_PENDING_RECORDS || free > 0;
-    }
-    return pending < MAX_PENDING_RECORDS
-        && free > services.memory().limitBytes() / 8
-        && !writer.isCoordinatorFull();
+    return allowedRecords() > 0 && memory.budget().fits(growth(1), bytesWith(1) - memory.bytes());
   }
 
   /** Returns why later records are not delivered although no record is available. */
@@ -129,9 +169,8 @@ final class WindowFeed {
             .formatted(core.window().end(), core.pendingRecords(), remedy));
   }
 
-  /** Reports memory, and logs deleted records and a full window at most once a minute. */
+  /** Logs deleted records and a full window at most once a minute. */
   void onTick(LeaderLog log, long nowMs) {
-    reportMemory();
     if (nowMs >= nextWarningMs) {
       Optional<String> problem = problem(log);
       problem.ifPresent(text -> LOG.warn("{}: {}", services.nameOf(key), text));
@@ -154,16 +193,8 @@ final class WindowFeed {
     return deleted > 0;
   }
 
-  private void reportMemory() {
-    long bytes = FIXED_BYTES + core.sizeBytes();
-    services.memory().add(bytes - reportedBytes);
-    reportedBytes = bytes;
-  }
-
   void close() {
     watch.close();
     logDeletions();
-    services.memory().add(-reportedBytes);
-    reportedBytes = 0;
   }
 }

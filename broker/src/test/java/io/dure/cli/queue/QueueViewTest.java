@@ -25,9 +25,21 @@ class QueueViewTest {
               "g",
               List.of(
                   new QueueReport.Partition(
-                      "t", 0, Optional.empty(), Optional.of(100L), Optional.of(status), true),
+                      "t",
+                      0,
+                      Optional.empty(),
+                      Optional.of(100L),
+                      Optional.of(status),
+                      true,
+                      Optional.empty()),
                   new QueueReport.Partition(
-                      "t", 1, Optional.empty(), Optional.empty(), Optional.empty(), true)),
+                      "t",
+                      1,
+                      Optional.empty(),
+                      Optional.empty(),
+                      Optional.empty(),
+                      true,
+                      Optional.empty())),
               Optional.empty(),
               1_000));
 

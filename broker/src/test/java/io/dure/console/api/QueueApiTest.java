@@ -47,7 +47,13 @@ class QueueApiTest {
     var status =
         new ShareStatus(summary, 3, List.of(new ShareStatus.Holder("m-1", 4, 11, 900)), problem);
     return new QueueReport.Partition(
-        "orders", index, Optional.of(node.self()), logEnd, Optional.of(status), true);
+        "orders",
+        index,
+        Optional.of(node.self()),
+        logEnd,
+        Optional.of(status),
+        true,
+        Optional.empty());
   }
 
   private String metrics() throws IOException {

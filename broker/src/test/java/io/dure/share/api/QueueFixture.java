@@ -71,7 +71,8 @@ final class QueueFixture {
         DescribePartitions.class,
         (_, respond) -> {
           var state =
-              new DescribePartitions.Partition(logStart, 100, Optional.ofNullable(loaded.get(id)));
+              new DescribePartitions.Partition(
+                  logStart, 100, Optional.ofNullable(loaded.get(id)), Optional.empty());
           respond.accept(
               silent.contains(node)
                   ? Optional.empty()
