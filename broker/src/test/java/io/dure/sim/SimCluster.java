@@ -94,7 +94,16 @@ public final class SimCluster {
     SimNode.Tuning placed = settings -> tuning.apply(links.placed(settings));
     SimNode node =
         new SimNode(
-            id, founders, loops, scheduler, rng.split(), disk, this::send, placed, timeouts);
+            id,
+            founders,
+            loops,
+            scheduler,
+            rng.split(),
+            disk,
+            this::send,
+            placed,
+            timeouts,
+            Map.of());
     nodes.put(id, node);
     node.start();
     for (SimNode other : alive()) {

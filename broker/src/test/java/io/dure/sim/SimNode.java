@@ -13,7 +13,8 @@ import io.dure.config.GroupKeys;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerSettings;
-import io.dure.memory.MemoryBudgets;
+import io.dure.memory.Budget;
+import io.dure.memory.SmallBudgets;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
@@ -126,7 +127,7 @@ public final class SimNode {
       SimDisk disk,
       Wire wire,
       Tuning tuning) {
-    this(id, voters, loopCount, scheduler, rng, disk, wire, tuning, Timeouts.DEFAULT);
+    this(id, voters, loopCount, scheduler, rng, disk, wire, tuning, Timeouts.DEFAULT, Map.of());
   }
 
   public SimNode(
@@ -138,7 +139,8 @@ public final class SimNode {
       SimDisk disk,
       Wire wire,
       Tuning tuning,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      Map<Budget, Long> memoryLimits) {
     this.id = id;
     this.scheduler = scheduler;
     this.rng = rng;
@@ -160,7 +162,7 @@ public final class SimNode {
                 .get());
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
-    var memory = MemoryBudgets.ofHeap(1L << 30);
+    var memory = SmallBudgets.of(memoryLimits);
     // A quarter of the processes in hectic runs constantly close and reopen their segments.
     boolean fewDescriptors =
         timeouts.equals(Timeouts.SHORT) && settings.process().getLeastSignificantBits() % 4 == 0;

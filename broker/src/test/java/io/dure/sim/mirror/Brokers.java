@@ -16,9 +16,7 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.group.GroupSettings;
-import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
-import io.dure.memory.SmallBudgets;
 import io.dure.mirror.admin.Mirrors;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.source.MirrorServices;
@@ -41,14 +39,13 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Runs the production classes of mirrors, groups and producers on every node. */
 final class Brokers implements FaultyCluster.Listener {
-  private static final long MIRROR_BYTES = 1 << 20;
 
   /** One process. */
   static final class Broker {
     final SimNode sim;
     final Cluster view;
     final GroupShards groups;
-    final MemoryBudgets memory = SmallBudgets.of(Budget.MIRRORS, MIRROR_BYTES);
+
     final List<SimSourceLink> links = new ArrayList<>();
     final Mirrors mirrors;
     final ProduceHandler produce;
@@ -60,6 +57,7 @@ final class Brokers implements FaultyCluster.Listener {
     Broker(SimNode sim, Cluster view, SourceCluster source, SimRng rng) {
       this.sim = sim;
       this.view = view;
+      MemoryBudgets memory = sim.node().memory();
       Partitions partitions = sim.node().partitions();
       groups = new GroupShards(view, GroupSettings.DEFAULTS, memory, sim.clock());
       var ids = new ProducerIds(view, sim.loop());
@@ -146,11 +144,6 @@ final class Brokers implements FaultyCluster.Listener {
   public void afterTurn(SimNode sim) {
     if (!sim.isDead()) {
       copies.inspect(sim);
-      long used = brokers.get(sim.id()).memory.of(Budget.MIRRORS).usedBytes();
-      Rules.require(
-          used >= 0 && used <= MIRROR_BYTES,
-          "memory stays within its share",
-          () -> "%s uses %d bytes".formatted(sim.id(), used));
     }
   }
 

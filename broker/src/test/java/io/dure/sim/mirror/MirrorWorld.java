@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 final class MirrorWorld {
   static final long TIMEOUT_MS = 30_000;
 
+  /** Room for two fetches at a time, and for all of them. */
+  private static final List<Long> FETCH_BYTES = List.of(128L << 10, 1L << 20);
+
   private final SimRng rng;
   private final MirrorProfile profile;
   private final FaultyCluster cluster;
@@ -46,7 +49,9 @@ final class MirrorWorld {
   MirrorWorld(long seed, Trace.Sink sink) {
     rng = new SimRng(seed ^ 0x3122029EL);
     profile = MirrorProfile.pick(rng);
-    cluster = new FaultyCluster(seed, sink);
+    cluster =
+        new FaultyCluster(
+            seed, sink, Map.of(Budget.MIRRORS, new SimRng(seed ^ 0xB0D6E7L).pick(FETCH_BYTES)));
     trace = new Trace(cluster.scheduler(), sink);
     source = new SourceCluster(cluster.scheduler(), profile, coverage, trace, rng.split());
     applications = new SourceApplications(source, rng.split());
@@ -247,7 +252,7 @@ final class MirrorWorld {
             copies.mirror().isEmpty()
                 && brokers.running().stream()
                     .allMatch(it ->
-                        it.memory.of(Budget.MIRRORS).usedBytes() == 0
+                        it.sim.node().memory().of(Budget.MIRRORS).usedBytes() == 0
                             && it.links.stream().allMatch(SimSourceLink::isClosed)));
   }
 }

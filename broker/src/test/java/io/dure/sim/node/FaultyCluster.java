@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
+import io.dure.memory.Budget;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.sim.SimNode;
@@ -46,8 +47,11 @@ public final class FaultyCluster {
   private final NodeWorld world;
   private final List<PartitionId> partitions = new ArrayList<>();
 
-  public FaultyCluster(long seed, Trace.Sink sink) {
-    world = new NodeWorld(seed, sink);
+  /**
+   * @param memoryLimits the budgets that are small enough for the workload to exhaust
+   */
+  public FaultyCluster(long seed, Trace.Sink sink, Map<Budget, Long> memoryLimits) {
+    world = new NodeWorld(seed, sink, memoryLimits);
   }
 
   /** Starts all nodes and waits until they serve. */

@@ -16,7 +16,7 @@ public final class NodeSimulation implements Simulation {
 
   @Override
   public Stats run(long seed, Trace.Sink sink) {
-    NodeWorld world = new NodeWorld(seed, sink);
+    NodeWorld world = new NodeWorld(seed, sink, BudgetScenario.LIMITS);
     world.run();
     NodeWorld.Counts counts = world.counts();
     TreeMap<String, Long> others =

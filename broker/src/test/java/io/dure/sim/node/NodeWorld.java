@@ -8,6 +8,7 @@ import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
 import io.dure.config.StorageKeys;
 import io.dure.durability.DirectLimits;
+import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.settings.DirectSettings;
@@ -104,6 +105,8 @@ final class NodeWorld {
   private boolean faultsEnded;
   private final Processors processors;
   private final DirectSettings direct;
+  private final Map<Budget, Long> memoryLimits;
+  private final BudgetScenario budgets;
 
   /** The event counters of a run. */
   static final class Counts {
@@ -134,7 +137,9 @@ final class NodeWorld {
     long metadataRecoveries;
   }
 
-  NodeWorld(long seed, Trace.Sink sink) {
+  NodeWorld(long seed, Trace.Sink sink, Map<Budget, Long> memoryLimits) {
+    this.memoryLimits = memoryLimits;
+    this.budgets = new BudgetScenario(this, new SimRng(seed ^ 0xB0D6E7L));
     this.rng = new SimRng(seed);
     this.placementRng = new SimRng(seed ^ 0xBA1A4CEL);
     this.direct = new SimRng(seed ^ 0xD12EC7L).pick(DIRECT);
@@ -292,6 +297,7 @@ final class NodeWorld {
         : lostReplicas.run() | lostVoters.run()) {
       new ConvergenceCheck(this, committed).check();
     }
+    budgets.run();
   }
 
   // ---- used by the convergence checks ----
@@ -530,7 +536,8 @@ final class NodeWorld {
                       .with(StorageKeys.COMPACTION_CHECK_MS, 50L)
                       .with(StorageKeys.SCRUB_INTERVAL_MS, 500L)
                       .get(),
-              loadBalancing.tuned(faults.timeouts()));
+              loadBalancing.tuned(faults.timeouts()),
+              memoryLimits);
     } catch (DiskException e) {
       log(node, "cannot start: " + e.getMessage());
       onFatalError(node);
@@ -554,6 +561,7 @@ final class NodeWorld {
       disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
       disks.get(node).inspect(() -> listener.afterTurn(sim));
       acls.checkBroker(incarnation);
+      BudgetScenario.check(sim);
     });
     sim.onFatal(() -> {
       log(node, "stops: " + sim.fatal().orElse(""));

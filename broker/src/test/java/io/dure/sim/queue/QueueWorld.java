@@ -3,6 +3,7 @@ package io.dure.sim.queue;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.LogRecord;
+import io.dure.memory.Budget;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareSummary;
 import io.dure.sim.SimRng;
@@ -25,6 +26,9 @@ final class QueueWorld {
   private static final long PRODUCE_MS = 6_000;
   private static final long TIMEOUT_MS = 60_000;
 
+  /** Room for one share-partition at a time, for part of a backlog, and for everything. */
+  private static final List<Long> QUEUE_BYTES = List.of(9_000L, 40_000L, 64L << 20, 64L << 20);
+
   private final SimRng rng;
   private final QueueProfile profile;
   private final FaultyCluster cluster;
@@ -38,7 +42,9 @@ final class QueueWorld {
   QueueWorld(long seed, Trace.Sink sink) {
     rng = new SimRng(seed ^ 0x5A4E9E0EL);
     profile = QueueProfile.pick(rng);
-    cluster = new FaultyCluster(seed, sink);
+    cluster =
+        new FaultyCluster(
+            seed, sink, Map.of(Budget.QUEUES, new SimRng(seed ^ 0xB0D6E7L).pick(QUEUE_BYTES)));
     trace = new Trace(cluster.scheduler(), sink);
     history = new History(cluster.scheduler());
     logs = new CommittedRecords(history);
