@@ -28,7 +28,6 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.runtime.peer.RequestHandlers;
-import io.dure.runtime.peer.RpcHandler;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * request to a command, executes the command, and converts the result to a response. The handler is
  * stateless and only receives requests from nodes of this cluster.
  */
-public final class ControllerRequestHandler implements RpcHandler {
+public final class ControllerRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerRequestHandler.class);
 
   private final BiConsumer<Command, Consumer<Optional<CommandResult>>> controller;
@@ -81,9 +80,11 @@ public final class ControllerRequestHandler implements RpcHandler {
     apis.put(api.key(), (ForwardedApi<ApiMessage, ApiMessage>) api);
   }
 
-  @Override
   public void registerWith(RequestHandlers handlers) {
-    RpcHandler.super.registerWith(handlers);
+    handlers.register(
+        PeerRequest.Kafka.class,
+        (kafka, respond) ->
+            handle(kafka, body -> respond.accept(body.map(PeerRequest.Kafka.Response::new))));
     handlers.register(
         DescribeBalance.class,
         (_, respond) ->
@@ -106,7 +107,8 @@ public final class ControllerRequestHandler implements RpcHandler {
         (request, respond) ->
             execute(
                 new Command.PurgeTopics(
-                    request.deletions().stream().map(ControllerRequestHandler::deletion).toList()),
+                    request.deletions().stream().map(ControllerRequestHandler::deletion).toList(),
+                    request.cause()),
                 respond));
     handlers.register(
         MirrorRequest.Change.class,
@@ -161,11 +163,10 @@ public final class ControllerRequestHandler implements RpcHandler {
     return new ChangeJoinToken.Response(result.error().code(), result.message());
   }
 
-  @Override
-  public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> response) {
+  private void handle(PeerRequest.Kafka kafka, Consumer<Optional<ByteBuffer>> response) {
     ForwardedRequestCodec.DecodedRequest asked;
     try {
-      asked = ForwardedRequestCodec.decodeRequest(request);
+      asked = ForwardedRequestCodec.decodeRequest(kafka.request());
     } catch (RuntimeException e) {
       LOG.warn("failed to parse a request forwarded to the controller", e);
       response.accept(Optional.empty());
@@ -184,7 +185,8 @@ public final class ControllerRequestHandler implements RpcHandler {
       return;
     }
     controller.accept(
-        command.get(), decided -> response.accept(decided.flatMap(a -> response(api, asked, a))));
+        command.get().by(kafka.author()),
+        decided -> response.accept(decided.flatMap(a -> response(api, asked, a))));
   }
 
   /**

@@ -298,11 +298,48 @@ public final class Controller {
         });
     return () -> {
       try {
-        return job.advance();
+        return advance(context, job, received.command());
       } catch (UnsupportedLevelException e) {
         context.reply(received.id(), new CommandResult.Rejected(e.rejection()));
         return false;
       }
+    };
+  }
+
+  private static boolean advance(ControllerContext context, Job job, Command command) {
+    boolean[] more = new boolean[1];
+    Runnable advance = () -> more[0] = job.advance();
+    cause(command, context.image()).ifPresentOrElse(it -> context.because(it, advance), advance);
+    return more[0];
+  }
+
+  /**
+   * Returns why the cluster makes the changes of a command, for the audit log. Empty if the broker
+   * that has received a client's request records them.
+   */
+  private static Optional<String> cause(Command command, ClusterImage image) {
+    return switch (command) {
+      case Command.PurgeTopics c -> c.cause();
+      case Command.ChangeMirror c ->
+          image.mirrors().mirror(c.change().mirror()).map(it -> "mirror " + it.name());
+      case Command.CreateTopics _,
+          Command.DeleteTopics _,
+          Command.RestoreTopic _,
+          Command.CreatePartitions _,
+          Command.AlterReassignments _,
+          Command.ElectLeaders _,
+          Command.DescribeBalance _,
+          Command.UnregisterBroker _,
+          Command.AlterConfigs _,
+          Command.UpdateFeatures _,
+          Command.AllocateProducerIds _,
+          Command.CreateAcls _,
+          Command.DeleteAcls _,
+          Command.AlterCredentials _,
+          Command.AlterQuotas _,
+          Command.ChangeJoinToken _,
+          Command.UpdateMirroredPartitions _ ->
+          Optional.empty();
     };
   }
 

@@ -3,9 +3,11 @@ package io.dure.rpc;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.security.AclOperation;
+import io.dure.security.Author;
 import io.dure.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -13,9 +15,18 @@ import java.util.Optional;
 
 /** The requests that only nodes send to each other. Their IDs are below 100. */
 public sealed interface PeerRequest<R> extends TypedRequest<R> {
-  /** A Kafka protocol request, with its header. */
+  /**
+   * A Kafka protocol request, with its header.
+   *
+   * @param author the client whose authorized request is forwarded to the controller
+   */
   @Id(1)
-  record Kafka(ByteBuffer request) implements PeerRequest<Kafka.Response> {
+  record Kafka(ByteBuffer request, @Tag(1) Optional<Author> author)
+      implements PeerRequest<Kafka.Response> {
+    public Kafka(ByteBuffer request) {
+      this(request, Optional.empty());
+    }
+
     public record Response(ByteBuffer body) {}
   }
 
@@ -130,9 +141,14 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   @Id(20)
   record RestoreTopic(Deletion deletion, String name) implements PeerRequest<Outcome> {}
 
-  /** Requests that the controller erase deleted topics. */
+  /**
+   * Requests that the controller erase deleted topics.
+   *
+   * @param cause the cause for the audit log; empty if a client has requested the erasure
+   */
   @Id(21)
-  record PurgeTopics(List<Deletion> deletions) implements PeerRequest<Outcome> {}
+  record PurgeTopics(List<Deletion> deletions, @Tag(1) Optional<String> cause)
+      implements PeerRequest<Outcome> {}
 
   /** The result of a controller command. */
   record Outcome(short errorCode, Optional<String> message) {}

@@ -11,6 +11,7 @@ import io.dure.rpc.PeerRequest;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.BrokerRequests;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +51,9 @@ final class DeletedTopicReclaimer {
     if (expired.isEmpty()) {
       purge(
           deleted.stream().filter(this::isStoredHere).limit(countToEraseForSpace()).toList(),
-          "the disk of this broker is nearly full");
+          "the disk of broker %d is nearly full".formatted(context.settings().self().value()));
     } else {
-      purge(expired, "its restore window has ended");
+      purge(expired, "the restore window has ended");
     }
   }
 
@@ -93,7 +94,8 @@ final class DeletedTopicReclaimer {
         new PeerRequest.PurgeTopics(
             topics.stream()
                 .map(it -> new PeerRequest.Deletion(it.id(), it.deletedMs().orElseThrow()))
-                .toList()),
+                .toList(),
+            Optional.of(reason)),
         context.clock().nowMs() + TIMEOUT_MS,
         context.loop(),
         response -> {

@@ -43,6 +43,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -304,6 +305,11 @@ public final class Node {
    */
   public void setStorageUpgradeGate(Executor gate) {
     storageUpgradeGate = gate;
+  }
+
+  /** Sets the receiver of the changes that this node makes on its own as the controller. */
+  public void setAudit(BiConsumer<String, List<String>> receiver) {
+    metadata.controller().setAudit(receiver);
   }
 
   /** Returns the processes that have used this node's data directory, including the current one. */

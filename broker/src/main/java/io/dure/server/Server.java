@@ -6,6 +6,7 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.BrokerAudit;
 import io.dure.config.ConfigException;
 import io.dure.config.Feature;
 import io.dure.config.NetworkKeys;
@@ -362,6 +363,7 @@ final class Server {
     Loop home = threads.first();
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
     var audit = new AuditFile(disk, clock);
+    fresh.setAudit(new BrokerAudit(audit, Thread::startVirtualThread)::write);
     var nodes = new NodeClient(cluster, new AuditTrail(audit, Runnable::run, clock::nowMs));
     client = Optional.of(nodes);
     security.connect(cluster);

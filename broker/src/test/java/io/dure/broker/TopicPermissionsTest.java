@@ -13,6 +13,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
 import io.dure.metadata.TopicSettings;
 import io.dure.security.AclOperation;
+import io.dure.security.Author;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -469,6 +470,8 @@ class TopicPermissionsTest {
     assertThat(fixture.commands)
         .containsExactly(
             new Command.CreatePartitions(
-                List.of(new Command.Growth(TOPIC, 2, Optional.empty())), false));
+                List.of(new Command.Growth(TOPIC, 2, Optional.empty())),
+                false,
+                Optional.of(new Author("User:ANONYMOUS", "127.0.0.1"))));
   }
 }

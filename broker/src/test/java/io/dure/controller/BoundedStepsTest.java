@@ -39,7 +39,8 @@ class BoundedStepsTest {
         WORK_PER_STEP,
         of.balance(),
         of.groups(),
-        of.uncleanRestartWaitMs());
+        of.uncleanRestartWaitMs(),
+        Optional.empty());
   }
 
   @Test

@@ -85,7 +85,8 @@ final class LargeClusterScenarios {
         new Command.PurgeTopics(
             cluster.image().deletedTopics().stream()
                 .map(topic -> new Command.Deletion(topic.id(), topic.deletedMs().orElseThrow()))
-                .toList()));
+                .toList(),
+            Optional.empty()));
   }
 
   private void failures() {

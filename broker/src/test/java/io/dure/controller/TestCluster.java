@@ -36,6 +36,7 @@ public final class TestCluster {
   public static final UUID CLUSTER_ID = new UUID(7, 7);
 
   public final List<MetadataRecord> log = new ArrayList<>();
+  public final List<String> audited = new ArrayList<>();
   public final List<ControllerEffect.SendFence> fences = new ArrayList<>();
   public final List<ControllerEffect> waitReports = new ArrayList<>();
   public final List<ControllerEffect.RegistrationRejected> rejections = new ArrayList<>();
@@ -124,6 +125,8 @@ public final class TestCluster {
           image = image.apply(append.records(), log.size());
         }
         case ControllerEffect.Reply reply -> responses.put(reply.id(), reply.commandResult());
+        case ControllerEffect.Audit audit ->
+            audit.changes().forEach(it -> audited.add(audit.cause() + ": " + it));
         case ControllerEffect.SendFence fence -> fences.add(fence);
         case ControllerEffect.Compute compute -> computations.add(compute);
         case ControllerEffect.RegistrationRejected rejected -> rejections.add(rejected);
@@ -231,7 +234,8 @@ public final class TestCluster {
         new Command.PurgeTopics(
             image.deletedTopics().stream()
                 .map(topic -> new Command.Deletion(topic.id(), topic.deletedMs().orElseThrow()))
-                .toList()));
+                .toList(),
+            Optional.empty()));
   }
 
   public TopicId freshId() {

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.rpc.PeerRequest;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -69,7 +70,8 @@ class ControllerFailoverRequestTest {
     cluster
         .sim(requester)
         .cluster()
-        .requestController(ByteBuffer.allocate(1), deadlineMs, Runnable::run, response);
+        .requestController(
+            new PeerRequest.Kafka(ByteBuffer.allocate(1)), deadlineMs, Runnable::run, response);
     return response;
   }
 

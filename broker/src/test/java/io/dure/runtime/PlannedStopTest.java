@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ConfigResource;
+import io.dure.rpc.PeerRequest;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -101,7 +102,10 @@ class PlannedStopTest {
           .sim(other)
           .cluster()
           .requestController(
-              ByteBuffer.allocate(4), cluster.scheduler().nowMs() + 2_000, Runnable::run, response);
+              new PeerRequest.Kafka(ByteBuffer.allocate(4)),
+              cluster.scheduler().nowMs() + 2_000,
+              Runnable::run,
+              response);
       assertThat(cluster.runUntil("the response arrives", 2_000, response::isDone)).isLessThan(150);
       assertThat(response.get()).isPresent();
     }

@@ -17,6 +17,7 @@ import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,12 @@ class TopicRestoreTest {
           .startAll();
   private final SimClient client = new SimClient(cluster);
 
+  private final List<String> audited = new ArrayList<>();
+
   TopicRestoreTest() {
     for (NodeId id : cluster.voters()) {
       Node node = cluster.node(id);
+      node.setAudit((cause, changes) -> audited.add(cause + ": " + changes));
       new ControllerRequestHandler(
               (command, done) -> node.command(command, Runnable::run, done), new SimRng(0))
           .registerWith(node.controllerHandlers());
@@ -119,6 +123,8 @@ class TopicRestoreTest {
 
     assertThat(deletedNames()).containsExactly("kept");
     assertThat(cluster.voters()).noneMatch(node -> cluster.disk(node).exists("brief-0"));
+    assertThat(audited)
+        .containsExactly("the restore window has ended: [erased the deleted topic brief]");
   }
 
   @Test
@@ -136,6 +142,10 @@ class TopicRestoreTest {
 
     assertThat(deletedNames()).containsExactly("newer");
     assertThat(cluster.node(node).diskIsLow()).isFalse();
+    assertThat(audited)
+        .containsExactly(
+            "the disk of broker %d is nearly full: [erased the deleted topic large]"
+                .formatted(node.value()));
 
     disk.capacity(disk.usedBytes() + RESERVE_BYTES - 100_000);
     cluster.runForMs(1_000);

@@ -92,7 +92,7 @@ public final class SimClient {
   }
 
   public void purge(TopicId topic) {
-    execute(new Command.PurgeTopics(List.of(awaitDeletion(topic))));
+    execute(new Command.PurgeTopics(List.of(awaitDeletion(topic)), Optional.empty()));
   }
 
   public void awaitServing() {

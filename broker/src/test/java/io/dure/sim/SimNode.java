@@ -82,7 +82,8 @@ public final class SimNode {
                 1_000,
                 BalanceSettings.of(400, 2, 50),
                 GroupKeys.Brokers.DEFAULTS,
-                0));
+                0,
+                Optional.empty()));
   }
 
   /** The operations that wait while a disk is stalled. */

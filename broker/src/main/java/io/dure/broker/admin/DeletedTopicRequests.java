@@ -143,7 +143,7 @@ public final class DeletedTopicRequests {
     } else if (topic.isEmpty()) {
       done.run();
     } else {
-      var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())));
+      var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())), Optional.empty());
       Runnable erased =
           () -> audit.writeThen(actor, "erased the deleted topic " + topic.get().name(), done);
       denial(context.access(), AclOperation.DELETE, topic.get().name())

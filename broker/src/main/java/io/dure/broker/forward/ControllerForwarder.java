@@ -2,7 +2,9 @@ package io.dure.broker.forward;
 
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
+import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
+import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -33,7 +35,17 @@ public final class ControllerForwarder {
     this.cluster = cluster;
   }
 
-  /** Calls {@code done} exactly once, on {@code loop}. */
+  /** Forwards an authorized request. Calls {@code done} exactly once, on the client's loop. */
+  public <Q extends ApiMessage, R extends ApiMessage> void forward(
+      ForwardedApi<Q, R> api, Q request, short version, RequestContext client, Consumer<R> done) {
+    var kafka =
+        new Kafka(
+            ForwardedRequestCodec.request(api.key(), version, client.clientId(), request),
+            client.author());
+    send(api, request, version, kafka, client.loop(), done);
+  }
+
+  /** Sends a request of this node. Calls {@code done} exactly once, on {@code loop}. */
   public <Q extends ApiMessage, R extends ApiMessage> void forward(
       ForwardedApi<Q, R> api,
       Q request,
@@ -41,13 +53,16 @@ public final class ControllerForwarder {
       String clientId,
       Loop loop,
       Consumer<R> done) {
+    var kafka = new Kafka(ForwardedRequestCodec.request(api.key(), version, clientId, request));
+    send(api, request, version, kafka, loop, done);
+  }
+
+  private <Q extends ApiMessage, R extends ApiMessage> void send(
+      ForwardedApi<Q, R> api, Q request, short version, Kafka kafka, Loop loop, Consumer<R> done) {
     long deadlineMs =
         cluster.nowMs() + Math.clamp(api.timeoutMs(request), MIN_WAIT_MS, MAX_WAIT_MS);
     cluster.requestController(
-        ForwardedRequestCodec.request(api.key(), version, clientId, request),
-        deadlineMs,
-        loop,
-        bytes -> onResponse(api, request, version, bytes, loop, done));
+        kafka, deadlineMs, loop, bytes -> onResponse(api, request, version, bytes, loop, done));
   }
 
   @SuppressWarnings("unchecked") // the codec decodes the body using the same API key

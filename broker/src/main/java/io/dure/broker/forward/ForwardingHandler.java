@@ -42,8 +42,7 @@ public final class ForwardingHandler<Q extends ApiMessage, R extends ApiMessage>
         api,
         permitted.request().get(),
         context.version(),
-        context.clientId(),
-        context.loop(),
+        context,
         response -> done.accept(permitted.completed().apply(response)));
   }
 

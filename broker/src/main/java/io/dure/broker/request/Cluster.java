@@ -96,13 +96,10 @@ public interface Cluster {
    * header.
    */
   default void requestController(
-      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
+      Kafka request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
     requests()
         .requestController(
-            new Kafka(request),
-            deadlineMs,
-            caller,
-            it -> done.accept(it.map(Kafka.Response::body)));
+            request, deadlineMs, caller, it -> done.accept(it.map(Kafka.Response::body)));
   }
 
   /** Sends a Kafka request, including its header, to a node. The response has no header. */

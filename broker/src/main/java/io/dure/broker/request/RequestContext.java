@@ -2,9 +2,11 @@ package io.dure.broker.request;
 
 import io.dure.base.Endpoint;
 import io.dure.runtime.loop.Loop;
+import io.dure.security.Author;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
+import java.util.Optional;
 
 /**
  * The metadata of a request, taken from its header and its connection.
@@ -106,6 +108,11 @@ public record RequestContext(
     return host.isEmpty()
         ? "console without login"
         : "%s, console at %s".formatted(principal, host);
+  }
+
+  /** Returns the client, or empty for a request that no user has sent. */
+  public Optional<Author> author() {
+    return clientHost.isEmpty() ? Optional.empty() : Optional.of(new Author(principal, clientHost));
   }
 
   public boolean isFromNode() {

@@ -58,8 +58,7 @@ public final class TopicCreation {
         api,
         request,
         ApiKeys.CREATE_TOPICS.latestVersion(),
-        context.clientId(),
-        context.loop(),
+        context,
         response -> {
           response.topics().stream()
               .filter(topic -> topic.numPartitions() > 1 && !TopicNames.isInternal(topic.name()))

@@ -9,6 +9,7 @@ import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
+import io.dure.security.Author;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import java.util.List;
@@ -17,13 +18,27 @@ import java.util.Optional;
 
 /** A request that only the controller can process. */
 public sealed interface Command {
+  /** Returns this command with the client that requested it, if its effects depend on that. */
+  default Command by(Optional<Author> author) {
+    return switch (this) {
+      case CreateTopics c -> new CreateTopics(c.topics(), c.validateOnly(), author);
+      case CreatePartitions c -> new CreatePartitions(c.topics(), c.validateOnly(), author);
+      default -> this;
+    };
+  }
+
   /**
    * Creates topics; each succeeds or fails independently. With {@code validateOnly}, no topic is
    * created.
    */
-  record CreateTopics(List<NewTopic> topics, boolean validateOnly) implements Command {
+  record CreateTopics(List<NewTopic> topics, boolean validateOnly, Optional<Author> author)
+      implements Command {
     public CreateTopics {
       topics = List.copyOf(topics);
+    }
+
+    public CreateTopics(List<NewTopic> topics, boolean validateOnly) {
+      this(topics, validateOnly, Optional.empty());
     }
   }
 
@@ -81,8 +96,12 @@ public sealed interface Command {
   /** Makes a deleted topic available to clients again, under {@code name}. */
   record RestoreTopic(Deletion deletion, String name) implements Command {}
 
-  /** Erases deleted topics. Those that have already been erased or restored are skipped. */
-  record PurgeTopics(List<Deletion> deletions) implements Command {
+  /**
+   * Erases deleted topics. Those that have already been erased or restored are skipped.
+   *
+   * @param cause empty if a client has requested the erasure
+   */
+  record PurgeTopics(List<Deletion> deletions, Optional<String> cause) implements Command {
     public PurgeTopics {
       deletions = List.copyOf(deletions);
     }
@@ -96,9 +115,14 @@ public sealed interface Command {
   }
 
   /** Adds partitions to topics; each succeeds or fails independently. */
-  record CreatePartitions(List<Growth> topics, boolean validateOnly) implements Command {
+  record CreatePartitions(List<Growth> topics, boolean validateOnly, Optional<Author> author)
+      implements Command {
     public CreatePartitions {
       topics = List.copyOf(topics);
+    }
+
+    public CreatePartitions(List<Growth> topics, boolean validateOnly) {
+      this(topics, validateOnly, Optional.empty());
     }
   }
 

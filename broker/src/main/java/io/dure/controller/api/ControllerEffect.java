@@ -47,6 +47,12 @@ public sealed interface ControllerEffect {
    */
   record Compute(Supplier<ControllerEvent.Computed> work) implements ControllerEffect {}
 
+  /**
+   * Once everything appended earlier is committed, record these changes in the audit log. No client
+   * has requested them directly.
+   */
+  record Audit(String cause, List<String> changes) implements ControllerEffect {}
+
   /** Log that elections are waiting up to {@code remainingMs} for replicas on these brokers. */
   record WaitsForReplicas(List<NodeId> missing, int partitions, long remainingMs)
       implements ControllerEffect {}

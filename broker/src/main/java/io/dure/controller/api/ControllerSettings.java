@@ -2,7 +2,9 @@ package io.dure.controller.api;
 
 import io.dure.base.Check;
 import io.dure.config.GroupKeys;
+import io.dure.security.Authorizer;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Settings of the controller.
@@ -32,6 +34,7 @@ import java.util.Map;
  * @param groups the limits for group overrides
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
  *     after an unclean shutdown; 0 disables the wait
+ * @param authorizer empty if all operations are allowed for all users
  */
 public record ControllerSettings(
     int brokerTimeoutMs,
@@ -50,7 +53,8 @@ public record ControllerSettings(
     int workPerStep,
     BalanceSettings balance,
     GroupKeys.Brokers groups,
-    long uncleanRestartWaitMs) {
+    long uncleanRestartWaitMs,
+    Optional<Authorizer> authorizer) {
   public static final ControllerSettings DEFAULTS =
       new ControllerSettings(
           800,
@@ -69,7 +73,8 @@ public record ControllerSettings(
           80_000,
           BalanceSettings.DEFAULTS,
           GroupKeys.Brokers.DEFAULTS,
-          0);
+          0,
+          Optional.empty());
 
   public ControllerSettings {
     staticDefaults = Map.copyOf(staticDefaults);
@@ -95,7 +100,13 @@ public record ControllerSettings(
   /** Returns a copy with the given topic defaults. */
   public ControllerSettings withTopicDefaults(int partitions, int replicationFactor) {
     return with(
-        partitions, replicationFactor, staticDefaults, balance, groups, uncleanRestartWaitMs);
+        partitions,
+        replicationFactor,
+        staticDefaults,
+        balance,
+        groups,
+        uncleanRestartWaitMs,
+        authorizer);
   }
 
   public ControllerSettings withStaticDefaults(Map<String, String> topicDefaults) {
@@ -105,7 +116,8 @@ public record ControllerSettings(
         topicDefaults,
         balance,
         groups,
-        uncleanRestartWaitMs);
+        uncleanRestartWaitMs,
+        authorizer);
   }
 
   public ControllerSettings withBalance(BalanceSettings other) {
@@ -115,7 +127,8 @@ public record ControllerSettings(
         staticDefaults,
         other,
         groups,
-        uncleanRestartWaitMs);
+        uncleanRestartWaitMs,
+        authorizer);
   }
 
   public ControllerSettings withGroups(GroupKeys.Brokers brokers) {
@@ -125,12 +138,30 @@ public record ControllerSettings(
         staticDefaults,
         balance,
         brokers,
-        uncleanRestartWaitMs);
+        uncleanRestartWaitMs,
+        authorizer);
   }
 
   public ControllerSettings withUncleanRestartWaitMs(long waitMs) {
     return with(
-        defaultPartitions, defaultReplicationFactor, staticDefaults, balance, groups, waitMs);
+        defaultPartitions,
+        defaultReplicationFactor,
+        staticDefaults,
+        balance,
+        groups,
+        waitMs,
+        authorizer);
+  }
+
+  public ControllerSettings withAuthorizer(Optional<Authorizer> rules) {
+    return with(
+        defaultPartitions,
+        defaultReplicationFactor,
+        staticDefaults,
+        balance,
+        groups,
+        uncleanRestartWaitMs,
+        rules);
   }
 
   private ControllerSettings with(
@@ -139,7 +170,8 @@ public record ControllerSettings(
       Map<String, String> topicDefaults,
       BalanceSettings otherBalance,
       GroupKeys.Brokers brokers,
-      long waitMs) {
+      long waitMs,
+      Optional<Authorizer> rules) {
     return new ControllerSettings(
         brokerTimeoutMs,
         maxTimeoutDoublings,
@@ -157,6 +189,7 @@ public record ControllerSettings(
         workPerStep,
         otherBalance,
         brokers,
-        waitMs);
+        waitMs,
+        rules);
   }
 }

@@ -143,7 +143,9 @@ public final class BalancerExecutor {
           && !broker.live()
           && !context.isVoter(node)
           && context.loads().replicaCount(node) == 0) {
-        context.append(BrokerUnregistration.records(context.image(), node));
+        context.because(
+            "decommissioning",
+            () -> context.append(BrokerUnregistration.records(context.image(), node)));
       }
     }
   }

@@ -55,6 +55,7 @@ public final class ControllerContext {
   private final Map<String, String> namesByCanonical = new HashMap<>();
   private final Map<NodeId, Incarnation> stopping = new HashMap<>();
   private Consumer<List<PartitionId>> onCreated = _ -> {};
+  private Optional<String> cause = Optional.empty();
   private ClusterImage image;
   private long revision;
   private long nowMs;
@@ -264,11 +265,13 @@ public final class ControllerContext {
   }
 
   /**
-   * Returns the oldest deleted topics without which the records of new topics or partitions fit.
-   * Empty if they already fit, or would not fit without any deleted topic either.
+   * Returns the first deleted topics, in the given order, without which the records of new topics
+   * or partitions fit. Empty if they already fit, or would not fit without any deleted topic
+   * either.
    */
-  public List<TopicImage> deletedTopicsToErase(List<MetadataRecord> records) {
-    return admission.deletedTopicsToErase(image, loads, settings.maxPartitions(), records);
+  public List<TopicImage> deletedTopicsToErase(
+      List<MetadataRecord> records, Comparator<TopicImage> order) {
+    return admission.deletedTopicsToErase(image, loads, settings.maxPartitions(), records, order);
   }
 
   /**
@@ -353,6 +356,20 @@ public final class ControllerContext {
     }
     removedReplicas.changed(records, before, image);
     effects.add(new ControllerEffect.Append(baseOffset, records));
+    cause.ifPresent(it -> OwnChanges.describe(it, records, before, image, effects::add));
+  }
+
+  /** Runs a decision that no client has requested directly, and audits its changes. */
+  public void because(String newCause, Runnable decision) {
+    Optional<String> outer = cause;
+    flush();
+    cause = Optional.of(newCause);
+    try {
+      decision.run();
+      flush();
+    } finally {
+      cause = outer;
+    }
   }
 
   /**

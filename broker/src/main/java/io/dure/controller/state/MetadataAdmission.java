@@ -11,6 +11,7 @@ import io.dure.metadata.MetadataSize;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.wire.WireError;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,11 @@ public final class MetadataAdmission {
 
   /** See {@link ControllerContext#deletedTopicsToErase}. */
   List<TopicImage> deletedTopicsToErase(
-      ClusterImage image, BrokerLoads loads, int maxPartitions, List<MetadataRecord> records) {
+      ClusterImage image,
+      BrokerLoads loads,
+      int maxPartitions,
+      List<MetadataRecord> records,
+      Comparator<TopicImage> order) {
     if (image.partitionCount() == image.forClients().partitionCount()) {
       return List.of();
     }
@@ -112,7 +117,7 @@ public final class MetadataAdmission {
     if (fits(bytes, 0, partitions <= maxPartitions, replicas)) {
       return List.of();
     }
-    List<TopicImage> deleted = image.deletedTopics();
+    List<TopicImage> deleted = image.deletedTopics().stream().sorted(order).toList();
     long freedBytes = 0;
     for (int i = 0; i < deleted.size(); i++) {
       TopicImage topic = deleted.get(i);

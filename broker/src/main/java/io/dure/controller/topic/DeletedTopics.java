@@ -8,7 +8,11 @@ import io.dure.controller.state.TopicNames;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
+import io.dure.security.AclOperation;
+import io.dure.security.Author;
+import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -78,19 +82,36 @@ public final class DeletedTopics {
   }
 
   /**
-   * Admits the records of new topics or partitions, erasing the oldest deleted topics if that is
-   * necessary and sufficient. Nothing is erased for a request that fails anyway or is only
-   * validated.
+   * Admits the records of a new topic or its new partitions, erasing deleted topics if that is
+   * necessary and sufficient: first those that the author could erase manually, and the largest
+   * before the oldest. Nothing is erased for a request that fails anyway or is only validated.
    */
-  Optional<CommandResult.Result> admit(List<MetadataRecord> records, boolean validateOnly) {
-    List<TopicImage> obstacles = context.deletedTopicsToErase(records);
+  Optional<CommandResult.Result> admit(
+      String name, List<MetadataRecord> records, Optional<Author> author, boolean validateOnly) {
+    List<TopicImage> obstacles =
+        context.deletedTopicsToErase(
+            records,
+            Comparator.comparing((TopicImage it) -> !mayDelete(author, it))
+                .thenComparingInt(it -> -it.partitions().size()));
     if (obstacles.isEmpty()) {
       return context.memoryRejection(MemoryBudget.Growth.NEW, records);
     }
     if (!validateOnly) {
-      obstacles.forEach(topic -> context.enqueue(new MetadataRecord.TopicDeleted(topic.id())));
-      context.flush();
+      context.because(
+          "no room for topic " + name + author.map(it -> " of " + it).orElse(""),
+          () -> obstacles.forEach(it -> context.enqueue(new MetadataRecord.TopicDeleted(it.id()))));
     }
     return Optional.empty();
+  }
+
+  private boolean mayDelete(Optional<Author> author, TopicImage topic) {
+    return context
+        .settings()
+        .authorizer()
+        .flatMap(rules ->
+            author.map(
+                it -> rules.permissionsOf(it.principal(), it.host(), context.image().acls())))
+        .filter(it -> it.decide(AclOperation.DELETE, ResourceType.TOPIC, topic.name()).allowed())
+        .isPresent();
   }
 }

@@ -12,6 +12,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.VotingSet;
+import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,11 +46,12 @@ public final class PartitionCreations {
                 repeated.contains(growth.topic())
                     ? CommandResult.Result.rejected(
                         WireError.INVALID_REQUEST, "Duplicate topic name.")
-                    : create(growth, command.validateOnly())),
+                    : create(growth, command.author(), command.validateOnly())),
         CommandResult.PartitionsCreated::new);
   }
 
-  private CommandResult.Result create(Command.Growth growth, boolean validateOnly) {
+  private CommandResult.Result create(
+      Command.Growth growth, Optional<Author> author, boolean validateOnly) {
     Optional<TopicImage> topic = context.image().topic(growth.topic());
     if (topic.isEmpty()) {
       return CommandResult.Result.rejected(
@@ -65,15 +67,20 @@ public final class PartitionCreations {
     return added > context.settings().maxPartitionsPerRequest()
         ? CommandResult.Result.rejected(
             WireError.POLICY_VIOLATION, "Excessively large number of partitions per request.")
-        : grow(topic.get(), growth, validateOnly);
+        : grow(topic.get(), growth, author, validateOnly);
   }
 
   /** Adds partitions with the default placement, also to a read-only topic. */
   public CommandResult.Result grow(TopicImage topic, int totalPartitions) {
-    return grow(topic, new Command.Growth(topic.name(), totalPartitions, Optional.empty()), false);
+    return grow(
+        topic,
+        new Command.Growth(topic.name(), totalPartitions, Optional.empty()),
+        Optional.empty(),
+        false);
   }
 
-  private CommandResult.Result grow(TopicImage topic, Command.Growth growth, boolean validateOnly) {
+  private CommandResult.Result grow(
+      TopicImage topic, Command.Growth growth, Optional<Author> author, boolean validateOnly) {
     int has = topic.partitions().size();
     int more = growth.totalPartitions() - has;
     if (more == 0) {
@@ -100,7 +107,7 @@ public final class PartitionCreations {
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
         List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
         Optional<CommandResult.Result> noMemory =
-            new DeletedTopics(context).admit(records, validateOnly);
+            new DeletedTopics(context).admit(topic.name(), records, author, validateOnly);
         if (noMemory.isEmpty() && !validateOnly) {
           context.append(records);
         }

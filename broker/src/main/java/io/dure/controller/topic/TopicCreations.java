@@ -13,6 +13,7 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicSettings;
+import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,14 +57,14 @@ public final class TopicCreations {
                   topic,
                   WireError.POLICY_VIOLATION,
                   "Excessively large number of partitions per request.")
-              : create(topic, List.of(), command.validateOnly());
+              : create(topic, List.of(), command.author(), command.validateOnly());
         },
         CommandResult.TopicsCreated::new);
   }
 
   /** Creates a topic and appends {@code companion} in the same batch. */
   public CommandResult.Result createWith(Command.NewTopic topic, MetadataRecord companion) {
-    return create(topic, List.of(companion), false).result();
+    return create(topic, List.of(companion), Optional.empty(), false).result();
   }
 
   private static CommandResult.TopicCreation rejected(
@@ -73,7 +74,10 @@ public final class TopicCreations {
   }
 
   private CommandResult.TopicCreation create(
-      Command.NewTopic topic, List<MetadataRecord> companions, boolean validateOnly) {
+      Command.NewTopic topic,
+      List<MetadataRecord> companions,
+      Optional<Author> author,
+      boolean validateOnly) {
     Optional<CommandResult.Result> rejection = TopicNames.rejection(topic.name(), context);
     if (rejection.isPresent()) {
       return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
@@ -86,7 +90,7 @@ public final class TopicCreations {
       case Assignments.Outcome.Rejected(CommandResult.Result result) ->
           CommandResult.TopicCreation.rejected(topic.name(), result);
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) ->
-          create(topic, replicas, companions, validateOnly);
+          create(topic, replicas, companions, author, validateOnly);
     };
   }
 
@@ -94,6 +98,7 @@ public final class TopicCreations {
       Command.NewTopic topic,
       List<List<NodeId>> replicas,
       List<MetadataRecord> companions,
+      Optional<Author> author,
       boolean validateOnly) {
     int replicationFactor = replicas.getFirst().size();
     Optional<CommandResult.Result> refusal =
@@ -113,7 +118,8 @@ public final class TopicCreations {
             .or(() ->
                 isInternal(topic)
                     ? Optional.empty()
-                    : new DeletedTopics(context).admit(records, validateOnly));
+                    : new DeletedTopics(context)
+                        .admit(topic.name(), records, author, validateOnly));
     if (rejection.isPresent()) {
       return CommandResult.TopicCreation.rejected(topic.name(), rejection.get());
     }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -73,6 +74,9 @@ public final class ControllerHost {
   /** A result to be sent when everything below {@code end} (exclusive) is committed. */
   private record DeferredResponse(long end, long id, CommandResult commandResult) {}
 
+  /** Entries to be written when everything below {@code end} (exclusive) is committed. */
+  private record DeferredAudit(long end, ControllerEffect.Audit entries) {}
+
   private final LoopContext context;
   private final MetadataLog log;
   private final Controller controller;
@@ -82,6 +86,8 @@ public final class ControllerHost {
   private final ArrayDeque<DeferredResponse> deferred = new ArrayDeque<>();
   private final HashSet<UUID> rejectedProcesses = new HashSet<>();
   private final ArrayDeque<ControllerEvent> events = new ArrayDeque<>();
+  private final ArrayDeque<DeferredAudit> audits = new ArrayDeque<>();
+  private volatile BiConsumer<String, List<String>> audit = (_, _) -> {};
   private boolean stepping;
   private boolean resumeScheduled;
   private boolean active;
@@ -94,6 +100,14 @@ public final class ControllerHost {
     this.controller = new Controller(context.settings().self(), settings, context.memory());
 
     this.ineffectiveSettings = new IneffectiveSettingLog(context.clock(), controller::topicName);
+  }
+
+  /**
+   * Sets the receiver of the cause and the entries of the controller's own changes. It must not
+   * block. Callable from any thread.
+   */
+  public void setAudit(BiConsumer<String, List<String>> receiver) {
+    audit = receiver;
   }
 
   public boolean isActive() {
@@ -138,6 +152,10 @@ public final class ControllerHost {
 
   void onCommitted(long highWatermark) {
     committed = highWatermark;
+    while (!audits.isEmpty() && audits.peek().end() <= highWatermark) {
+      ControllerEffect.Audit entries = audits.remove().entries();
+      audit.accept(entries.cause(), entries.changes());
+    }
     while (!deferred.isEmpty() && deferred.peek().end() <= highWatermark) {
       DeferredResponse reply = deferred.remove();
       complete(reply.id(), Optional.of(reply.commandResult()));
@@ -146,6 +164,7 @@ public final class ControllerHost {
 
   /** Called when the new leader has truncated the log to {@code end} (exclusive). */
   void onTruncated(long end) {
+    audits.removeIf(it -> it.end() > end);
     while (!deferred.isEmpty() && deferred.getLast().end() > end) {
       complete(deferred.removeLast().id(), Optional.empty());
     }
@@ -199,6 +218,10 @@ public final class ControllerHost {
     switch (effect) {
       case ControllerEffect.Append e -> append(e);
       case ControllerEffect.Reply e -> reply(e);
+      case ControllerEffect.Audit e -> {
+        audits.add(new DeferredAudit(log.end(), e));
+        onCommitted(committed);
+      }
       case ControllerEffect.SendFence e -> context.sender().send(e.to(), fence(e));
       case ControllerEffect.Compute e -> compute(e);
       case ControllerEffect.WaitsForReplicas e ->

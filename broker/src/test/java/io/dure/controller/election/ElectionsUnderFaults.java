@@ -306,6 +306,7 @@ final class ElectionsUnderFaults {
         case ControllerEffect.SendFence fence -> fences.add(fence);
         case ControllerEffect.Compute compute -> computed.add(compute.work().get());
         case ControllerEffect.Reply _,
+            ControllerEffect.Audit _,
             ControllerEffect.RegistrationRejected _,
             ControllerEffect.WaitsForReplicas _,
             ControllerEffect.WaitExpired _ -> {}

@@ -13,6 +13,7 @@ import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,23 @@ class FollowedAclsTest {
     mirror.accept(change(List.of(), List.of(ANN, BOB, BOB)));
 
     assertThat(acls()).containsExactly(ANN);
+  }
+
+  @Test
+  void everyChangeOfTheMirrorIsAudited() {
+    mirror.accept(change(List.of(ANN), List.of()));
+    mirror.follow(mirror.topic("a", 1, Map.of("retention.ms", "5")));
+    mirror.follow(mirror.topic("a", 3, Map.of("retention.ms", "6")));
+    mirror.accept(new MirrorChange.Delete(TestMirror.ID, true));
+
+    assertThat(cluster.audited)
+        .containsExactly(
+            "mirror old: added ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
+            "mirror old: created topic a with 1 partitions and the settings {retention.ms=5}",
+            "mirror old: configured topic a: set retention.ms=6",
+            "mirror old: increased topic a to 3 partitions",
+            "mirror old: removed ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
+            "mirror old: erased topic a");
   }
 
   @Test

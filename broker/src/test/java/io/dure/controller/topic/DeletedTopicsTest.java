@@ -15,9 +15,17 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicImage;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.Author;
+import io.dure.security.Authorizer;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -134,7 +142,7 @@ class DeletedTopicsTest {
     cluster.create("t", 1, 3);
     Command.Deletion first = delete("t");
     restore(first, "t");
-    var purge = new Command.PurgeTopics(List.of(first));
+    var purge = new Command.PurgeTopics(List.of(first), Optional.empty());
 
     assertThat(errorOf(purge)).isEqualTo(WireError.INVALID_REQUEST);
     assertThat(cluster.image.topic("t")).isPresent();
@@ -190,17 +198,7 @@ class DeletedTopicsTest {
 
   @Test
   void creationErasesOldestDeletedTopicsOnlyIfThatMakesRoom() {
-    // A heap for 1,000 replicas.
-    cluster.controller =
-        new Controller(
-            new NodeId(1), ControllerSettings.DEFAULTS, MemoryBudgets.ofHeap(12_000L << 10));
-    cluster.step(
-        new ControllerEvent.Activated(
-            ++cluster.controllerEpoch,
-            cluster.image,
-            Set.copyOf(TestCluster.nodes(1, 2, 3)),
-            TestCluster.CLUSTER_ID,
-            cluster.nowMs));
+    limitTo1000Replicas();
     for (String name : List.of("c", "b", "a")) {
       assertThat(cluster.create(name, 300, 3).result().isDone()).isTrue();
       delete(name);
@@ -218,5 +216,64 @@ class DeletedTopicsTest {
 
     assertThat(cluster.create(fitting).result().isDone()).isTrue();
     assertThat(deletedNames()).containsExactly("b", "a");
+  }
+
+  @Test
+  void creationErasesTheLargestDeletedTopicFirst() {
+    limitTo1000Replicas();
+    createAndDelete("payroll", 3);
+    createAndDelete("test-0", 400);
+    createAndDelete("test-1", 400);
+
+    assertThat(cluster.create("test-2", 400, 3).result().isDone()).isTrue();
+
+    assertThat(deletedNames()).containsExactly("payroll", "test-1");
+  }
+
+  @Test
+  void creationErasesTheAuthorsTopicsFirstAndAuditsEachErasure() {
+    limitTo1000Replicas();
+    var own = ResourcePattern.prefixed(ResourceType.TOPIC, "test-");
+    cluster.execute(
+        new Command.CreateAcls(
+            List.of(new Acl(own, "User:ann", "*", AclOperation.ALL, PermissionType.ALLOW))));
+    createAndDelete("payroll", 500);
+    createAndDelete("test-0", 200);
+    createAndDelete("test-1", 200);
+    var ann = Optional.of(new Author("User:ann", "127.0.0.1"));
+    var topic =
+        new Command.NewTopic(cluster.freshId(), "test-2", 200, 3, List.of(), Map.of(), false);
+
+    cluster.execute(new Command.CreateTopics(List.of(topic), false, ann));
+    cluster.execute(
+        new Command.CreatePartitions(
+            List.of(new Command.Growth("test-2", 400, Optional.empty())), false, ann));
+
+    assertThat(deletedNames()).containsExactly("payroll");
+    String cause = "no room for topic test-2 of User:ann at 127.0.0.1: ";
+    assertThat(cluster.audited)
+        .containsExactly(
+            cause + "erased the deleted topic test-0", cause + "erased the deleted topic test-1");
+  }
+
+  private void createAndDelete(String name, int partitions) {
+    assertThat(cluster.create(name, partitions, 3).result().isDone()).isTrue();
+    delete(name);
+  }
+
+  private void limitTo1000Replicas() {
+    cluster.controller =
+        new Controller(
+            new NodeId(1),
+            ControllerSettings.DEFAULTS.withAuthorizer(
+                Optional.of(new Authorizer(Set.of(), false))),
+            MemoryBudgets.ofHeap(12_000L << 10));
+    cluster.step(
+        new ControllerEvent.Activated(
+            ++cluster.controllerEpoch,
+            cluster.image,
+            Set.copyOf(TestCluster.nodes(1, 2, 3)),
+            TestCluster.CLUSTER_ID,
+            cluster.nowMs));
   }
 }

@@ -181,7 +181,8 @@ class TopicCommandsTest {
             ControllerSettings.DEFAULTS.workPerStep(),
             BalanceSettings.DEFAULTS,
             GroupKeys.Brokers.DEFAULTS,
-            0);
+            0,
+            Optional.empty());
     TestCluster bounded = TestCluster.of(1, small);
 
     assertThat(bounded.create("a", 8, 1).result().isDone()).isTrue();

@@ -10,6 +10,7 @@ import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.format.LogRecord;
+import io.dure.rpc.PeerRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
@@ -229,7 +230,7 @@ class NodeServicesTest {
         .sim(requester)
         .cluster()
         .requestController(
-            ByteBuffer.wrap(bytes("?")),
+            new PeerRequest.Kafka(ByteBuffer.wrap(bytes("?"))),
             cluster.scheduler().nowMs() + 5_000,
             Runnable::run,
             response);

@@ -113,7 +113,7 @@ final class RestoreWorkload {
 
   private void purge(TopicImage topic) {
     purgeRequested.add(topic.id());
-    send(new Command.PurgeTopics(List.of(deletion(topic))));
+    send(new Command.PurgeTopics(List.of(deletion(topic)), Optional.empty()));
   }
 
   private static Command.Deletion deletion(TopicImage topic) {
