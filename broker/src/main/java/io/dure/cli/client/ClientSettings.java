@@ -47,7 +47,9 @@ public final class ClientSettings {
   private static void requireOneOf(String key, String value, List<String> allowed)
       throws ConfigException {
     if (!allowed.contains(value)) {
-      throw new ConfigException(key + " must be one of " + String.join(", ", allowed));
+      throw new ConfigException(
+          "%s must be one of %s, without quotation marks"
+              .formatted(key, String.join(", ", allowed)));
     }
   }
 

@@ -21,7 +21,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -35,7 +34,6 @@ class RegistrySettingsTest {
     CONSOLE
   }
 
-  @TempDir Path directory;
   private final Map<String, String> settings = new HashMap<>();
 
   /** Returns the result of decoding a record, or the command's error. */
@@ -113,7 +111,7 @@ class RegistrySettingsTest {
     store.setKeyEntry(
         "own", own.getPrivateKey(), PASSWORD.toCharArray(), own.getCertificateChain());
     store.setCertificateEntry("ca", ca.getCertificate());
-    Path file = directory.resolve("store.p12");
+    Path file = Files.createTempFile("store", ".p12");
     try (OutputStream out = Files.newOutputStream(file)) {
       store.store(out, PASSWORD.toCharArray());
     }
@@ -126,10 +124,12 @@ class RegistrySettingsTest {
       assertThat(decode(reader, registry)).startsWith("Decoded");
       assertThat(Config.of(settings).ignoredKeys()).isEmpty();
 
-      setStore("truststore", directory.resolve("missing.p12"));
+      setStore("truststore", file.resolveSibling("missing.p12"));
       assertThat(decode(reader, registry))
           .contains("schema.registry.ssl", "missing.p12")
           .doesNotContain(PASSWORD);
+    } finally {
+      Files.delete(file);
     }
   }
 

@@ -170,6 +170,17 @@ class EnvironmentSettingsTest {
   }
 
   @Test
+  void firstBrokerOfAZooKeeperComposeFileIsRejected() {
+    Map<String, String> variables =
+        Map.of(
+            "KAFKA_BROKER_ID", "1",
+            "KAFKA_ZOOKEEPER_CONNECT", "zk1:12181,zk2:22181,zk3:32181",
+            "KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka-1:19092");
+
+    assertThatThrownBy(() -> config(variables)).hasMessageContaining("DURE_CLUSTER");
+  }
+
+  @Test
   void kubernetesServiceVariablesAreIgnored() throws Exception {
     assertThat(
             EnvironmentSettings.read(
