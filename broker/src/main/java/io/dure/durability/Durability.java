@@ -1,6 +1,5 @@
 package io.dure.durability;
 
-import io.dure.base.Check;
 import io.dure.durability.DurabilityEvent.Conditions;
 import io.dure.log.format.BatchSpan;
 import java.nio.ByteBuffer;
@@ -118,11 +117,7 @@ public final class Durability {
       case DurabilityEvent.MarkFailed _ -> mode = new Mode.MarkFailed();
       case DurabilityEvent.EndStored e -> onEndStored(e.sequence());
     }
-    Check.that(
-        durableEnd <= logEnd,
-        "durable offset %d exceeds the log end offset %d",
-        durableEnd,
-        logEnd);
+    DurabilityInvariants.check(mode, flushedEnd, durableEnd, earlyEnd, logEnd, effects);
     List<DurabilityEffect> taken = effects;
     effects = List.of();
     return taken;

@@ -1,5 +1,6 @@
 package io.dure.mirror.core;
 
+import io.dure.base.Check;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.CopySeal;
 import io.dure.model.CopySeal.OpenTransaction;
@@ -203,6 +204,23 @@ public final class PartitionCopy {
 
   /** Returns the next step while the topic is in a copying phase. */
   public CopyStep next(Compaction compaction) {
+    long end = log.end();
+    CopyStep step = decide(compaction);
+    switch (step) {
+      case CopyStep.Append it -> {
+        Check.that(state.origin().isPresent(), "records are copied before their origin is stored");
+        Check.that(it.end() > end, "an append ends at %d, but the log at %d", it.end(), end);
+      }
+      case CopyStep.Trim(long start) ->
+          Check.that(start <= log.committed(), "uncommitted records are deleted");
+      case CopyStep.Save _ ->
+          Check.that(log.isCommitted(), "a state describes uncommitted records");
+      case CopyStep.Idle _, CopyStep.AwaitCommit _ -> {}
+    }
+    return step;
+  }
+
+  private CopyStep decide(Compaction compaction) {
     if (stopping.isPresent()) {
       return log.save(state.with(stopping.get()));
     }
@@ -213,7 +231,7 @@ public final class PartitionCopy {
       }
       stopping = pending.get().stop();
       discardResponse();
-      return next(compaction);
+      return decide(compaction);
     }
     if (startBelow(log.committed()) > log.start()) {
       return new CopyStep.Trim(startBelow(log.committed()));

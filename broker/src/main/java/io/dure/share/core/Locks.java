@@ -57,6 +57,10 @@ final class Locks {
     return held;
   }
 
+  boolean isEmpty() {
+    return locks.isEmpty();
+  }
+
   List<PendingRecord> heldBy(String memberId) {
     return recordsOf(lock -> lock.memberId.equals(memberId));
   }

@@ -1,5 +1,6 @@
 package io.dure.share.core;
 
+import io.dure.base.Check;
 import io.dure.base.Moment;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareStatus;
@@ -109,7 +110,11 @@ public final class SharePartition {
 
   /** Locks the records of a selection that is not empty. */
   public Lock acquire(String memberId, Selection selection, Moment now) {
-    selection.records.forEach(record -> record.setLastDeliverySize(selection.records.size()));
+    for (PendingRecord record : selection.records) {
+      Check.that(record.state() == RecordState.AVAILABLE, "an acquired record was not available");
+      Check.that(!record.is(PendingRecord.Flag.HAS_PREDECESSOR), "a record overtakes its key");
+      record.setLastDeliverySize(selection.records.size());
+    }
     return locks.lock(memberId, selection.records, now.nowMs() + settings.lockMs());
   }
 
@@ -222,7 +227,11 @@ public final class SharePartition {
 
   /** Archives records whose dead letters are committed, or are no longer wanted. */
   public void archive(List<DeadLetter> letters) {
-    letters.forEach(letter -> window.complete(records.get(letter.offset())));
+    for (DeadLetter letter : letters) {
+      PendingRecord record = records.get(letter.offset());
+      Check.that(record.state().isArchiving(), "a dead letter's record was not being archived");
+      window.complete(record);
+    }
   }
 
   /** Makes completed offsets pending again, and returns how many were not pending before. */
@@ -247,6 +256,8 @@ public final class SharePartition {
 
   /** Returns the changed pages, which must be stored in this order, before the summary. */
   public List<SharePage> takeChanges() {
+    Check.that(hasLocks() != locks.isEmpty(), "the locks differ from the acquired records");
+    Check.that(records.next(window.end()) == null, "a pending record is beyond the scanned end");
     return records.takeChanges();
   }
 

@@ -1,5 +1,6 @@
 package io.dure.share.core;
 
+import io.dure.base.Check;
 import io.dure.rpc.ShareSummary;
 import io.dure.share.core.PendingRecord.Flag;
 import java.nio.ByteBuffer;
@@ -213,6 +214,7 @@ public final class Window {
 
   /** Completes a record, and unblocks the next record of its key. */
   void complete(PendingRecord record) {
+    Check.that(record.lock() == null, "a completed record is still locked");
     record.setState(RecordState.COMPLETE);
     if (record.is(Flag.HAS_PREDECESSOR)) {
       restartScan();
