@@ -48,7 +48,7 @@ class ReleasedDataIT {
       Path copy = directory.resolve("data/replica-states.copy");
       assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
 
-      upgrade(address, "dure.storage.version", 1);
+      upgrade(address, release.equals("bcba24b") ? "dure.storage.version" : "dure.version", 1);
       await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
       assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
       broker.kill();
