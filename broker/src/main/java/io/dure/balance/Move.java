@@ -28,9 +28,4 @@ public record Move(
   public List<NodeId> added() {
     return to.stream().filter(node -> !from.contains(node)).toList();
   }
-
-  /** Returns the brokers that lose their replica. */
-  public List<NodeId> dropped() {
-    return from.stream().filter(node -> !to.contains(node)).toList();
-  }
 }

@@ -56,21 +56,4 @@ public record GroupSettings(
           600_000,
           ConsumerSettings.DEFAULTS,
           ShareDefaults.DEFAULTS);
-
-  public GroupSettings withMaxMembers(int members) {
-    return new GroupSettings(
-        minSessionMs,
-        maxSessionMs,
-        initialDelayMs,
-        newMemberJoinMs,
-        members,
-        maxGroups,
-        maxSubscriptionBytes,
-        maxGroupRecordBytes,
-        maxOffsetMetadataChars,
-        offsetRetentionMs,
-        expiryCheckMs,
-        consumer,
-        share);
-  }
 }

@@ -36,30 +36,6 @@ public record NodeStatus(
     Optional<Long> certificateLeftMs,
     @Tag(0) List<QueueProblem> queues) {
 
-  /** Creates the status of a node without share groups. */
-  public NodeStatus(
-      Map<Integer, Long> unheard,
-      List<QuotaWait> waits,
-      List<String> openAddresses,
-      List<Share> shares,
-      Optional<Long> wallMs,
-      Optional<Disk> disk,
-      List<String> failedReplicas,
-      Optional<Double> flushP99Ms,
-      Optional<Long> certificateLeftMs) {
-    this(
-        unheard,
-        waits,
-        openAddresses,
-        shares,
-        wallMs,
-        disk,
-        failedReplicas,
-        flushP99Ms,
-        certificateLeftMs,
-        List.of());
-  }
-
   /**
    * The volume of the data directory.
    *

@@ -358,7 +358,8 @@ public final class FakeNode
         Optional.of(new NodeStatus.Disk("/data", 1_000, 600, false)),
         List.of(),
         Optional.empty(),
-        certificateEndsMs.map(endsMs -> endsMs - wallMs));
+        certificateEndsMs.map(endsMs -> endsMs - wallMs),
+        List.of());
   }
 
   @Override

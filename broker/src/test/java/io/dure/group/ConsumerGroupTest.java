@@ -34,7 +34,9 @@ class ConsumerGroupTest {
       Modified.of(GroupSettings.DEFAULTS)
           .with(
               GroupSettings::consumer,
-              ConsumerSettings.DEFAULTS.withTimes(10_000, 1_000).withMaxMembers(3))
+              Modified.of(ConsumerSettings.DEFAULTS.withTimes(10_000, 1_000))
+                  .with(ConsumerSettings::maxMembers, 3)
+                  .get())
           .get();
   private final GroupShard shard = new GroupShard(settings, new NodeId(1));
   private long nowMs = 1_000;

@@ -241,7 +241,9 @@ class RebalanceTest {
 
   @Test
   void fullGroupRejectsNewMembers() {
-    var small = new GroupShardFixture(GroupSettings.DEFAULTS.withMaxMembers(2));
+    var small =
+        new GroupShardFixture(
+            Modified.of(GroupSettings.DEFAULTS).with(GroupSettings::maxMembers, 2).get());
     small.stableGroup(2);
 
     assertThat(small.call(small.join("")).error()).isEqualTo(WireError.GROUP_MAX_SIZE_REACHED);

@@ -2,6 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.base.TopicId;
 import io.dure.sim.Seeds;
 import io.dure.wire.WireError;
@@ -22,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReplayTest {
   private final GroupShardFixture fixture =
-      new GroupShardFixture(GroupSettings.DEFAULTS.withMaxMembers(5));
+      new GroupShardFixture(
+          Modified.of(GroupSettings.DEFAULTS).with(GroupSettings::maxMembers, 5).get());
   private final List<Long> tickets = new ArrayList<>();
   private final Map<String, GroupResponse.Joined> joined = new HashMap<>();
 

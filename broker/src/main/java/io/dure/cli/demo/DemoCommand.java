@@ -48,7 +48,7 @@ public final class DemoCommand implements Callable<Integer> {
     boolean held = completed && promiseResults.allHeld();
     terminalOutput.line(
         held
-            ? terminalOutput.style(Style.GOOD, "all guarantees held" + promiseResults.qualifier())
+            ? terminalOutput.style(Style.GOOD, "all guarantees held")
             : terminalOutput.style(
                 Style.BAD, "some guarantees were violated or could not be verified"));
     if (!held) {

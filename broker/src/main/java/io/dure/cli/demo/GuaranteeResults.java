@@ -11,8 +11,7 @@ import java.util.Map;
 final class GuaranteeResults {
   private enum Outcome {
     HELD("held", Style.GOOD),
-    BROKEN("BROKEN", Style.BAD),
-    LATER("not built yet", Style.WARN);
+    BROKEN("BROKEN", Style.BAD);
 
     private final String word;
     private final Style ink;
@@ -54,11 +53,6 @@ final class GuaranteeResults {
     add(new Row(number, promised, seen, held ? Outcome.HELD : Outcome.BROKEN));
   }
 
-  /** Records a guarantee that is not implemented yet. It does not count as a violation. */
-  void notImplemented(int number, String promised, String seen) {
-    add(new Row(number, promised, seen, Outcome.LATER));
-  }
-
   private void add(Row row) {
     rows.add(row);
     terminalOutput.line(
@@ -74,20 +68,11 @@ final class GuaranteeResults {
     return switch (outcome) {
       case HELD -> "✓";
       case BROKEN -> "✗";
-      case LATER -> "·";
     };
   }
 
   boolean allHeld() {
     return !rows.isEmpty() && rows.stream().noneMatch(row -> row.outcome() == Outcome.BROKEN);
-  }
-
-  /**
-   * Returns the qualifier to append to "all guarantees held", or an empty string if there is none.
-   */
-  String qualifier() {
-    long notImplemented = rows.stream().filter(row -> row.outcome() == Outcome.LATER).count();
-    return notImplemented == 0 ? "" : ", except for those that are not implemented yet";
   }
 
   List<Map<String, Object>> asList() {

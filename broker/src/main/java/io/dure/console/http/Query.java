@@ -2,7 +2,6 @@ package io.dure.console.http;
 
 import io.dure.console.login.ConsoleUser;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -60,11 +59,6 @@ public record Query(String method, String path, Map<String, String> values, Cons
 
   public boolean isPost() {
     return method.equals("POST");
-  }
-
-  /** Encodes a value for a query string. */
-  public static String encoded(String value) {
-    return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   public Optional<String> value(String name) {

@@ -17,14 +17,6 @@ public interface Job {
   /** Processes the next item. Returns false once the job is complete. */
   boolean advance();
 
-  /** Returns a job with a single item. */
-  static Job of(Runnable action) {
-    return () -> {
-      action.run();
-      return false;
-    };
-  }
-
   /** Returns a job that processes the items, which must not change until it is complete. */
   static <T> Job forEach(Iterable<T> items, Consumer<T> action) {
     Iterator<T> rest = items.iterator();

@@ -65,19 +65,6 @@ public record ConsumerSettings(
         Math.min(Math.max(settlingHeartbeatMs, bounds.minHeartbeatMs()), heartbeatMs);
   }
 
-  public ConsumerSettings withMaxMembers(int members) {
-    return new ConsumerSettings(
-        sessionMs,
-        heartbeatMs,
-        settlingHeartbeatMs,
-        members,
-        assignors,
-        maxRegexChars,
-        assignmentIntervalMs,
-        migration,
-        bounds);
-  }
-
   /**
    * Returns the settings of a group that overrides its timeouts. The timeouts are clamped to {@link
    * #bounds}.

@@ -221,7 +221,8 @@ class AdminApiTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     assertThat(status.memory()).containsExactly(known);
   }

@@ -53,7 +53,8 @@ public final class AdminFixture {
           Optional.empty(),
           List.of(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
 
   public final FakeCluster cluster = new FakeCluster();
   public final FakePartitions partitions = new FakePartitions();
