@@ -37,7 +37,11 @@ let enter = null;
 /** Returns the views that are available to the current user. */
 function offered() {
   const may = state.pulse?.may;
-  return Object.keys(VIEWS).filter((name) => ['denials', 'security', 'mirrors'].includes(name) ? may?.[name] : may?.cluster !== false || !OF_CLUSTER.includes(name));
+  return Object.keys(VIEWS).filter(name =>
+    ['denials', 'security', 'mirrors'].includes(name)
+      ? may?.[name]
+      : may?.cluster !== false || !OF_CLUSTER.includes(name),
+  );
 }
 
 function parse() {
@@ -64,13 +68,28 @@ function frame() {
   showOutage(state);
   const p = state.pulse;
   const [kind, words] = summary(p);
-  const bad = state.findings.filter((f) => f.severity === 'HIGH').length;
-  const all = state.findings.filter((f) => f.severity !== 'LOW').length;
-  const now = JSON.stringify([kind, words, view, bad, all, p?.cluster, p?.node, p?.write, p?.moving, p?.user, offered(), Boolean(enter), currentLanguage()]);
+  const bad = state.findings.filter(f => f.severity === 'HIGH').length;
+  const all = state.findings.filter(f => f.severity !== 'LOW').length;
+  const now = JSON.stringify([
+    kind,
+    words,
+    view,
+    bad,
+    all,
+    p?.cluster,
+    p?.node,
+    p?.write,
+    p?.moving,
+    p?.user,
+    offered(),
+    Boolean(enter),
+    currentLanguage(),
+  ]);
   if (now === framed) return;
   framed = now;
   const focused = document.activeElement?.id;
-  fill(document.getElementById('top'),
+  fill(
+    document.getElementById('top'),
     h('span', {class: 'brand'}, logo, 'Dure'),
     enter ? null : h('span', {class: 'pill ' + kind, role: 'status', id: 'summary'}, words),
     h('span', {class: 'grow'}),
@@ -78,16 +97,42 @@ function frame() {
     p?.clusterId ? h('span', {class: 'soft mono', id: 'cluster', title: t('clusterid')}, p.clusterId) : null,
     p?.user ? h('span', {id: 'user'}, p.user) : null,
     p?.session ? h('button', {id: 'logout', class: 'plain', onclick: logOut}, t('logout')) : null,
-    h('select', {id: 'language', 'aria-label': t('language'), onchange: (e) => { speak(e.target.value); framed = ''; show(); }},
-      [['en', 'English'], ['ko', '한국어']].map(([code, name]) => h('option', {value: code, selected: code === currentLanguage()}, name))),
-    h('button', {id: 'theme', class: 'plain', 'aria-label': t('theme'), title: t('theme'), onclick: turn}, '◐'));
+    h(
+      'select',
+      {
+        id: 'language',
+        'aria-label': t('language'),
+        onchange: e => {
+          speak(e.target.value);
+          framed = '';
+          show();
+        },
+      },
+      [
+        ['en', 'English'],
+        ['ko', '한국어'],
+      ].map(([code, name]) => h('option', {value: code, selected: code === currentLanguage()}, name)),
+    ),
+    h('button', {id: 'theme', class: 'plain', 'aria-label': t('theme'), title: t('theme'), onclick: turn}, '◐'),
+  );
   const nav = document.getElementById('nav');
   nav.setAttribute('aria-label', t('views'));
-  fill(nav, enter ? [] : offered().map((name, i) => {
-    const n = name === 'health' ? all : name === 'moves' ? p?.moving ?? 0 : 0;
-    return h('a', {id: 'to-' + name, href: '#/' + name, 'aria-current': name === view ? 'page' : null},
-      t(name), n > 0 ? h('span', {class: 'count' + (bad && name === 'health' ? ' bad' : '')}, String(n)) : i < 10 && h('kbd', {'aria-hidden': 'true'}, String((i + 1) % 10)));
-  }));
+  fill(
+    nav,
+    enter
+      ? []
+      : offered().map((name, i) => {
+          const n = name === 'health' ? all : name === 'moves' ? (p?.moving ?? 0) : 0;
+          return h(
+            'a',
+            {id: 'to-' + name, href: '#/' + name, 'aria-current': name === view ? 'page' : null},
+            t(name),
+            n > 0
+              ? h('span', {class: 'count' + (bad && name === 'health' ? ' bad' : '')}, String(n))
+              : i < 10 && h('kbd', {'aria-hidden': 'true'}, String((i + 1) % 10)),
+          );
+        }),
+  );
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();
 }
@@ -95,7 +140,7 @@ function frame() {
 function summary(p) {
   if (state.silent) return ['bad', state.silent.status ? t('outdated') : silentBroker(p)];
   if (!p) return ['warn', t('loading')];
-  const away = p.brokers.filter((b) => !b.live).map((b) => b.id);
+  const away = p.brokers.filter(b => !b.live).map(b => b.id);
   if (p.waitsFor.length && !p.brokers.length) return ['warn', t('starting')];
   if (p.offline) return ['bad', tn('offline', p.offline)];
   if (!p.quorum || p.quorum.leader < 0) return ['bad', t('nocontroller')];
@@ -107,7 +152,8 @@ function summary(p) {
 
 function turn() {
   const dark = document.documentElement.dataset.theme
-    ? document.documentElement.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+    ? document.documentElement.dataset.theme === 'dark'
+    : matchMedia('(prefers-color-scheme: dark)').matches;
   document.documentElement.dataset.theme = dark ? 'light' : 'dark';
   store('theme', document.documentElement.dataset.theme);
 }
@@ -115,13 +161,20 @@ function turn() {
 /** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: []});
-  await new Promise((entered) => { enter = entered; show(); });
+  await new Promise(entered => {
+    enter = entered;
+    show();
+  });
   enter = null;
   show();
 }
 
 async function logOut() {
-  try { await post('logout', {}); } catch { /* the next poll reports the error */ }
+  try {
+    await post('logout', {});
+  } catch {
+    /* the next poll reports the error */
+  }
 }
 
 async function beat() {
@@ -146,7 +199,7 @@ async function beat() {
 async function showPulse(pulse) {
   if (state.pulse && (pulse.node !== state.pulse.node || pulse.cluster !== state.pulse.cluster)) location.reload();
   if (state.silent) Object.assign(state, {events: [], lastEvent: 0});
-  const fresh = pulse.events.filter((e) => e.id > state.lastEvent);
+  const fresh = pulse.events.filter(e => e.id > state.lastEvent);
   if (fresh.length) {
     state.events = state.events.concat(fresh).slice(-EVENTS_KEPT);
     state.lastEvent = fresh.at(-1).id;
@@ -161,17 +214,28 @@ async function showPulse(pulse) {
 async function diagnose() {
   try {
     if (state.pulse?.may.cluster) state.findings = (await get('findings')).findings;
-  } catch { /* reported by the next poll */ }
+  } catch {
+    /* reported by the next poll */
+  }
   setTimeout(diagnose, document.hidden ? 60_000 : state.pulse ? 5_000 : PULSE_MS);
 }
 
-document.addEventListener('keydown', (event) => {
-  if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName) || document.querySelector('dialog[open]')) return;
+document.addEventListener('keydown', event => {
+  if (
+    event.ctrlKey ||
+    event.metaKey ||
+    event.altKey ||
+    /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName) ||
+    document.querySelector('dialog[open]')
+  )
+    return;
   const name = /^\d$/.test(event.key) && offered()[(Number(event.key) + 9) % 10];
   if (name && !enter) location.hash = '#/' + name;
 });
 
-document.addEventListener('visibilitychange', () => { if (!document.hidden && state.pulse && !state.silent) shown.beat(state, true); });
+document.addEventListener('visibilitychange', () => {
+  if (!document.hidden && state.pulse && !state.silent) shown.beat(state, true);
+});
 addEventListener('hashchange', () => {
   if (location.hash === route) return;
   route = location.hash;

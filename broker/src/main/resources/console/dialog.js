@@ -4,10 +4,7 @@ import {h, fill} from './dom.js';
 import {inTurn} from './net.js';
 import {t, addWords} from './words.js';
 
-addWords({
-  en: {equivalent: 'Equivalent command'},
-  ko: {equivalent: '같은 작업을 하는 명령'},
-});
+addWords({en: {equivalent: 'Equivalent command'}, ko: {equivalent: '같은 작업을 하는 명령'}});
 
 const CONTROL = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 const ESCAPED = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}'\\]/gu;
@@ -16,14 +13,14 @@ const ESCAPED = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}'\\]/gu;
 export function shellWord(text) {
   if (/^[\w.,:/@%+-][\w.,:/@%+=-]*$/.test(text)) return text;
   if (!CONTROL.test(text)) return `'${text.replaceAll("'", "'\\''")}'`;
-  const hex = (c) => [...new TextEncoder().encode(c)].map((byte) => '\\x' + byte.toString(16).padStart(2, '0')).join('');
+  const hex = c => [...new TextEncoder().encode(c)].map(byte => '\\x' + byte.toString(16).padStart(2, '0')).join('');
   return `$'${text.replace(ESCAPED, hex)}'`;
 }
 
 /** Returns a dure command line. Arrays are flattened; null, undefined and false are omitted. */
 export function commandLine(...words) {
-  const given = words.flat(Infinity).filter((word) => word !== null && word !== undefined && word !== false);
-  return ['./dure', ...given.map((word) => shellWord(String(word)))].join(' ');
+  const given = words.flat(Infinity).filter(word => word !== null && word !== undefined && word !== false);
+  return ['./dure', ...given.map(word => shellWord(String(word)))].join(' ');
 }
 
 /** Returns an option with its value for `commandLine`, or nothing if the value is empty. */
@@ -39,7 +36,12 @@ export function withName(name, ...options) {
 
 /** Creates the field `confirm`, in which the user types the name of the resource. */
 export function confirmationField(text) {
-  return h('label', {class: 'field'}, h('span', {}, text), h('input', {name: 'confirm', required: true, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false'}));
+  return h(
+    'label',
+    {class: 'field'},
+    h('span', {}, text),
+    h('input', {name: 'confirm', required: true, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false'}),
+  );
 }
 
 /**
@@ -50,7 +52,16 @@ export function confirmationField(text) {
  * With a `preview`, the dialog shows the result of `preview.load(preview.values(data))`, and can be submitted only while
  * that result matches the form. `values` returns null while the form is incomplete.
  */
-export function actionDialog({title, fields, command, commands = (data) => [command(data)], submit, preview, button = title, danger = false}) {
+export function actionDialog({
+  title,
+  fields,
+  command,
+  commands = data => [command(data)],
+  submit,
+  preview,
+  button = title,
+  danger = false,
+}) {
   const code = h('code');
   const error = h('p', {class: 'badtext', role: 'alert'});
   const confirm = h('button', {class: danger ? 'danger' : 'main'}, button);
@@ -59,14 +70,16 @@ export function actionDialog({title, fields, command, commands = (data) => [comm
   /** The values of the preview that is shown, as JSON. */
   let previewed = null;
   let submitting = false;
-  const enable = () => { confirm.disabled = submitting || (Boolean(preview) && previewed !== JSON.stringify(wanted())); };
+  const enable = () => {
+    confirm.disabled = submitting || (Boolean(preview) && previewed !== JSON.stringify(wanted()));
+  };
   const loadPreview = inTurn(async () => {
     const values = wanted();
     if (previewed === JSON.stringify(values)) return;
     previewed = null;
     enable();
     try {
-      fill(result, values && await preview.load(values));
+      fill(result, values && (await preview.load(values)));
       previewed = values && JSON.stringify(values);
     } catch (failure) {
       fill(result, h('p', {class: 'badtext'}, failure.message));
@@ -74,27 +87,41 @@ export function actionDialog({title, fields, command, commands = (data) => [comm
     enable();
   });
   const refresh = () => {
-    code.textContent = commands(new FormData(form)).map((words) => typeof words === 'string' ? words : commandLine(words)).join('\n');
+    code.textContent = commands(new FormData(form))
+      .map(words => (typeof words === 'string' ? words : commandLine(words)))
+      .join('\n');
     error.textContent = '';
     if (!preview) return;
     enable();
     loadPreview();
   };
-  const form = h('form', {class: 'stack', oninput: refresh, onsubmit: async (event) => {
-    event.preventDefault();
-    submitting = true;
-    enable();
-    try {
-      await submit(new FormData(form));
-      dialog.close();
-    } catch (failure) {
-      error.textContent = failure.message;
-    } finally {
-      submitting = false;
-      enable();
-    }
-  }}, h('h2', {}, title), fields, result, h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code), error,
-  h('div', {class: 'row'}, confirm, h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))));
+  const form = h(
+    'form',
+    {
+      class: 'stack',
+      oninput: refresh,
+      onsubmit: async event => {
+        event.preventDefault();
+        submitting = true;
+        enable();
+        try {
+          await submit(new FormData(form));
+          dialog.close();
+        } catch (failure) {
+          error.textContent = failure.message;
+        } finally {
+          submitting = false;
+          enable();
+        }
+      },
+    },
+    h('h2', {}, title),
+    fields,
+    result,
+    h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code),
+    error,
+    h('div', {class: 'row'}, confirm, h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))),
+  );
   const dialog = h('dialog', {class: 'action', 'aria-label': title, onclose: () => dialog.remove()}, form);
   document.body.append(dialog);
   refresh();

@@ -10,7 +10,7 @@ export function h(name, attributes = {}, ...children) {
     else if (key === 'width%') element.style.width = value + '%';
     else element.setAttribute(key, value === true ? '' : value);
   }
-  element.append(...children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false));
+  element.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false));
   return element;
 }
 
@@ -26,9 +26,9 @@ export function fill(element, ...children) {
   waiting.delete(element);
   const at = document.activeElement;
   const working = at !== element && element.contains(at);
-  const alike = working ? (e) => (e.id || e.getAttribute('href') || e.textContent) : null;
+  const alike = working ? e => e.id || e.getAttribute('href') || e.textContent : null;
   const name = working ? alike(at) : '';
-  const sameNamed = () => [...element.querySelectorAll(at.tagName)].filter((e) => alike(e) === name);
+  const sameNamed = () => [...element.querySelectorAll(at.tagName)].filter(e => alike(e) === name);
   const place = working ? sameNamed().indexOf(at) : 0;
   element.replaceChildren(...children.flat(Infinity).filter(Boolean));
   if (working) sameNamed()[place]?.focus({preventScroll: true});
@@ -61,7 +61,12 @@ const WAITS_AT_MOST_MS = 60_000;
 /** Returns whether the user has selected text in the element. */
 export function isSelected(element) {
   const selection = document.getSelection();
-  return Boolean(selection) && !selection.isCollapsed && element.isConnected && selection.getRangeAt(0).intersectsNode(element);
+  return (
+    Boolean(selection) &&
+    !selection.isCollapsed &&
+    element.isConnected &&
+    selection.getRangeAt(0).intersectsNode(element)
+  );
 }
 
 /** Like fill, for automatic refreshes. The update is deferred for up to a minute while text in the element is selected. */
@@ -86,11 +91,35 @@ document.addEventListener('keydown', ({key, target}) => {
 
 /** Creates a table. Heads are [text, class]; rows are arrays of cells (text or elements), or {cells, open}. */
 export function table(heads, rows, caption) {
-  return h('div', {class: 'wide'}, h('table', {},
-    caption ? h('caption', {class: 'soft'}, caption) : null,
-    h('thead', {}, h('tr', {}, heads.map(([text, kind]) => h('th', {class: kind, scope: 'col'}, text)))),
-    h('tbody', {}, rows.map((row) => h('tr', {class: row.open ? 'open' : null},
-      (row.cells ?? row).map((cell, i) => h('td', {class: heads[i][1]}, cell)))))));
+  return h(
+    'div',
+    {class: 'wide'},
+    h(
+      'table',
+      {},
+      caption ? h('caption', {class: 'soft'}, caption) : null,
+      h(
+        'thead',
+        {},
+        h(
+          'tr',
+          {},
+          heads.map(([text, kind]) => h('th', {class: kind, scope: 'col'}, text)),
+        ),
+      ),
+      h(
+        'tbody',
+        {},
+        rows.map(row =>
+          h(
+            'tr',
+            {class: row.open ? 'open' : null},
+            (row.cells ?? row).map((cell, i) => h('td', {class: heads[i][1]}, cell)),
+          ),
+        ),
+      ),
+    ),
+  );
 }
 
 /** Returns a stable color for a name. */
@@ -107,7 +136,10 @@ export function count(n) {
 export function bytes(n) {
   const units = ['B', 'KB', 'MB', 'GB', 'TB'];
   let unit = 0;
-  while (n >= 1000 && unit < units.length - 1) { n /= 1024; unit++; }
+  while (n >= 1000 && unit < units.length - 1) {
+    n /= 1024;
+    unit++;
+  }
   return (unit === 0 ? Math.round(n) : n.toFixed(n < 10 ? 1 : 0)) + ' ' + units[unit];
 }
 

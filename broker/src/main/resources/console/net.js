@@ -7,21 +7,38 @@ const USE_MS = 60_000;
 /** A quota may be raised during a long wait. */
 const QUOTA_RETRY_S = 5;
 let used = Date.now();
-for (const kind of ['pointerdown', 'pointermove', 'wheel', 'keydown']) addEventListener(kind, () => { used = Date.now(); }, {passive: true, capture: true});
+for (const kind of ['pointerdown', 'pointermove', 'wheel', 'keydown'])
+  addEventListener(
+    kind,
+    () => {
+      used = Date.now();
+    },
+    {passive: true, capture: true},
+  );
 const mark = () => ({'X-Dure-Console': Date.now() - used < USE_MS ? '1' : 'idle'});
 
 export async function get(path, values = {}) {
-  const query = new URLSearchParams(Object.entries(values).filter(([, v]) => v !== '' && v !== undefined && v !== null && v !== false));
-  return answer(fetch('/api/' + path + (query.size ? '?' + query : ''), {cache: 'no-store', headers: mark(), signal: AbortSignal.timeout(8000)}));
+  const query = new URLSearchParams(
+    Object.entries(values).filter(([, v]) => v !== '' && v !== undefined && v !== null && v !== false),
+  );
+  return answer(
+    fetch('/api/' + path + (query.size ? '?' + query : ''), {
+      cache: 'no-store',
+      headers: mark(),
+      signal: AbortSignal.timeout(8000),
+    }),
+  );
 }
 
 export async function post(path, values) {
-  return answer(fetch('/api/' + path, {
-    method: 'POST',
-    headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
-    body: new URLSearchParams(values),
-    signal: AbortSignal.timeout(15000),
-  }));
+  return answer(
+    fetch('/api/' + path, {
+      method: 'POST',
+      headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
+      body: new URLSearchParams(values),
+      signal: AbortSignal.timeout(15000),
+    }),
+  );
 }
 
 /**
@@ -42,7 +59,7 @@ export async function getWithinQuota(path, values, waiting, wanted) {
   }
 }
 
-export const pause = (ms) => new Promise((over) => setTimeout(over, ms));
+export const pause = ms => new Promise(over => setTimeout(over, ms));
 
 /**
  * Wraps `load` so that it can be called at any time. Only one call runs at a time, so a stale response cannot arrive last.
@@ -63,7 +80,7 @@ export function inTurn(load) {
   }
   return () => {
     wanted = true;
-    return running ??= run();
+    return (running ??= run());
   };
 }
 
@@ -77,6 +94,10 @@ async function answer(request) {
   } catch (cause) {
     throw new Error(t('noresponse'), {cause});
   }
-  if (!response.ok) throw Object.assign(new Error(body.error ?? response.statusText), {status: response.status, retryAfter: Number(response.headers.get('Retry-After')) || 1});
+  if (!response.ok)
+    throw Object.assign(new Error(body.error ?? response.statusText), {
+      status: response.status,
+      retryAfter: Number(response.headers.get('Retry-After')) || 1,
+    });
   return body;
 }

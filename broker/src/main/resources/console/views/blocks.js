@@ -6,6 +6,9 @@ import {table} from '../dom.js';
 export function blockTable(heads, rows) {
   const element = table(heads, rows);
   element.classList.add('blocks');
-  for (const row of element.querySelectorAll('tbody tr')) [...row.cells].forEach((cell, i) => { cell.dataset.label = heads[i][0]; });
+  for (const row of element.querySelectorAll('tbody tr'))
+    [...row.cells].forEach((cell, i) => {
+      cell.dataset.label = heads[i][0];
+    });
   return element;
 }

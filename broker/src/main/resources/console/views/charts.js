@@ -8,14 +8,20 @@ import {sampleStore} from './samples.js';
 
 addWords({
   en: {
-    chart_range: 'Time range', chart_keys: 'Use the arrow keys to select a sample.',
-    chart_missing: 'No current metrics from brokers {list}. They are offline, their console is disabled, or they have no history for this range.',
-    chart_note: 'Each sample covers {interval}. Latencies are those of the slowest broker; other values are summed over all brokers. The history of a broker begins at its startup.',
+    chart_range: 'Time range',
+    chart_keys: 'Use the arrow keys to select a sample.',
+    chart_missing:
+      'No current metrics from brokers {list}. They are offline, their console is disabled, or they have no history for this range.',
+    chart_note:
+      'Each sample covers {interval}. Latencies are those of the slowest broker; other values are summed over all brokers. The history of a broker begins at its startup.',
   },
   ko: {
-    chart_range: '기간', chart_keys: '화살표 키로 샘플을 선택합니다.',
-    chart_missing: '브로커 {list}의 최신 메트릭이 없습니다. 오프라인이거나, 콘솔이 비활성화되어 있거나, 이 기간의 기록이 없습니다.',
-    chart_note: '샘플 간격은 {interval}입니다. 지연 시간은 가장 느린 브로커의 값이고, 나머지는 모든 브로커의 합계입니다. 기록은 각 브로커가 시작된 시점부터 남습니다.',
+    chart_range: '기간',
+    chart_keys: '화살표 키로 샘플을 선택합니다.',
+    chart_missing:
+      '브로커 {list}의 최신 메트릭이 없습니다. 오프라인이거나, 콘솔이 비활성화되어 있거나, 이 기간의 기록이 없습니다.',
+    chart_note:
+      '샘플 간격은 {interval}입니다. 지연 시간은 가장 느린 브로커의 값이고, 나머지는 모든 브로커의 합계입니다. 기록은 각 브로커가 시작된 시점부터 남습니다.',
   },
 });
 
@@ -23,20 +29,41 @@ const EVERY_MS = 2000;
 const UNITS = {min: 60_000, h: 3600_000, d: 24 * 3600_000};
 const RANGES = {'5m': [5, 'min'], '15m': [15, 'min'], '1h': [1, 'h'], '6h': [6, 'h'], '24h': [24, 'h'], '7d': [7, 'd']};
 
-const per = (format) => (n) => t('persecond', {n: format(n)});
-const ms = (n) => t('ms', {n: n >= 100 ? Math.round(n) : n.toFixed(1)});
+const per = format => n => t('persecond', {n: format(n)});
+const ms = n => t('ms', {n: n >= 100 ? Math.round(n) : n.toFixed(1)});
 const CHARTS = [
   {key: 'c_records', lines: [['records', 'sum']], format: per(count)},
-  {key: 'c_bytes', lines: [['inBytes', 'sum', 'written_'], ['outBytes', 'sum', 'read_']], format: per(bytes)},
-  {key: 'c_commit', lines: [['commitP50', 'max', 'p50'], ['commitP99', 'max', 'p99']], format: ms},
-  {key: 'c_produce', lines: [['produceP50', 'max', 'p50'], ['produceP99', 'max', 'p99']], format: ms},
+  {
+    key: 'c_bytes',
+    lines: [
+      ['inBytes', 'sum', 'written_'],
+      ['outBytes', 'sum', 'read_'],
+    ],
+    format: per(bytes),
+  },
+  {
+    key: 'c_commit',
+    lines: [
+      ['commitP50', 'max', 'p50'],
+      ['commitP99', 'max', 'p99'],
+    ],
+    format: ms,
+  },
+  {
+    key: 'c_produce',
+    lines: [
+      ['produceP50', 'max', 'p50'],
+      ['produceP99', 'max', 'p99'],
+    ],
+    format: ms,
+  },
   {key: 'c_flush', lines: [['flushP99', 'max', 'p99']], format: ms},
   {key: 'c_requests', lines: [['requests', 'sum']], format: per(count)},
   {key: 'c_connections', lines: [['connections', 'sum']], format: count},
-  {key: 'c_heap', lines: [['heapMb', 'sum']], format: (n) => bytes(n * 1048576)},
+  {key: 'c_heap', lines: [['heapMb', 'sum']], format: n => bytes(n * 1048576)},
 ];
 
-const rangeOf = (values) => Object.hasOwn(RANGES, values.get('range')) ? values.get('range') : '15m';
+const rangeOf = values => (Object.hasOwn(RANGES, values.get('range')) ? values.get('range') : '15m');
 
 export function open(main, {values, state}) {
   const samples = sampleStore();
@@ -44,16 +71,40 @@ export function open(main, {values, state}) {
   let asked = 0;
   /** The time of the selected sample, which all charts mark, and the chart in which it was selected. */
   let selection = {time: null, chart: null};
-  const buttons = Object.entries(RANGES).map(([name, [n, unit]]) => h('button', {value: name, onclick: () => { location.hash = '#/charts?range=' + name; }}, t(unit, {n})));
+  const buttons = Object.entries(RANGES).map(([name, [n, unit]]) =>
+    h(
+      'button',
+      {
+        value: name,
+        onclick: () => {
+          location.hash = '#/charts?range=' + name;
+        },
+      },
+      t(unit, {n}),
+    ),
+  );
   const note = h('p', {class: 'soft'});
   const missing = h('p', {class: 'warntext'});
   const grid = h('div', {class: 'charts'});
-  const plots = CHARTS.map((chart) => plot(chart, (time) => {
-    if (time === null && selection.chart !== chart) return;
-    selection = {time, chart};
-    mark();
-  }));
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('charts')), h('span', {class: 'grow'}), h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons)), note, missing, grid);
+  const plots = CHARTS.map(chart =>
+    plot(chart, time => {
+      if (time === null && selection.chart !== chart) return;
+      selection = {time, chart};
+      mark();
+    }),
+  );
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('h1', {}, t('charts')),
+      h('span', {class: 'grow'}),
+      h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons),
+    ),
+    note,
+    missing,
+    grid,
+  );
   const resizes = new ResizeObserver(() => requestAnimationFrame(draw));
   resizes.observe(grid);
   draw();
@@ -76,21 +127,29 @@ export function open(main, {values, state}) {
     const [n, unit] = RANGES[range];
     const {everyMs, slots, nodes} = samples.select(n * UNITS[unit]);
     for (const button of buttons) button.setAttribute('aria-pressed', button.value === range);
-    note.textContent = t('chart_note', {interval: everyMs < UNITS.min ? t('s', {n: everyMs / 1000}) : t('min', {n: everyMs / UNITS.min})});
+    note.textContent = t('chart_note', {
+      interval: everyMs < UNITS.min ? t('s', {n: everyMs / 1000}) : t('min', {n: everyMs / UNITS.min}),
+    });
     if (slots.length < 2) {
       missing.textContent = '';
       fill(grid, t('nonumbers'));
       return;
     }
-    const absent = (state.pulse?.brokers ?? []).map(({id}) => id).filter((id) => !nodes.includes(id));
+    const absent = (state.pulse?.brokers ?? []).map(({id}) => id).filter(id => !nodes.includes(id));
     missing.textContent = absent.length ? t('chart_missing', {list: absent.join(', ')}) : '';
-    if (!grid.firstElementChild) fill(grid, plots.map(({element}) => element));
+    if (!grid.firstElementChild)
+      fill(
+        grid,
+        plots.map(({element}) => element),
+      );
     for (const each of plots) each.draw(slots, everyMs);
     mark();
   }
 
   return {
-    async beat() { if (!state.silent && Date.now() - asked > EVERY_MS - 200) await load(); },
+    async beat() {
+      if (!state.silent && Date.now() - asked > EVERY_MS - 200) await load();
+    },
     turn(to) {
       range = rangeOf(to.values);
       draw();

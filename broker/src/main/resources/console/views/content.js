@@ -10,11 +10,11 @@ const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
 const TIMESTAMP_LIKE_ID = 50_000;
 
 export function bytesOf(base64) {
-  return Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
+  return Uint8Array.from(atob(base64), c => c.charCodeAt(0));
 }
 
 export function base64Of(raw) {
-  return btoa(Array.from(raw, (byte) => String.fromCharCode(byte)).join(''));
+  return btoa(Array.from(raw, byte => String.fromCharCode(byte)).join(''));
 }
 
 /** Decodes UTF-8 text, or returns null. An excerpt may start or end in the middle of a character. */
@@ -42,14 +42,28 @@ export function contentOf(raw, part = false) {
     if (behind !== null && /^\s*[{[]/.test(behind)) return {text: behind, schema: view.getUint32(1)};
   }
   const id = raw[0] === 0 && raw.length >= 5 ? view.getInt32(1) : 0;
-  const number = part ? undefined : raw.length === 8 ? view.getBigInt64(0) : raw.length === 4 ? view.getInt32(0) : undefined;
+  const number = part
+    ? undefined
+    : raw.length === 8
+      ? view.getBigInt64(0)
+      : raw.length === 4
+        ? view.getInt32(0)
+        : undefined;
   return {number, schema: id > 0 && (number === undefined || id < TIMESTAMP_LIKE_ID) ? id : undefined};
 }
 
 /** The number of characters of a row that are visible at any width. A match must be within them. */
 const SEEN_AT_ONCE = 60;
 
-const soughtIn = (find) => new RegExp(find.trim().split(/\s+/).map((word) => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|'), 'giu');
+const soughtIn = find =>
+  new RegExp(
+    find
+      .trim()
+      .split(/\s+/)
+      .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+      .join('|'),
+    'giu',
+  );
 
 /** Renders the excerpt for a row. `from` is its byte offset and `size` is the full size. */
 export function brief(raw, size, from, find) {
@@ -59,9 +73,22 @@ export function brief(raw, size, from, find) {
   const hit = find.trim() && text !== undefined ? text.search(soughtIn(find)) : -1;
   const begin = hit > SEEN_AT_ONCE ? hit - SEEN_AT_ONCE / 2 : 0;
   if (text === undefined) {
-    return h('span', {}, schema === undefined || from > 0 ? binary() : schemaTag(schema), h('code', {}, hex(raw.subarray(0, 32)) + (size > 32 ? ' …' : '')), number === undefined ? null : h('span', {class: 'soft'}, ` = ${number}`));
+    return h(
+      'span',
+      {},
+      schema === undefined || from > 0 ? binary() : schemaTag(schema),
+      h('code', {}, hex(raw.subarray(0, 32)) + (size > 32 ? ' …' : '')),
+      number === undefined ? null : h('span', {class: 'soft'}, ` = ${number}`),
+    );
   }
-  return h('span', {}, schema === undefined ? null : schemaTag(schema), from + begin > 0 ? '… ' : '', marked(text.slice(begin), find), rest);
+  return h(
+    'span',
+    {},
+    schema === undefined ? null : schemaTag(schema),
+    from + begin > 0 ? '… ' : '',
+    marked(text.slice(begin), find),
+    rest,
+  );
 }
 
 /** Renders the excerpt of a record's key or value, decoded if possible. */
@@ -74,7 +101,7 @@ export function briefOf(record, name, find) {
 }
 
 export const binary = () => h('span', {class: 'tag quiet'}, t('binary'));
-export const schemaTag = (schema) => h('span', {class: 'tag quiet'}, t('schema', {schema}));
+export const schemaTag = schema => h('span', {class: 'tag quiet'}, t('schema', {schema}));
 
 /** Returns the text with the search matches highlighted. */
 export function marked(text, find) {
@@ -91,7 +118,11 @@ export function marked(text, find) {
 /** Pretty-prints JSON, or returns null if the text is not JSON. Numbers are preserved exactly, regardless of length. */
 export function pretty(text) {
   if (!/^\s*[{[]/.test(text)) return null;
-  try { JSON.parse(text); } catch { return null; }
+  try {
+    JSON.parse(text);
+  } catch {
+    return null;
+  }
   const out = [];
   let depth = 0;
   let before = '';
@@ -108,7 +139,7 @@ export function pretty(text) {
 }
 
 export function hex(raw) {
-  return [...raw].map((b) => b.toString(16).padStart(2, '0')).join(' ');
+  return [...raw].map(b => b.toString(16).padStart(2, '0')).join(' ');
 }
 
 /** Formats a hex dump with 16 bytes per line. */
@@ -116,12 +147,20 @@ export function hexLines(raw) {
   const lines = [];
   for (let i = 0; i < raw.length; i += 16) {
     const line = raw.subarray(i, i + 16);
-    lines.push(i.toString(16).padStart(6, '0') + '  ' + hex(line).padEnd(48) + ' ' + [...line].map((b) => (b >= 32 && b < 127 ? String.fromCharCode(b) : '.')).join(''));
+    lines.push(
+      i.toString(16).padStart(6, '0') +
+        '  ' +
+        hex(line).padEnd(48) +
+        ' ' +
+        [...line].map(b => (b >= 32 && b < 127 ? String.fromCharCode(b) : '.')).join(''),
+    );
   }
   return lines.join('\n');
 }
 
 /** Returns a tag for a record that consumers with isolation.level=read_committed cannot read. */
 export function mark(record) {
-  return record.readCommitted === 'yes' ? null : h('span', {class: 'tag quiet', title: t(record.readCommitted + 'hint')}, t(record.readCommitted));
+  return record.readCommitted === 'yes'
+    ? null
+    : h('span', {class: 'tag quiet', title: t(record.readCommitted + 'hint')}, t(record.readCommitted));
 }

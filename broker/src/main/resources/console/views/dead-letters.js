@@ -10,18 +10,35 @@ import {recordRoute, routeOf} from './record-query.js';
 
 addWords({
   en: {
-    dl_title: 'Dead letters', dl_source: 'Source record', dl_deliveries: 'Deliveries', dl_redrive: 'Redrive', dl_all: 'All dead letters of this group in {topic}',
-    dl_notopic: 'The group has no dead-letter topic, so failed records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
-    dl_denied: 'You do not have permission to read the dead-letter topic {topic}.', dl_none: 'No dead letters.', dl_partial: 'Not all of {topic} has been searched.',
-    dl_archiving_1: '1 dead letter has not been written yet.', dl_archiving: '{n} dead letters have not been written yet.',
-    dl_done: '{name} will be delivered to the group again. Its dead letter stays in this list.', dl_pending: '{name} is already waiting for delivery or in flight.',
+    dl_title: 'Dead letters',
+    dl_source: 'Source record',
+    dl_deliveries: 'Deliveries',
+    dl_redrive: 'Redrive',
+    dl_all: 'All dead letters of this group in {topic}',
+    dl_notopic:
+      'The group has no dead-letter topic, so failed records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
+    dl_denied: 'You do not have permission to read the dead-letter topic {topic}.',
+    dl_none: 'No dead letters.',
+    dl_partial: 'Not all of {topic} has been searched.',
+    dl_archiving_1: '1 dead letter has not been written yet.',
+    dl_archiving: '{n} dead letters have not been written yet.',
+    dl_done: '{name} will be delivered to the group again. Its dead letter stays in this list.',
+    dl_pending: '{name} is already waiting for delivery or in flight.',
   },
   ko: {
-    dl_title: '데드 레터', dl_source: '원본 레코드', dl_deliveries: '전달 횟수', dl_redrive: '다시 전달', dl_all: '{topic}에 있는 이 그룹의 모든 데드 레터',
-    dl_notopic: '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
-    dl_denied: '데드 레터 토픽 {topic}을(를) 읽을 권한이 없습니다.', dl_none: '데드 레터가 없습니다.', dl_partial: '{topic}의 일부만 검색했습니다.',
+    dl_title: '데드 레터',
+    dl_source: '원본 레코드',
+    dl_deliveries: '전달 횟수',
+    dl_redrive: '다시 전달',
+    dl_all: '{topic}에 있는 이 그룹의 모든 데드 레터',
+    dl_notopic:
+      '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
+    dl_denied: '데드 레터 토픽 {topic}을(를) 읽을 권한이 없습니다.',
+    dl_none: '데드 레터가 없습니다.',
+    dl_partial: '{topic}의 일부만 검색했습니다.',
     dl_archiving: '데드 레터 {n}개가 아직 기록되지 않았습니다.',
-    dl_done: '{name} 레코드를 그룹에 다시 전달합니다. 데드 레터는 이 목록에 남습니다.', dl_pending: '{name} 레코드는 이미 전달을 기다리거나 처리 중입니다.',
+    dl_done: '{name} 레코드를 그룹에 다시 전달합니다. 데드 레터는 이 목록에 남습니다.',
+    dl_pending: '{name} 레코드는 이미 전달을 기다리거나 처리 중입니다.',
   },
 });
 
@@ -41,14 +58,22 @@ export function deadLetters(group, reload) {
   let known = null;
   let searched = {state: '', atMs: 0};
 
-  const command = (l) => commandLine('queue', 'redrive', withName(group, option('--topic', l.topic), '--partition', l.partition, '--offset', l.offset));
+  const command = l =>
+    commandLine(
+      'queue',
+      'redrive',
+      withName(group, option('--topic', l.topic), '--partition', l.partition, '--offset', l.offset),
+    );
 
   async function redrive(letter) {
     const {topic, partition, offset} = letter;
     try {
       const {redriven} = await post('group/redrive', {group, topic, partition, offset});
-      fill(status, h('span', {class: 'goodtext'}, t(redriven ? 'dl_done' : 'dl_pending', {name: nameOf(letter)})),
-        h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), h('code', {}, command(letter))));
+      fill(
+        status,
+        h('span', {class: 'goodtext'}, t(redriven ? 'dl_done' : 'dl_pending', {name: nameOf(letter)})),
+        h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), h('code', {}, command(letter))),
+      );
       reload();
     } catch (failure) {
       fill(status, h('span', {class: 'badtext'}, failure.message));
@@ -56,18 +81,36 @@ export function deadLetters(group, reload) {
     status.scrollIntoView({block: 'nearest'});
   }
 
-  const row = (topic, l) => [h('a', {href: recordRoute(l.topic, l.partition, l.offset)}, nameOf(l)),
-    h('a', {href: recordRoute(topic, l.record.partition, l.record.offset)}, moment(l.record.time)), l.record.keySize < 0 ? '–' : briefOf(l.record, 'key', ''),
-    l.message, count(Number(l.deliveries ?? -1)),
-    known.may.redrive.includes(l.topic) && h('button', {title: command(l), onclick: () => redrive(l)}, t('dl_redrive'))];
+  const row = (topic, l) => [
+    h('a', {href: recordRoute(l.topic, l.partition, l.offset)}, nameOf(l)),
+    h('a', {href: recordRoute(topic, l.record.partition, l.record.offset)}, moment(l.record.time)),
+    l.record.keySize < 0 ? '–' : briefOf(l.record, 'key', ''),
+    l.message,
+    count(Number(l.deliveries ?? -1)),
+    known.may.redrive.includes(l.topic) && h('button', {title: command(l), onclick: () => redrive(l)}, t('dl_redrive')),
+  ];
 
   const load = inTurn(async () => {
     const topic = known.deadLetterTopic;
-    if (!known.may.readDeadLetters) return fill(list, h('p', {class: 'soft'}, t(topic ? 'dl_denied' : 'dl_notopic', {topic})));
+    if (!known.may.readDeadLetters)
+      return fill(list, h('p', {class: 'soft'}, t(topic ? 'dl_denied' : 'dl_notopic', {topic})));
     try {
       const {letters, whole} = await search(topic, header, group);
-      return renew(list, letters.length > 0 && listTable([[t('dl_source')], [t('time')], [t('key'), 'minor'], [t('why')], [t('dl_deliveries'), 'num'], ['']], letters.map((l) => row(topic, l))),
-        h('p', {class: 'soft'}, !whole ? t('dl_partial', {topic}) : letters.length === 0 && t('dl_none'), ' ', h('a', {href: routeOf(topic, {header})}, t('dl_all', {topic}))));
+      return renew(
+        list,
+        letters.length > 0 &&
+          listTable(
+            [[t('dl_source')], [t('time')], [t('key'), 'minor'], [t('why')], [t('dl_deliveries'), 'num'], ['']],
+            letters.map(l => row(topic, l)),
+          ),
+        h(
+          'p',
+          {class: 'soft'},
+          !whole ? t('dl_partial', {topic}) : letters.length === 0 && t('dl_none'),
+          ' ',
+          h('a', {href: routeOf(topic, {header})}, t('dl_all', {topic})),
+        ),
+      );
     } catch (failure) {
       // The topic may be created only with the first dead letter.
       if (failure.status === 404) return renew(list, h('p', {class: 'soft'}, t('dl_none')));
@@ -76,7 +119,7 @@ export function deadLetters(group, reload) {
     }
   });
 
-  return (g) => {
+  return g => {
     known = g;
     fill(unwritten, g.archiving > 0 && tn('dl_archiving', g.archiving));
     const state = JSON.stringify([g.deadLetterTopic, g.may, g.failed, g.archiving]);
@@ -88,7 +131,7 @@ export function deadLetters(group, reload) {
   };
 }
 
-const nameOf = (letter) => t('record', {name: t('move', letter), offset: letter.offset});
+const nameOf = letter => t('record', {name: t('move', letter), offset: letter.offset});
 
 /** Returns the newest dead letters of the group, and whether these are certain to be the newest. */
 async function search(topic, header, group) {
@@ -100,19 +143,31 @@ async function search(topic, header, group) {
   }
   const letters = [];
   for (const record of records.sort((a, b) => b.time - a.time)) {
-    const isWhole = record.headerCount === record.headers.length && record.headers.every((each) => each.valueSize < 0 || bytesOf(each.value).length === each.valueSize);
-    const {headers} = isWhole ? record : await get('record', {topic, partition: record.partition, offset: record.offset});
+    const isWhole =
+      record.headerCount === record.headers.length &&
+      record.headers.every(each => each.valueSize < 0 || bytesOf(each.value).length === each.valueSize);
+    const {headers} = isWhole
+      ? record
+      : await get('record', {topic, partition: record.partition, offset: record.offset});
     const letter = parse(headers);
-    if (letter.group === group && letter.topic && /^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`)) letters.push({...letter, record});
+    if (letter.group === group && letter.topic && /^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
+      letters.push({...letter, record});
   }
   return {letters, whole: page.rest === '' || records.length >= LIMIT};
 }
 
 /** A copied record may have such headers of its own. The broker's headers follow them. */
 function parse(headers) {
-  const text = (name) => {
+  const text = name => {
     const value = headers.findLast(({key}) => key === PREFIX + name)?.value;
     return value && new TextDecoder().decode(bytesOf(value));
   };
-  return {group: text('group'), topic: text('topic'), partition: text('partition'), offset: text('offset'), message: text('message'), deliveries: text('delivery.count')};
+  return {
+    group: text('group'),
+    topic: text('topic'),
+    partition: text('partition'),
+    offset: text('offset'),
+    message: text('message'),
+    deliveries: text('delivery.count'),
+  };
 }

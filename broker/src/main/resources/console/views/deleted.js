@@ -7,25 +7,44 @@ import {t, addWords} from '../words.js';
 
 addWords({
   en: {
-    deletedtopics: 'Deleted topics', deletedat: 'Deleted', restorableuntil: 'Restorable until', deletedactions: 'Actions',
+    deletedtopics: 'Deleted topics',
+    deletedat: 'Deleted',
+    restorableuntil: 'Restorable until',
+    deletedactions: 'Actions',
     nodeletedtopics: 'There are no deleted topics to restore.',
-    restoredisabled: 'This cluster erases topics when they are deleted. To retain them, raise the feature dure.restore.version to 1.',
+    restoredisabled:
+      'This cluster erases topics when they are deleted. To retain them, raise the feature dure.restore.version to 1.',
     deletedhint: 'A deleted topic is erased earlier if a broker runs low on disk space or memory.',
     deletedshown: 'Showing the newest {n} of {all}. Use the filter to find the others.',
-    restoretopic: 'Restore', restoretitle: 'Restore {topic}', restorename: 'Restore as',
-    restorehint: 'The topic returns with its records, settings and group offsets.', restoredtopic: 'Restored topic',
-    purgetopic: 'Purge', purgetitle: 'Purge {topic}', purgedtopic: 'Erased topic {topic}.',
-    purgehint: 'This erases the records of {topic} on every broker and cannot be undone. Type the topic name to confirm.',
+    restoretopic: 'Restore',
+    restoretitle: 'Restore {topic}',
+    restorename: 'Restore as',
+    restorehint: 'The topic returns with its records, settings and group offsets.',
+    restoredtopic: 'Restored topic',
+    purgetopic: 'Purge',
+    purgetitle: 'Purge {topic}',
+    purgedtopic: 'Erased topic {topic}.',
+    purgehint:
+      'This erases the records of {topic} on every broker and cannot be undone. Type the topic name to confirm.',
   },
   ko: {
-    deletedtopics: '삭제된 토픽', deletedat: '삭제 시각', restorableuntil: '복원 기한', deletedactions: '작업',
+    deletedtopics: '삭제된 토픽',
+    deletedat: '삭제 시각',
+    restorableuntil: '복원 기한',
+    deletedactions: '작업',
     nodeletedtopics: '복원할 수 있는 삭제된 토픽이 없습니다.',
-    restoredisabled: '이 클러스터는 토픽을 삭제하는 즉시 영구 삭제합니다. 보관하려면 dure.restore.version 기능을 1로 올리세요.',
+    restoredisabled:
+      '이 클러스터는 토픽을 삭제하는 즉시 영구 삭제합니다. 보관하려면 dure.restore.version 기능을 1로 올리세요.',
     deletedhint: '브로커의 디스크 공간이나 메모리가 부족하면 삭제된 토픽은 기한 전에 영구 삭제됩니다.',
     deletedshown: '전체 {all}개 중 최근 {n}개를 표시합니다. 나머지는 필터로 찾으세요.',
-    restoretopic: '복원', restoretitle: '{topic} 복원', restorename: '복원할 이름',
-    restorehint: '레코드, 설정, 그룹 오프셋과 함께 토픽을 복원합니다.', restoredtopic: '복원된 토픽:',
-    purgetopic: '영구 삭제', purgetitle: '{topic} 영구 삭제', purgedtopic: '{topic} 토픽을 영구 삭제했습니다.',
+    restoretopic: '복원',
+    restoretitle: '{topic} 복원',
+    restorename: '복원할 이름',
+    restorehint: '레코드, 설정, 그룹 오프셋과 함께 토픽을 복원합니다.',
+    restoredtopic: '복원된 토픽:',
+    purgetopic: '영구 삭제',
+    purgetitle: '{topic} 영구 삭제',
+    purgedtopic: '{topic} 토픽을 영구 삭제했습니다.',
     purgehint: '{topic} 토픽의 레코드를 모든 브로커에서 지우며 되돌릴 수 없습니다. 확인하려면 토픽 이름을 입력하세요.',
   },
 });
@@ -40,26 +59,63 @@ export function openDeleted(main) {
   let stale = false; // the last request failed
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
-  main.append(h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, t('deletedtopics')),
-    said, h('span', {class: 'grow'}),
-    h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); load(); }})),
-  h('div', {class: 'stack'}, body, h('p', {class: 'soft'}, t('deletedhint'))));
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('a', {href: '#/topics'}, t('topics')),
+      h('span', {class: 'soft'}, '/'),
+      h('h1', {}, t('deletedtopics')),
+      said,
+      h('span', {class: 'grow'}),
+      h('input', {
+        type: 'search',
+        placeholder: t('filter'),
+        'aria-label': t('filter'),
+        oninput: e => {
+          filter = e.target.value.trim();
+          load();
+        },
+      }),
+    ),
+    h('div', {class: 'stack'}, body, h('p', {class: 'soft'}, t('deletedhint'))),
+  );
 
-  const done = (...message) => { fill(said, ...message); load(); };
-  const row = (topic) => [
+  const done = (...message) => {
+    fill(said, ...message);
+    load();
+  };
+  const row = topic => [
     topic.name,
-    h('div', {class: 'row', 'data-id': topic.id},
+    h(
+      'div',
+      {class: 'row', 'data-id': topic.id},
       topic.restore ? h('button', {onclick: () => restore(topic, done)}, t('restoretopic')) : null,
-      topic.purge ? h('button', {class: 'danger', onclick: () => purge(topic, done)}, t('purgetopic')) : null),
-    count(topic.partitions), moment(topic.deleted), moment(topic.until),
+      topic.purge ? h('button', {class: 'danger', onclick: () => purge(topic, done)}, t('purgetopic')) : null,
+    ),
+    count(topic.partitions),
+    moment(topic.deleted),
+    moment(topic.until),
   ];
   const load = inTurn(async () => {
     try {
       const page = await get('deleted', {filter});
-      renew(body, page.topics.length ? table(
-        [[t('topic')], [t('deletedactions')], [t('partitions'), 'num'], [t('deletedat')], [t('restorableuntil')]], page.topics.map(row),
-        page.total > page.topics.length ? t('deletedshown', {n: count(page.topics.length), all: count(page.total)}) : null)
-        : h('p', {class: 'empty'}, t(!page.enabled ? 'restoredisabled' : filter ? 'notopicmatch' : 'nodeletedtopics')));
+      renew(
+        body,
+        page.topics.length
+          ? table(
+              [[t('topic')], [t('deletedactions')], [t('partitions'), 'num'], [t('deletedat')], [t('restorableuntil')]],
+              page.topics.map(row),
+              page.total > page.topics.length
+                ? t('deletedshown', {n: count(page.topics.length), all: count(page.total)})
+                : null,
+            )
+          : h(
+              'p',
+              {class: 'empty'},
+              t(!page.enabled ? 'restoredisabled' : filter ? 'notopicmatch' : 'nodeletedtopics'),
+            ),
+      );
       stale = false;
     } catch (failure) {
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
@@ -84,9 +140,23 @@ function restore(topic, done) {
   actionDialog({
     title: t('restoretitle', {topic: topic.name}),
     button: t('restoretopic'),
-    fields: [h('p', {}, t('restorehint')), h('label', {class: 'field'}, t('restorename'),
-      h('input', {name: 'as', value: topic.name, required: true, maxlength: 249, pattern: '[a-zA-Z0-9._\\-]+', autocomplete: 'off'}))],
-    command: (data) => ['topic', 'restore', selecting(topic, data.get('as') !== topic.name && ['--as', data.get('as')])],
+    fields: [
+      h('p', {}, t('restorehint')),
+      h(
+        'label',
+        {class: 'field'},
+        t('restorename'),
+        h('input', {
+          name: 'as',
+          value: topic.name,
+          required: true,
+          maxlength: 249,
+          pattern: '[a-zA-Z0-9._\\-]+',
+          autocomplete: 'off',
+        }),
+      ),
+    ],
+    command: data => ['topic', 'restore', selecting(topic, data.get('as') !== topic.name && ['--as', data.get('as')])],
     async submit(data) {
       const name = data.get('as');
       await post('deleted/restore', {id: topic.id, as: name});
@@ -100,7 +170,12 @@ function purge(topic, done) {
     title: t('purgetitle', {topic: topic.name}),
     button: t('purgetopic'),
     danger: true,
-    fields: h('label', {class: 'field'}, t('purgehint', {topic: topic.name}), h('input', {name: 'confirm', required: true, autocomplete: 'off'})),
+    fields: h(
+      'label',
+      {class: 'field'},
+      t('purgehint', {topic: topic.name}),
+      h('input', {name: 'confirm', required: true, autocomplete: 'off'}),
+    ),
     command: () => ['topic', 'delete', selecting(topic, '--purge')],
     async submit(data) {
       await post('deleted/purge', {id: topic.id, confirm: data.get('confirm')});

@@ -7,20 +7,34 @@ import {blockTable} from './blocks.js';
 import {addSuggested, removeAcl, grant} from './acl-dialogs.js';
 
 const EVERY_MS = 3000;
-const word = (name) => name.toLowerCase().replaceAll('_', ' ');
+const word = name => name.toLowerCase().replaceAll('_', ' ');
 
 /** Returns the button that opens the dialog for a suggestion. */
 function button(principal, {purpose, command, acl}, done) {
-  const [key, onclick] = !acl ? ['sec_choosetopic', () => grant(principal, done)]
-    : purpose === 'REMOVE_RULE' ? ['sec_remove', () => removeAcl(acl, done)] : ['sec_allow', () => addSuggested(acl, done)];
+  const [key, onclick] = !acl
+    ? ['sec_choosetopic', () => grant(principal, done)]
+    : purpose === 'REMOVE_RULE'
+      ? ['sec_remove', () => removeAcl(acl, done)]
+      : ['sec_allow', () => addSuggested(acl, done)];
   return h('button', {'aria-label': `${t(key)}: ${command}`, onclick}, t(key));
 }
 
 function advice({principal, rule, suggestions}, mayAlter, done) {
-  return h('div', {}, rule ? t('deniedby', {rule}) : t('norule'),
-    suggestions.map((each) => h('div', {class: 'suggestion'}, h('div', {class: 'soft'}, t('for_' + each.purpose)), h('code', {}, each.command),
-      each.applied ? h('span', {class: 'tag'}, t('sec_added')) : mayAlter ? button(principal, each, done) : null)),
-    suggestions.length || rule ? null : h('div', {class: 'soft'}, t('nocommand')));
+  return h(
+    'div',
+    {},
+    rule ? t('deniedby', {rule}) : t('norule'),
+    suggestions.map(each =>
+      h(
+        'div',
+        {class: 'suggestion'},
+        h('div', {class: 'soft'}, t('for_' + each.purpose)),
+        h('code', {}, each.command),
+        each.applied ? h('span', {class: 'tag'}, t('sec_added')) : mayAlter ? button(principal, each, done) : null,
+      ),
+    ),
+    suggestions.length || rule ? null : h('div', {class: 'soft'}, t('nocommand')),
+  );
 }
 
 export function open(main) {
@@ -37,21 +51,46 @@ export function open(main) {
       const content = JSON.stringify([nodes, may.alter]);
       if (content === drawn) return;
       drawn = content;
-      const all = nodes.flatMap(({node, denials}) => denials.map((d) => ({...d, node})));
+      const all = nodes.flatMap(({node, denials}) => denials.map(d => ({...d, node})));
       all.sort((a, b) => b.last - a.last);
       const hidden = nodes.reduce((sum, each) => sum + each.hidden, 0);
-      renew(body, all.length ? blockTable(
-        [[t('time')], [t('user')], [t('host')], [t('deniedwhat')], [t('times'), 'num'], [t('node_'), 'num'], [t('why')]],
-        all.map((d) => [moment(d.last).slice(0, 19), d.principal.replace(/^User:/, ''), d.host,
-          word(d.operation) + ' ' + word(d.type) + (d.type === 'CLUSTER' ? '' : ' ' + d.name), count(d.times), String(d.node),
-          advice(d, may.alter, load)]))
-        : hidden ? null : h('p', {class: 'empty'}, t('nodenials')),
-      hidden ? h('p', {class: 'soft'}, tn('hiddendenials', hidden)) : null);
+      renew(
+        body,
+        all.length
+          ? blockTable(
+              [
+                [t('time')],
+                [t('user')],
+                [t('host')],
+                [t('deniedwhat')],
+                [t('times'), 'num'],
+                [t('node_'), 'num'],
+                [t('why')],
+              ],
+              all.map(d => [
+                moment(d.last).slice(0, 19),
+                d.principal.replace(/^User:/, ''),
+                d.host,
+                word(d.operation) + ' ' + word(d.type) + (d.type === 'CLUSTER' ? '' : ' ' + d.name),
+                count(d.times),
+                String(d.node),
+                advice(d, may.alter, load),
+              ]),
+            )
+          : hidden
+            ? null
+            : h('p', {class: 'empty'}, t('nodenials')),
+        hidden ? h('p', {class: 'soft'}, tn('hiddendenials', hidden)) : null,
+      );
     } catch (failure) {
       drawn = '';
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }
   });
 
-  return {async beat() { if (Date.now() - asked > EVERY_MS) await load(); }};
+  return {
+    async beat() {
+      if (Date.now() - asked > EVERY_MS) await load();
+    },
+  };
 }

@@ -8,13 +8,22 @@ const GOOD = /BROKER_BACK|LEADER_FOUND|COPY_IN_STEP|BROKER_JOINED/;
 
 function item(event) {
   const kind = BAD.test(event.kind) ? 'bad' : GOOD.test(event.kind) ? 'good' : null;
-  return h('li', {class: kind}, h('time', {datetime: new Date(event.at).toISOString()}, clock(event.at)), sentence(event));
+  return h(
+    'li',
+    {class: kind},
+    h('time', {datetime: new Date(event.at).toISOString()}, clock(event.at)),
+    sentence(event),
+  );
 }
 
 /** Renders the latest events in a side panel. */
 export function feed(box, state, most) {
   const newest = state.events.slice(-most).reverse();
-  renew(box, h('h2', {}, t('recent')), newest.length ? h('ol', {}, newest.map(item)) : h('p', {class: 'soft'}, t('noevents')));
+  renew(
+    box,
+    h('h2', {}, t('recent')),
+    newest.length ? h('ol', {}, newest.map(item)) : h('p', {class: 'soft'}, t('noevents')),
+  );
 }
 
 export function open(main) {
@@ -26,7 +35,10 @@ export function open(main) {
       if (state.events === drawn) return;
       drawn = state.events;
       const all = [...state.events].reverse();
-      renew(list, all.length ? h('ol', {}, all.map(item)) : h('p', {class: 'empty'}, t(state.silent ? 'noresponse' : 'noevents')));
+      renew(
+        list,
+        all.length ? h('ol', {}, all.map(item)) : h('p', {class: 'empty'}, t(state.silent ? 'noresponse' : 'noevents')),
+      );
     },
   };
 }

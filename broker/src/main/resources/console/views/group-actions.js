@@ -9,53 +9,117 @@ import {partitionField, positionFields, positionOf} from './position.js';
 
 addWords({
   en: {
-    ga_reset: 'Reset offsets', ga_to: 'New position', ga_earliest: 'earliest', ga_latest: 'latest', ga_old: 'Old offset', ga_new: 'New offset', ga_effect: 'Effect',
-    ga_skips: 'skips {n}', ga_repeats: 'repeats {n}', ga_totals: 'Records skipped: {skipped}. Records read again: {repeated}.',
-    ga_members: 'The group has active members. Stop its consumers first.', ga_done: 'The offsets were reset.',
-    ga_undo: 'Undo', ga_undotitle: 'Undo the reset', ga_undohint: 'The group returns to the offsets that it had before the reset.', ga_undone: 'The previous offsets were restored.',
+    ga_reset: 'Reset offsets',
+    ga_to: 'New position',
+    ga_earliest: 'earliest',
+    ga_latest: 'latest',
+    ga_old: 'Old offset',
+    ga_new: 'New offset',
+    ga_effect: 'Effect',
+    ga_skips: 'skips {n}',
+    ga_repeats: 'repeats {n}',
+    ga_totals: 'Records skipped: {skipped}. Records read again: {repeated}.',
+    ga_members: 'The group has active members. Stop its consumers first.',
+    ga_done: 'The offsets were reset.',
+    ga_undo: 'Undo',
+    ga_undotitle: 'Undo the reset',
+    ga_undohint: 'The group returns to the offsets that it had before the reset.',
+    ga_undone: 'The previous offsets were restored.',
     ga_removes: 'Offsets that the reset added are deleted ({n}). The commands below do not delete them.',
-    ga_delete: 'Delete group', ga_loses: 'This deletes the committed offsets of {group}. A consumer that joins later starts at the position set by auto.offset.reset.',
-    ga_offsets: 'Committed offsets: {n}. Lag: {lag}.', ga_sure: 'Type the group ID to confirm.',
+    ga_delete: 'Delete group',
+    ga_loses:
+      'This deletes the committed offsets of {group}. A consumer that joins later starts at the position set by auto.offset.reset.',
+    ga_offsets: 'Committed offsets: {n}. Lag: {lag}.',
+    ga_sure: 'Type the group ID to confirm.',
   },
   ko: {
-    ga_reset: '오프셋 재설정', ga_to: '새 위치', ga_earliest: '처음', ga_latest: '끝', ga_old: '이전 오프셋', ga_new: '새 오프셋', ga_effect: '영향',
-    ga_skips: '{n}개 건너뜀', ga_repeats: '{n}개 다시 읽음', ga_totals: '건너뛰는 레코드: {skipped}개. 다시 읽는 레코드: {repeated}개.',
-    ga_members: '그룹에 활성 멤버가 있습니다. 먼저 컨슈머를 중지하세요.', ga_done: '오프셋을 재설정했습니다.',
-    ga_undo: '실행 취소', ga_undotitle: '재설정 취소', ga_undohint: '그룹의 오프셋을 재설정 이전으로 되돌립니다.', ga_undone: '이전 오프셋을 복원했습니다.',
+    ga_reset: '오프셋 재설정',
+    ga_to: '새 위치',
+    ga_earliest: '처음',
+    ga_latest: '끝',
+    ga_old: '이전 오프셋',
+    ga_new: '새 오프셋',
+    ga_effect: '영향',
+    ga_skips: '{n}개 건너뜀',
+    ga_repeats: '{n}개 다시 읽음',
+    ga_totals: '건너뛰는 레코드: {skipped}개. 다시 읽는 레코드: {repeated}개.',
+    ga_members: '그룹에 활성 멤버가 있습니다. 먼저 컨슈머를 중지하세요.',
+    ga_done: '오프셋을 재설정했습니다.',
+    ga_undo: '실행 취소',
+    ga_undotitle: '재설정 취소',
+    ga_undohint: '그룹의 오프셋을 재설정 이전으로 되돌립니다.',
+    ga_undone: '이전 오프셋을 복원했습니다.',
     ga_removes: '재설정으로 추가된 오프셋 {n}개는 삭제됩니다. 아래 명령은 이 오프셋을 삭제하지 않습니다.',
-    ga_delete: '그룹 삭제', ga_loses: '{group} 그룹의 커밋된 오프셋을 삭제합니다. 이후에 참여하는 컨슈머는 auto.offset.reset에 설정된 위치에서 시작합니다.',
-    ga_offsets: '커밋된 오프셋: {n}개. 지연(lag): {lag}.', ga_sure: '확인하려면 그룹 ID를 입력하세요.',
+    ga_delete: '그룹 삭제',
+    ga_loses:
+      '{group} 그룹의 커밋된 오프셋을 삭제합니다. 이후에 참여하는 컨슈머는 auto.offset.reset에 설정된 위치에서 시작합니다.',
+    ga_offsets: '커밋된 오프셋: {n}개. 지연(lag): {lag}.',
+    ga_sure: '확인하려면 그룹 ID를 입력하세요.',
   },
 });
 
 const totals = ({skipped, repeated}) => t('ga_totals', {skipped: count(skipped), repeated: count(repeated)});
-const members = (n) => n > 0 && h('p', {class: 'badtext'}, t('ga_members'));
-const partial = (shown, total) => total > shown && h('p', {class: 'soft'}, t('of', {from: 1, to: count(shown), total: count(total)}));
+const members = n => n > 0 && h('p', {class: 'badtext'}, t('ga_members'));
+const partial = (shown, total) =>
+  total > shown && h('p', {class: 'soft'}, t('of', {from: 1, to: count(shown), total: count(total)}));
 
 function effect({distance}) {
   if (!distance) return '–';
-  return distance > 0 ? h('span', {class: 'warntext'}, t('ga_skips', {n: count(distance)})) : t('ga_repeats', {n: count(-distance)});
+  return distance > 0
+    ? h('span', {class: 'warntext'}, t('ga_skips', {n: count(distance)}))
+    : t('ga_repeats', {n: count(-distance)});
 }
 
 /** Calls `done` with a message and the parameters for `undoReset`. */
 export function resetOffsets({id: group, topicNames, commits}, done) {
-  const values = (data) => positionOf(data) && {group, topic: data.get('topic'), partition: data.get('partition'), to: positionOf(data).to};
-  const choices = topicNames.map((name) => h('option', {value: name}, name));
+  const values = data =>
+    positionOf(data) && {group, topic: data.get('topic'), partition: data.get('partition'), to: positionOf(data).to};
+  const choices = topicNames.map(name => h('option', {value: name}, name));
   const topic = commits
     ? h('select', {name: 'topic'}, choices.length > 1 && h('option', {value: ''}, t('all')), choices)
     : h('input', {name: 'topic', required: true, autocomplete: 'off'});
   actionDialog({
-    title: t('ga_reset'), danger: true,
-    fields: [h('div', {class: 'row'}, positionFields(t('ga_to'), [['earliest', t('ga_earliest')], ['latest', t('ga_latest')], ['offset', t('fromoffset')], ['time', t('fromtime')]])),
-      h('div', {class: 'row'}, h('label', {class: 'field'}, t('topic'), topic), partitionField())],
-    preview: {values, async load(asked) {
-      const plan = await get('group/reset', asked);
-      return [members(plan.members), h('p', {}, h('b', {}, totals(plan))),
-        table([[t('partition')], [t('ga_old'), 'num'], [t('ga_new'), 'num'], [t('ga_effect'), 'num']],
-          plan.partitions.map((p) => [t('move', p), count(p.previous ?? -1), count(p.offset), effect(p)])), partial(plan.partitions.length, plan.total)];
-    }},
-    command: (data) => ['group', 'reset', withName(group, option('--topic', data.get('topic')), option('--partition', data.get('partition')),
-      '--to', positionOf(data)?.word ?? data.get('kind').toUpperCase())],
+    title: t('ga_reset'),
+    danger: true,
+    fields: [
+      h(
+        'div',
+        {class: 'row'},
+        positionFields(t('ga_to'), [
+          ['earliest', t('ga_earliest')],
+          ['latest', t('ga_latest')],
+          ['offset', t('fromoffset')],
+          ['time', t('fromtime')],
+        ]),
+      ),
+      h('div', {class: 'row'}, h('label', {class: 'field'}, t('topic'), topic), partitionField()),
+    ],
+    preview: {
+      values,
+      async load(asked) {
+        const plan = await get('group/reset', asked);
+        return [
+          members(plan.members),
+          h('p', {}, h('b', {}, totals(plan))),
+          table(
+            [[t('partition')], [t('ga_old'), 'num'], [t('ga_new'), 'num'], [t('ga_effect'), 'num']],
+            plan.partitions.map(p => [t('move', p), count(p.previous ?? -1), count(p.offset), effect(p)]),
+          ),
+          partial(plan.partitions.length, plan.total),
+        ];
+      },
+    },
+    command: data => [
+      'group',
+      'reset',
+      withName(
+        group,
+        option('--topic', data.get('topic')),
+        option('--partition', data.get('partition')),
+        '--to',
+        positionOf(data)?.word ?? data.get('kind').toUpperCase(),
+      ),
+    ],
     async submit(data) {
       const result = await post('group/reset', values(data));
       done(t('ga_done') + ' ' + totals(result), result.undo);
@@ -68,13 +132,23 @@ export function resetOffsets({id: group, topicNames, commits}, done) {
  * previous offsets. `undo` maps "offsets.TOPIC" to a list of PARTITION:OLD:NEW.
  */
 export function undoReset(group, undo, done) {
-  const entries = Object.entries(undo).flatMap(([name, list]) => list.split(',').map((entry) => [name.replace('offsets.', ''), ...entry.split(':')]));
+  const entries = Object.entries(undo).flatMap(([name, list]) =>
+    list.split(',').map(entry => [name.replace('offsets.', ''), ...entry.split(':')]),
+  );
   const restored = entries.filter(([, , offset]) => offset !== '');
   const removed = entries.length - restored.length;
   actionDialog({
     title: t('ga_undotitle'),
-    fields: [h('p', {}, t('ga_undohint')), removed > 0 && h('p', {class: 'soft'}, t('ga_removes', {n: count(removed)}))],
-    commands: () => restored.map(([topic, partition, offset]) => ['group', 'reset', withName(group, option('--topic', topic), '--partition', partition, '--to', offset)]),
+    fields: [
+      h('p', {}, t('ga_undohint')),
+      removed > 0 && h('p', {class: 'soft'}, t('ga_removes', {n: count(removed)})),
+    ],
+    commands: () =>
+      restored.map(([topic, partition, offset]) => [
+        'group',
+        'reset',
+        withName(group, option('--topic', topic), '--partition', partition, '--to', offset),
+      ]),
     async submit() {
       await post('group/undo', {group, ...undo});
       done(t('ga_undone'));
@@ -84,14 +158,25 @@ export function undoReset(group, undo, done) {
 
 export function deleteGroup(group) {
   actionDialog({
-    title: t('ga_delete'), danger: true,
+    title: t('ga_delete'),
+    danger: true,
     fields: [h('p', {}, t('ga_loses', {group})), confirmationField(t('ga_sure'))],
-    preview: {values: () => ({group, membersFrom: 0}), async load(asked) {
-      const g = await get('group', asked);
-      return [members(g.membersPage.total), h('p', {}, h('b', {}, t('ga_offsets', {n: count(g.total), lag: lagOf(g)}))),
-        g.total > 0 && table([[t('partition')], [t('committed'), 'num'], [t('lag'), 'num']], g.lags.map((l) => [t('move', l), count(l.committed), count(l.lag)])),
-        partial(g.lags.length, g.total)];
-    }},
+    preview: {
+      values: () => ({group, membersFrom: 0}),
+      async load(asked) {
+        const g = await get('group', asked);
+        return [
+          members(g.membersPage.total),
+          h('p', {}, h('b', {}, t('ga_offsets', {n: count(g.total), lag: lagOf(g)}))),
+          g.total > 0 &&
+            table(
+              [[t('partition')], [t('committed'), 'num'], [t('lag'), 'num']],
+              g.lags.map(l => [t('move', l), count(l.committed), count(l.lag)]),
+            ),
+          partial(g.lags.length, g.total),
+        ];
+      },
+    },
     command: () => ['group', 'delete', withName(group)],
     async submit(data) {
       await post('group/delete', {group, confirm: data.get('confirm')});

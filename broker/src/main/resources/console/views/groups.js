@@ -29,14 +29,46 @@ export function groupsOf(body, topic, values) {
 
 function list(body, path, values, topic) {
   const listing = listState(path, values, () => load());
-  const row = (g) => [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id,
-    g.described ? h('b', {}, lagOf(g)) : '–', g.type === 'share' ? '–' : age(g.seconds), trendOf(g.trend), diagnosisOf(g), g.state, g.unmeasured === undefined ? '–' : count(g.topics), g.type, String(g.coordinator)];
-  const {load, beat} = reloading(body, EVERY_MS, () => get('groups', {...listing.values(), topic}), (page) => [
-    page.groups.length ? listTable(
-      [[t('group'), null, 'name'], [t('lag'), 'num', 'lag'], [t('seconds'), 'num'], [t('lag_trend')], [t('lag_diagnosis')], [t('state'), 'minor', 'state'],
-        [t('topics'), 'num minor'], [t('type'), 'minor'], [t('coordinator'), 'num minor']], page.groups.map(row), listing)
-      : h('p', {class: 'empty'}, t(topic ? 'notopicgroups' : listing.values().filter || page.total ? 'nogroupmatch' : 'nogroups')),
-    pager(page, (from) => listing.set({from}))]);
+  const row = g => [
+    g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id,
+    g.described ? h('b', {}, lagOf(g)) : '–',
+    g.type === 'share' ? '–' : age(g.seconds),
+    trendOf(g.trend),
+    diagnosisOf(g),
+    g.state,
+    g.unmeasured === undefined ? '–' : count(g.topics),
+    g.type,
+    String(g.coordinator),
+  ];
+  const {load, beat} = reloading(
+    body,
+    EVERY_MS,
+    () => get('groups', {...listing.values(), topic}),
+    page => [
+      page.groups.length
+        ? listTable(
+            [
+              [t('group'), null, 'name'],
+              [t('lag'), 'num', 'lag'],
+              [t('seconds'), 'num'],
+              [t('lag_trend')],
+              [t('lag_diagnosis')],
+              [t('state'), 'minor', 'state'],
+              [t('topics'), 'num minor'],
+              [t('type'), 'minor'],
+              [t('coordinator'), 'num minor'],
+            ],
+            page.groups.map(row),
+            listing,
+          )
+        : h(
+            'p',
+            {class: 'empty'},
+            t(topic ? 'notopicgroups' : listing.values().filter || page.total ? 'nogroupmatch' : 'nogroups'),
+          ),
+      pager(page, from => listing.set({from})),
+    ],
+  );
   return {listing, beat};
 }
 
@@ -47,49 +79,129 @@ function one(main, group) {
   const said = h('p', {role: 'status', class: 'row note outcome'});
   const reset = h('button', {hidden: true, onclick: () => resetOffsets(known, done)}, t('ga_reset'));
   const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteGroup(group)}, t('ga_delete'));
-  main.append(h('div', {class: 'head'}, h('a', {href: '#/groups'}, t('groups')), h('span', {class: 'soft'}, '/'), h('h1', {}, group),
-    h('span', {class: 'grow'}), h('div', {class: 'row'}, reset, erase)), said, body);
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('a', {href: '#/groups'}, t('groups')),
+      h('span', {class: 'soft'}, '/'),
+      h('h1', {}, group),
+      h('span', {class: 'grow'}),
+      h('div', {class: 'row'}, reset, erase),
+    ),
+    said,
+    body,
+  );
 
   function done(words, undo) {
-    fill(said, h('span', {class: 'goodtext'}, words), undo && h('button', {onclick: () => undoReset(group, undo, done)}, t('ga_undo')));
+    fill(
+      said,
+      h('span', {class: 'goodtext'}, words),
+      undo && h('button', {onclick: () => undoReset(group, undo, done)}, t('ga_undo')),
+    );
     load();
   }
 
   const queue = queueView(group, () => load());
-  const paged = (page, name) => pager(page, (to) => { pages[name] = to; load(); });
-  const {load, beat} = reloading(body, EVERY_MS, () => get('group', {group, ...pages}), (g) => {
-    known = g;
-    reset.hidden = !g.may.reset;
-    erase.hidden = !g.may.delete;
-    if (g.type === 'share') return queue(g, paged(g, 'from'));
-    return [summary(g),
-      g.total > 0 && h('section', {class: 'card', id: 'lags'}, h('h2', {}, t('partitions')), g.total > g.page && h('p', {class: 'soft'}, t('mostunread')), listTable(
-        [[t('partition')], [t('lag'), 'num'], [t('seconds'), 'num'], [t('member')], [t('committed'), 'num'], [t('end'), 'num']],
-        g.lags.map((l) => [partitionLink(l), h('b', {}, count(l.lag)), age(l.seconds), owner(l), h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)), count(l.end)])),
-      paged(g, 'from')),
-      g.uncommitted.total > 0 && h('section', {class: 'card'}, h('h2', {}, t('uncommitted')), h('p', {class: 'soft'}, t('uncommittedhint')), listTable(
-        [[t('partition')], [t('member')], [t('end'), 'num']], g.uncommitted.partitions.map((p) => [partitionLink(p), owner(p), count(p.end)])),
-      paged(g.uncommitted, 'uncommittedFrom')),
-      h('section', {class: 'card'}, h('h2', {}, t('members')), g.membersPage.total ? listTable(
-        [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, hostOf(m), m.holds || '–']))
-        : h('p', {class: 'soft'}, t('nomembers')), paged(g.membersPage, 'membersFrom'))];
-  });
+  const paged = (page, name) =>
+    pager(page, to => {
+      pages[name] = to;
+      load();
+    });
+  const {load, beat} = reloading(
+    body,
+    EVERY_MS,
+    () => get('group', {group, ...pages}),
+    g => {
+      known = g;
+      reset.hidden = !g.may.reset;
+      erase.hidden = !g.may.delete;
+      if (g.type === 'share') return queue(g, paged(g, 'from'));
+      return [
+        summary(g),
+        g.total > 0 &&
+          h(
+            'section',
+            {class: 'card', id: 'lags'},
+            h('h2', {}, t('partitions')),
+            g.total > g.page && h('p', {class: 'soft'}, t('mostunread')),
+            listTable(
+              [
+                [t('partition')],
+                [t('lag'), 'num'],
+                [t('seconds'), 'num'],
+                [t('member')],
+                [t('committed'), 'num'],
+                [t('end'), 'num'],
+              ],
+              g.lags.map(l => [
+                partitionLink(l),
+                h('b', {}, count(l.lag)),
+                age(l.seconds),
+                owner(l),
+                h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)),
+                count(l.end),
+              ]),
+            ),
+            paged(g, 'from'),
+          ),
+        g.uncommitted.total > 0 &&
+          h(
+            'section',
+            {class: 'card'},
+            h('h2', {}, t('uncommitted')),
+            h('p', {class: 'soft'}, t('uncommittedhint')),
+            listTable(
+              [[t('partition')], [t('member')], [t('end'), 'num']],
+              g.uncommitted.partitions.map(p => [partitionLink(p), owner(p), count(p.end)]),
+            ),
+            paged(g.uncommitted, 'uncommittedFrom'),
+          ),
+        h(
+          'section',
+          {class: 'card'},
+          h('h2', {}, t('members')),
+          g.membersPage.total
+            ? listTable(
+                [[t('member')], [t('client')], [t('host')], [t('holds')]],
+                g.members.map(m => [h('code', {}, m.id), m.client, hostOf(m), m.holds || '–']),
+              )
+            : h('p', {class: 'soft'}, t('nomembers')),
+          paged(g.membersPage, 'membersFrom'),
+        ),
+      ];
+    },
+  );
   return {beat};
 }
 
 function summary(g) {
   const fact = (words, value) => h('div', {}, h('div', {class: 'soft'}, words), h('b', {}, value));
-  return h('section', {class: 'card stack', id: 'lag'},
-    h('div', {class: 'row facts'}, fact(t('lag'), lagOf(g)), fact(t('seconds'), age(g.seconds)), fact(t('lag_diagnosis'), diagnosisOf(g)),
-      fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), String(g.coordinator))),
+  return h(
+    'section',
+    {class: 'card stack', id: 'lag'},
+    h(
+      'div',
+      {class: 'row facts'},
+      fact(t('lag'), lagOf(g)),
+      fact(t('seconds'), age(g.seconds)),
+      fact(t('lag_diagnosis'), diagnosisOf(g)),
+      fact(t('state'), g.state),
+      fact(t('type'), g.type),
+      fact(t('coordinator'), String(g.coordinator)),
+    ),
     h('p', {}, t('laghint_' + g.diagnosis.kind)),
-    g.trend.length > 1 && h('div', {}, trendOf(g.trend), h('small', {class: 'soft'}, trendText(g.trend))));
+    g.trend.length > 1 && h('div', {}, trendOf(g.trend), h('small', {class: 'soft'}, trendText(g.trend))),
+  );
 }
 
 const hostOf = ({host}) => host.replace(/^\//, '');
-const owner = (p) => p.member === undefined ? h('span', {class: 'soft'}, t('none')) : h('span', {title: p.member}, `${p.client} (${hostOf(p)})`);
-const records = (p) => `#/topics/${encodeURIComponent(p.topic)}?partition=${p.partition}`;
-const partitionLink = (p) => h('a', {href: records(p)}, t('move', p));
+const owner = p =>
+  p.member === undefined
+    ? h('span', {class: 'soft'}, t('none'))
+    : h('span', {title: p.member}, `${p.client} (${hostOf(p)})`);
+const records = p => `#/topics/${encodeURIComponent(p.topic)}?partition=${p.partition}`;
+const partitionLink = p => h('a', {href: records(p)}, t('move', p));
 
 /** Returns a link to the records that the group will read next. */
-const unread = (l) => `${records(l)}&from=offset:${l.committed}`;
+const unread = l => `${records(l)}&from=offset:${l.committed}`;

@@ -16,15 +16,31 @@ export function open(main) {
     asked = Date.now();
     const {findings} = await get('findings');
     state.findings = findings;
-    renew(body, findings.length ? findings.map((f) => h('div', {class: 'finding'},
-      h('span', {class: 'pill ' + KIND[f.severity]}, t(f.severity)), h('p', {}, h('b', {}, f[currentLanguage()].what)), h('p', {class: 'soft'}, f[currentLanguage()].remedy)))
-      : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))), h('p', {class: 'soft'}, t('checked')));
+    renew(
+      body,
+      findings.length
+        ? findings.map(f =>
+            h(
+              'div',
+              {class: 'finding'},
+              h('span', {class: 'pill ' + KIND[f.severity]}, t(f.severity)),
+              h('p', {}, h('b', {}, f[currentLanguage()].what)),
+              h('p', {class: 'soft'}, f[currentLanguage()].remedy),
+            ),
+          )
+        : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))),
+      h('p', {class: 'soft'}, t('checked')),
+    );
   }
 
   return {
     async beat(state, changed) {
       if (changed || Date.now() - asked > EVERY_MS) {
-        try { await load(state); } catch (failure) { renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message}))); }
+        try {
+          await load(state);
+        } catch (failure) {
+          renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
+        }
       }
     },
   };

@@ -5,42 +5,85 @@ import {t, tn, addWords} from '../words.js';
 
 addWords({
   en: {
-    lag_trend: 'Trend', lag_diagnosis: 'Diagnosis', lag_change: 'From {first} at {since} to {last} now. Maximum: {most}.',
-    lag_PROBLEM: 'needs attention', laghint_PROBLEM: 'Records cannot be delivered, or dead letters cannot be written. The page of the group shows the cause.',
-    lag_NO_MEMBERS: 'no members', lag_REBALANCING: 'rebalancing', lag_NO_COMMITS: 'not committing', lag_UNKNOWN: 'partly unknown', lag_UP_TO_DATE: 'up to date',
-    lag_STUCK_1: 'stuck on partition {list}', lag_STUCK: 'stuck on partitions {list}', lag_UNASSIGNED_1: 'no member for partition {list}', lag_UNASSIGNED: 'no member for partitions {list}',
-    lag_FALLING_BEHIND: 'falling behind', lag_CATCHING_UP: 'catching up', lag_CONSUMING: 'consuming', lag_more: '{list} and {n} more',
+    lag_trend: 'Trend',
+    lag_diagnosis: 'Diagnosis',
+    lag_change: 'From {first} at {since} to {last} now. Maximum: {most}.',
+    lag_PROBLEM: 'needs attention',
+    laghint_PROBLEM:
+      'Records cannot be delivered, or dead letters cannot be written. The page of the group shows the cause.',
+    lag_NO_MEMBERS: 'no members',
+    lag_REBALANCING: 'rebalancing',
+    lag_NO_COMMITS: 'not committing',
+    lag_UNKNOWN: 'partly unknown',
+    lag_UP_TO_DATE: 'up to date',
+    lag_STUCK_1: 'stuck on partition {list}',
+    lag_STUCK: 'stuck on partitions {list}',
+    lag_UNASSIGNED_1: 'no member for partition {list}',
+    lag_UNASSIGNED: 'no member for partitions {list}',
+    lag_FALLING_BEHIND: 'falling behind',
+    lag_CATCHING_UP: 'catching up',
+    lag_CONSUMING: 'consuming',
+    lag_more: '{list} and {n} more',
     laghint_NO_MEMBERS: 'The group has no active consumers. Start them, or delete the group if it is no longer used.',
-    laghint_REBALANCING: 'Partitions are being assigned to members. If this persists, check for consumers that restart or exceed max.poll.interval.ms.',
-    laghint_STUCK: 'Records are waiting, but the committed offset has not changed for at least a minute. Check the member, and click the committed offset to see the next record.',
-    laghint_UNASSIGNED: 'The group has offsets for partitions that no member reads. Check the subscriptions of its consumers.',
+    laghint_REBALANCING:
+      'Partitions are being assigned to members. If this persists, check for consumers that restart or exceed max.poll.interval.ms.',
+    laghint_STUCK:
+      'Records are waiting, but the committed offset has not changed for at least a minute. Check the member, and click the committed offset to see the next record.',
+    laghint_UNASSIGNED:
+      'The group has offsets for partitions that no member reads. Check the subscriptions of its consumers.',
     laghint_NO_COMMITS: 'The group has members but no committed offsets, so its lag is unknown.',
     laghint_UNKNOWN: 'Some partitions have no committed offset, or their leader is not responding.',
     laghint_UP_TO_DATE: 'The group has consumed all records.',
-    laghint_FALLING_BEHIND: 'Records are written faster than they are consumed. Add consumers, or reduce the processing time.',
+    laghint_FALLING_BEHIND:
+      'Records are written faster than they are consumed. Add consumers, or reduce the processing time.',
     laghint_CATCHING_UP: 'The lag has decreased in the last minutes.',
     laghint_CONSUMING: 'The lag shows no clear trend, and no partition has been stuck for a minute.',
   },
   ko: {
-    lag_trend: '추이', lag_diagnosis: '진단', lag_change: '{since}에 {first}, 현재 {last}입니다. 최댓값: {most}.',
-    lag_PROBLEM: '확인 필요', laghint_PROBLEM: '레코드를 전달할 수 없거나 데드 레터를 기록할 수 없습니다. 원인은 그룹 페이지에 표시됩니다.',
-    lag_NO_MEMBERS: '멤버 없음', lag_REBALANCING: '리밸런싱 중', lag_NO_COMMITS: '커밋하지 않음', lag_UNKNOWN: '일부 알 수 없음', lag_UP_TO_DATE: '지연 없음',
-    lag_STUCK_1: '파티션 {list}에서 멈춤', lag_STUCK: '파티션 {list}에서 멈춤', lag_UNASSIGNED_1: '파티션 {list}에 멤버 없음', lag_UNASSIGNED: '파티션 {list}에 멤버 없음',
-    lag_FALLING_BEHIND: '지연 증가 중', lag_CATCHING_UP: '따라잡는 중', lag_CONSUMING: '소비 중', lag_more: '{list} 외 {n}개',
-    laghint_NO_MEMBERS: '이 그룹에 참여한 컨슈머가 없습니다. 컨슈머를 시작하거나, 더 이상 사용하지 않는 그룹이면 삭제하세요.',
-    laghint_REBALANCING: '파티션을 멤버에게 할당하는 중입니다. 계속되면 컨슈머가 재시작되거나 max.poll.interval.ms를 초과하는지 확인하세요.',
-    laghint_STUCK: '대기 중인 레코드가 있지만 커밋된 오프셋이 1분 이상 바뀌지 않았습니다. 멤버를 확인하고, 커밋된 오프셋을 클릭해 다음 레코드를 살펴보세요.',
+    lag_trend: '추이',
+    lag_diagnosis: '진단',
+    lag_change: '{since}에 {first}, 현재 {last}입니다. 최댓값: {most}.',
+    lag_PROBLEM: '확인 필요',
+    laghint_PROBLEM: '레코드를 전달할 수 없거나 데드 레터를 기록할 수 없습니다. 원인은 그룹 페이지에 표시됩니다.',
+    lag_NO_MEMBERS: '멤버 없음',
+    lag_REBALANCING: '리밸런싱 중',
+    lag_NO_COMMITS: '커밋하지 않음',
+    lag_UNKNOWN: '일부 알 수 없음',
+    lag_UP_TO_DATE: '지연 없음',
+    lag_STUCK_1: '파티션 {list}에서 멈춤',
+    lag_STUCK: '파티션 {list}에서 멈춤',
+    lag_UNASSIGNED_1: '파티션 {list}에 멤버 없음',
+    lag_UNASSIGNED: '파티션 {list}에 멤버 없음',
+    lag_FALLING_BEHIND: '지연 증가 중',
+    lag_CATCHING_UP: '따라잡는 중',
+    lag_CONSUMING: '소비 중',
+    lag_more: '{list} 외 {n}개',
+    laghint_NO_MEMBERS:
+      '이 그룹에 참여한 컨슈머가 없습니다. 컨슈머를 시작하거나, 더 이상 사용하지 않는 그룹이면 삭제하세요.',
+    laghint_REBALANCING:
+      '파티션을 멤버에게 할당하는 중입니다. 계속되면 컨슈머가 재시작되거나 max.poll.interval.ms를 초과하는지 확인하세요.',
+    laghint_STUCK:
+      '대기 중인 레코드가 있지만 커밋된 오프셋이 1분 이상 바뀌지 않았습니다. 멤버를 확인하고, 커밋된 오프셋을 클릭해 다음 레코드를 살펴보세요.',
     laghint_UNASSIGNED: '그룹의 오프셋은 있지만 읽는 멤버가 없는 파티션이 있습니다. 컨슈머의 구독을 확인하세요.',
     laghint_NO_COMMITS: '그룹에 멤버는 있지만 커밋된 오프셋이 없어 지연을 알 수 없습니다.',
     laghint_UNKNOWN: '일부 파티션에 커밋된 오프셋이 없거나 리더가 응답하지 않습니다.',
     laghint_UP_TO_DATE: '그룹이 모든 레코드를 소비했습니다.',
-    laghint_FALLING_BEHIND: '레코드가 소비되는 속도보다 빠르게 기록되고 있습니다. 컨슈머를 추가하거나 처리 시간을 줄이세요.',
+    laghint_FALLING_BEHIND:
+      '레코드가 소비되는 속도보다 빠르게 기록되고 있습니다. 컨슈머를 추가하거나 처리 시간을 줄이세요.',
     laghint_CATCHING_UP: '최근 몇 분 동안 지연이 줄었습니다.',
     laghint_CONSUMING: '지연에 뚜렷한 추세가 없으며, 1분 이상 멈춘 파티션도 없습니다.',
   },
 });
 
-const SEVERITY = {PROBLEM: 'badtext', STUCK: 'badtext', UNASSIGNED: 'warntext', FALLING_BEHIND: 'warntext', REBALANCING: 'warntext', UP_TO_DATE: 'goodtext', CATCHING_UP: 'goodtext'};
+const SEVERITY = {
+  PROBLEM: 'badtext',
+  STUCK: 'badtext',
+  UNASSIGNED: 'warntext',
+  FALLING_BEHIND: 'warntext',
+  REBALANCING: 'warntext',
+  UP_TO_DATE: 'goodtext',
+  CATCHING_UP: 'goodtext',
+};
 
 export function age(seconds) {
   if (seconds < 0) return t('unknown');
@@ -62,14 +105,23 @@ export function lagOf(g) {
 export function diagnosisOf(g) {
   if (!g.diagnosis) return '–';
   const {kind, partitions, total} = g.diagnosis;
-  const named = partitions.map((p) => g.topics > 1 ? `${p.topic}-${p.partition}` : p.partition).join(', ');
+  const named = partitions.map(p => (g.topics > 1 ? `${p.topic}-${p.partition}` : p.partition)).join(', ');
   const list = total > partitions.length ? t('lag_more', {list: named, n: count(total - partitions.length)}) : named;
-  return h('span', {class: kind === 'NO_MEMBERS' && g.lag ? 'warntext' : SEVERITY[kind], title: t('laghint_' + kind)}, tn('lag_' + kind, total, {list}));
+  return h(
+    'span',
+    {class: kind === 'NO_MEMBERS' && g.lag ? 'warntext' : SEVERITY[kind], title: t('laghint_' + kind)},
+    tn('lag_' + kind, total, {list}),
+  );
 }
 
 /** Describes a trend, which is a list of [time, lag], in words. */
 export function trendText(trend) {
-  return t('lag_change', {first: count(trend[0][1]), since: clock(trend[0][0]), last: count(trend.at(-1)[1]), most: count(Math.max(...trend.map(([, lag]) => lag)))});
+  return t('lag_change', {
+    first: count(trend[0][1]),
+    since: clock(trend[0][0]),
+    last: count(trend.at(-1)[1]),
+    most: count(Math.max(...trend.map(([, lag]) => lag))),
+  });
 }
 
 /** Draws a trend from zero to its maximum. */
@@ -78,7 +130,14 @@ export function trendOf(trend) {
   const since = trend[0][0];
   const span = Math.max(1, trend.at(-1)[0] - since);
   const most = Math.max(1, ...trend.map(([, lag]) => lag));
-  const points = trend.map(([time, lag]) => `${(100 * (time - since) / span).toFixed(1)},${(100 - 100 * lag / most).toFixed(1)}`).join(' ');
-  return svg('svg', {class: 'trend', viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img'},
-    svg('title', {}, trendText(trend)), svg('polygon', {points: `0,100 ${points} 100,100`}), svg('polyline', {points}));
+  const points = trend
+    .map(([time, lag]) => `${((100 * (time - since)) / span).toFixed(1)},${(100 - (100 * lag) / most).toFixed(1)}`)
+    .join(' ');
+  return svg(
+    'svg',
+    {class: 'trend', viewBox: '0 0 100 100', preserveAspectRatio: 'none', role: 'img'},
+    svg('title', {}, trendText(trend)),
+    svg('polygon', {points: `0,100 ${points} 100,100`}),
+    svg('polyline', {points}),
+  );
 }

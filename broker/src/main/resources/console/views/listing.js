@@ -10,7 +10,12 @@ import {t} from '../words.js';
  */
 export function listState(path, given, load) {
   let values = given;
-  const filter = h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: () => set({filter: filter.value.trim(), from: ''})});
+  const filter = h('input', {
+    type: 'search',
+    placeholder: t('filter'),
+    'aria-label': t('filter'),
+    oninput: () => set({filter: filter.value.trim(), from: ''}),
+  });
   const internal = h('input', {type: 'checkbox', onchange: () => set({internal: internal.checked, from: ''})});
 
   function set(changes) {
@@ -35,7 +40,9 @@ export function listState(path, given, load) {
 
   fillForm();
   return {
-    filter, set, show,
+    filter,
+    set,
+    show,
     internal: h('label', {}, internal, t('internal')),
     values: () => Object.fromEntries(values),
     turn(to) {
@@ -54,11 +61,36 @@ export function listTable(heads, rows, state) {
   const head = ([text, kind, key]) => {
     if (!key) return h('th', {class: kind, scope: 'col'}, text);
     const next = {sort: key, descending: key === sort ? !descending : Boolean(kind?.includes('num')), from: ''};
-    return h('th', {class: 'sortable ' + (kind ?? ''), scope: 'col', 'aria-sort': key === sort && (descending ? 'descending' : 'ascending')},
-      h('button', {onclick: () => state.set(next)}, text));
+    return h(
+      'th',
+      {
+        class: 'sortable ' + (kind ?? ''),
+        scope: 'col',
+        'aria-sort': key === sort && (descending ? 'descending' : 'ascending'),
+      },
+      h('button', {onclick: () => state.set(next)}, text),
+    );
   };
-  return h('div', {class: 'wide'}, h('table', {class: 'list'}, h('thead', {}, h('tr', {}, heads.map(head))),
-    h('tbody', {}, rows.map((row) => h('tr', {}, row.map((cell, i) => h('td', {class: heads[i][1], 'data-label': i > 0 && heads[i][0]}, cell)))))));
+  return h(
+    'div',
+    {class: 'wide'},
+    h(
+      'table',
+      {class: 'list'},
+      h('thead', {}, h('tr', {}, heads.map(head))),
+      h(
+        'tbody',
+        {},
+        rows.map(row =>
+          h(
+            'tr',
+            {},
+            row.map((cell, i) => h('td', {class: heads[i][1], 'data-label': i > 0 && heads[i][0]}, cell)),
+          ),
+        ),
+      ),
+    ),
+  );
 }
 
 /** Returns `load`, and a `beat` that calls it at the interval, whenever the cluster changes, and after a failure. */
@@ -73,5 +105,10 @@ export function reloading(element, everyMs, ask, draw) {
       dueAt = Date.now() + 2000;
     }
   });
-  return {load, async beat(_, changed) { if (changed || Date.now() > dueAt) await load(); }};
+  return {
+    load,
+    async beat(_, changed) {
+      if (changed || Date.now() > dueAt) await load();
+    },
+  };
 }

@@ -27,7 +27,8 @@ export function open(main, {values, state}) {
   const news = h('aside', {class: 'card feed', 'aria-label': t('recent')});
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('map')), h('span', {class: 'grow'}), listing.filter, listing.internal),
-    h('div', {class: 'mapgrid'}, h('div', {}, note, boxes, pages, told, legend()), news));
+    h('div', {class: 'mapgrid'}, h('div', {}, note, boxes, pages, told, legend()), news),
+  );
 
   const load = inTurn(async () => {
     if (!state.pulse) return;
@@ -41,7 +42,14 @@ export function open(main, {values, state}) {
   });
 
   function draw(map) {
-    fill(note, map.detail ? (map.topics.length ? '' : t(listing.values().filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')) : t('sums', {partitions: count(map.partitions)}));
+    fill(
+      note,
+      map.detail
+        ? map.topics.length
+          ? ''
+          : t(listing.values().filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')
+        : t('sums', {partitions: count(map.partitions)}),
+    );
     turning(map);
     told.hidden = !map.detail;
     if (map.detail) detailed(map);
@@ -49,7 +57,7 @@ export function open(main, {values, state}) {
   }
 
   function turning(map) {
-    fill(pages, map.detail ? null : pager(map, (from) => listing.set({from})));
+    fill(pages, map.detail ? null : pager(map, from => listing.set({from})));
   }
 
   // ---- one tile per partition
@@ -57,16 +65,25 @@ export function open(main, {values, state}) {
   function detailed(map) {
     const brokers = state.pulse.brokers;
     const small = map.partitions > 120;
-    const shape = JSON.stringify([small, brokers.map((b) => b.id), map.topics.map((x) => [x.name, x.partitions.length]), t('leads')]);
+    const shape = JSON.stringify([
+      small,
+      brokers.map(b => b.id),
+      map.topics.map(x => [x.name, x.partitions.length]),
+      t('leads'),
+    ]);
     if (shape !== built) {
       build(brokers, map, small);
       built = shape;
       before = null;
     }
     const sums = countShown(map);
-    brokers.forEach((broker) => head({...broker, ...(sums.get(broker.id) ?? NOTHING)}));
+    brokers.forEach(broker => head({...broker, ...(sums.get(broker.id) ?? NOTHING)}));
     const travels = before ? moved(before, map) : [];
-    const starts = travels.map((each) => ({...each, start: tiles.get(each.fromKey)?.getBoundingClientRect(), look: tiles.get(each.fromKey)?.cloneNode(true)}));
+    const starts = travels.map(each => ({
+      ...each,
+      start: tiles.get(each.fromKey)?.getBoundingClientRect(),
+      look: tiles.get(each.fromKey)?.cloneNode(true),
+    }));
     paint(map);
     starts.forEach(travel);
     before = map;
@@ -92,26 +109,60 @@ export function open(main, {values, state}) {
   function build(brokers, map, small) {
     const at = document.activeElement?.dataset?.key;
     tiles = new Map();
-    fill(boxes, brokers.map((broker) => box(broker,
-      map.topics.map((topic) => [
-        h('div', {class: 'topicname', hue: hueOf(topic.name), title: topic.name}, h('b', {}, topic.name)),
-        h('div', {class: 'tiles' + (small ? ' small' : ''), hue: hueOf(topic.name), role: 'group', 'aria-label': topic.name},
-          topic.partitions.map((p) => {
-            const key = broker.id + ' ' + topic.name + ' ' + p.p;
-            const tile = h('div', {class: 'tile none', 'data-key': key, role: 'button', tabindex: '-1',
-              onfocus: () => tell(key), onmouseenter: () => tell(key), onclick: () => { location.hash = '#/topics/' + encodeURIComponent(topic.name) + '/partitions'; }}, '');
-            tiles.set(key, tile);
-            return tile;
-          })),
-      ]))));
+    fill(
+      boxes,
+      brokers.map(broker =>
+        box(
+          broker,
+          map.topics.map(topic => [
+            h('div', {class: 'topicname', hue: hueOf(topic.name), title: topic.name}, h('b', {}, topic.name)),
+            h(
+              'div',
+              {
+                class: 'tiles' + (small ? ' small' : ''),
+                hue: hueOf(topic.name),
+                role: 'group',
+                'aria-label': topic.name,
+              },
+              topic.partitions.map(p => {
+                const key = broker.id + ' ' + topic.name + ' ' + p.p;
+                const tile = h(
+                  'div',
+                  {
+                    class: 'tile none',
+                    'data-key': key,
+                    role: 'button',
+                    tabindex: '-1',
+                    onfocus: () => tell(key),
+                    onmouseenter: () => tell(key),
+                    onclick: () => {
+                      location.hash = '#/topics/' + encodeURIComponent(topic.name) + '/partitions';
+                    },
+                  },
+                  '',
+                );
+                tiles.set(key, tile);
+                return tile;
+              }),
+            ),
+          ]),
+        ),
+      ),
+    );
     const first = tiles.get(at) ?? tiles.values().next().value;
     first?.setAttribute('tabindex', '0');
     if (at) first?.focus({preventScroll: true});
   }
 
   function box(broker, content) {
-    return h('section', {class: 'broker', id: 'broker-' + broker.id, 'aria-label': t('broker', {id: broker.id})},
-      h('header', {}), h('div', {class: 'where'}), h('div', {class: 'counts'}), content);
+    return h(
+      'section',
+      {class: 'broker', id: 'broker-' + broker.id, 'aria-label': t('broker', {id: broker.id})},
+      h('header', {}),
+      h('div', {class: 'where'}),
+      h('div', {class: 'counts'}),
+      content,
+    );
   }
 
   function head(broker) {
@@ -122,18 +173,29 @@ export function open(main, {values, state}) {
     if (box.dataset.now === now) return;
     box.dataset.now = now;
     box.classList.toggle('away', !broker.live);
-    fill(box.querySelector('header'), h('h2', {}, t('broker', {id: broker.id})),
-      !broker.live ? h('span', {class: 'tag bad'}, t('gone')) : role ? h('span', {class: role === 'voter' ? 'tag quiet' : 'tag'}, t(role)) : null);
+    fill(
+      box.querySelector('header'),
+      h('h2', {}, t('broker', {id: broker.id})),
+      !broker.live
+        ? h('span', {class: 'tag bad'}, t('gone'))
+        : role
+          ? h('span', {class: role === 'voter' ? 'tag quiet' : 'tag'}, t(role))
+          : null,
+    );
     fill(box.querySelector('.where'), broker.address + (broker.rack ? ' · ' + t('rack', {rack: broker.rack}) : ''));
     const follows = broker.copies - broker.leads;
-    fill(box.querySelector('.counts'),
+    fill(
+      box.querySelector('.counts'),
       h('span', {}, h('b', {}, count(broker.leads)), ' ' + t('leads')),
       h('span', {}, h('b', {}, count(follows)), ' ' + t('follows')),
-      broker.live && broker.behind ? h('span', {class: 'warntext'}, h('b', {class: 'warntext'}, count(broker.behind)), ' ' + t('late')) : null);
+      broker.live && broker.behind
+        ? h('span', {class: 'warntext'}, h('b', {class: 'warntext'}, count(broker.behind)), ' ' + t('late'))
+        : null,
+    );
   }
 
   function role(p, id, live) {
-    const is = (list) => list?.includes(id);
+    const is = list => list?.includes(id);
     if (!is(p.replicas) && !is(p.adding) && !is(p.removing)) return 'none';
     if (p.leader === id) return 'leader';
     if (p.leader < 0) return live ? 'orphan' : 'gone';
@@ -143,7 +205,16 @@ export function open(main, {values, state}) {
     return is(p.inSync) ? 'follower' : 'behind';
   }
 
-  const WORDS = {leader: 'leader', follower: 'follower', behind: 'late', adding: 'adding', removing: 'removing', gone: 'lost', orphan: 'orphan', none: 'nocopy'};
+  const WORDS = {
+    leader: 'leader',
+    follower: 'follower',
+    behind: 'late',
+    adding: 'adding',
+    removing: 'removing',
+    gone: 'lost',
+    orphan: 'orphan',
+    none: 'nocopy',
+  };
   let known = new Map();
 
   function paint(map) {
@@ -159,7 +230,10 @@ export function open(main, {values, state}) {
             tile.dataset.is = is;
             tile.className = 'tile ' + is;
             tile.textContent = is === 'none' ? '' : String(p.p);
-            tile.setAttribute('aria-label', topic.name + '-' + p.p + ', ' + t('broker', {id: broker.id}) + ': ' + t(WORDS[is]));
+            tile.setAttribute(
+              'aria-label',
+              topic.name + '-' + p.p + ', ' + t('broker', {id: broker.id}) + ': ' + t(WORDS[is]),
+            );
           }
         }
       }
@@ -170,23 +244,32 @@ export function open(main, {values, state}) {
   function tell(key) {
     const it = known.get(key);
     if (!it) return;
-    told.textContent = t('told', {topic: it.topic, p: it.p.p, broker: it.broker, state: t(WORDS[it.is]),
-      leader: it.p.leader < 0 ? t('none') : it.p.leader, inSync: it.p.inSync.join(', '), epoch: it.p.epoch});
+    told.textContent = t('told', {
+      topic: it.topic,
+      p: it.p.p,
+      broker: it.broker,
+      state: t(WORDS[it.is]),
+      leader: it.p.leader < 0 ? t('none') : it.p.leader,
+      inSync: it.p.inSync.join(', '),
+      epoch: it.p.epoch,
+    });
   }
 
   function moved(old, now) {
     const leaders = new Map();
-    old.topics.forEach((topic) => topic.partitions.forEach((p) => leaders.set(topic.name + ' ' + p.p, p.leader)));
+    old.topics.forEach(topic => topic.partitions.forEach(p => leaders.set(topic.name + ' ' + p.p, p.leader)));
     const travels = [];
-    now.topics.forEach((topic) => topic.partitions.forEach((p) => {
-      const was = leaders.get(topic.name + ' ' + p.p);
-      if (was !== undefined && was >= 0 && p.leader >= 0 && was !== p.leader) {
-        const place = topic.name + ' ' + p.p;
-        travels.push({fromKey: was + ' ' + place, toKey: p.leader + ' ' + place, hue: hueOf(topic.name)});
-      } else if (was === -1 && p.leader >= 0) {
-        tiles.get(p.leader + ' ' + topic.name + ' ' + p.p)?.classList.add('fresh');
-      }
-    }));
+    now.topics.forEach(topic =>
+      topic.partitions.forEach(p => {
+        const was = leaders.get(topic.name + ' ' + p.p);
+        if (was !== undefined && was >= 0 && p.leader >= 0 && was !== p.leader) {
+          const place = topic.name + ' ' + p.p;
+          travels.push({fromKey: was + ' ' + place, toKey: p.leader + ' ' + place, hue: hueOf(topic.name)});
+        } else if (was === -1 && p.leader >= 0) {
+          tiles.get(p.leader + ' ' + topic.name + ' ' + p.p)?.classList.add('fresh');
+        }
+      }),
+    );
     return travels;
   }
 
@@ -198,36 +281,61 @@ export function open(main, {values, state}) {
     look.removeAttribute('data-key');
     look.setAttribute('aria-hidden', 'true');
     look.style.setProperty('--hue', hue);
-    Object.assign(look.style, {left: start.left + 'px', top: start.top + 'px', width: start.width + 'px', height: start.height + 'px'});
+    Object.assign(look.style, {
+      left: start.left + 'px',
+      top: start.top + 'px',
+      width: start.width + 'px',
+      height: start.height + 'px',
+    });
     document.body.append(look);
     const lift = Math.min(60, Math.abs(end.left - start.left) / 6 + 14);
-    look.animate([
-      {transform: 'translate(0, 0)'},
-      {transform: `translate(${(end.left - start.left) / 2}px, ${(end.top - start.top) / 2 - lift}px) scale(1.12)`},
-      {transform: `translate(${end.left - start.left}px, ${end.top - start.top}px)`},
-    ], {duration: TRAVEL_MS, easing: 'ease-in-out'}).onfinish = () => {
+    look.animate(
+      [
+        {transform: 'translate(0, 0)'},
+        {transform: `translate(${(end.left - start.left) / 2}px, ${(end.top - start.top) / 2 - lift}px) scale(1.12)`},
+        {transform: `translate(${end.left - start.left}px, ${end.top - start.top}px)`},
+      ],
+      {duration: TRAVEL_MS, easing: 'ease-in-out'},
+    ).onfinish = () => {
       look.remove();
       target.classList.add('fresh');
     };
   }
 
-  boxes.addEventListener('keydown', (event) => {
+  boxes.addEventListener('keydown', event => {
     const key = event.target.dataset?.key;
     if (!key) return;
-    if (event.key === 'Enter' || event.key === ' ') { event.preventDefault(); event.target.click(); return; }
+    if (event.key === 'Enter' || event.key === ' ') {
+      event.preventDefault();
+      event.target.click();
+      return;
+    }
     const [broker, ...place] = key.split(' ');
-    const ids = [...new Set([...tiles.keys()].map((k) => k.split(' ')[0]))];
-    const places = [...tiles.keys()].filter((k) => k.startsWith(broker + ' ')).map((k) => k.slice(broker.length + 1));
+    const ids = [...new Set([...tiles.keys()].map(k => k.split(' ')[0]))];
+    const places = [...tiles.keys()].filter(k => k.startsWith(broker + ' ')).map(k => k.slice(broker.length + 1));
     let b = ids.indexOf(broker);
     let i = places.indexOf(place.join(' '));
     switch (event.key) {
-      case 'ArrowRight': if (b < ids.length - 1) b++; break;
-      case 'ArrowLeft': if (b > 0) b--; break;
-      case 'ArrowDown': i = Math.min(places.length - 1, i + 1); break;
-      case 'ArrowUp': i = Math.max(0, i - 1); break;
-      case 'Home': i = 0; break;
-      case 'End': i = places.length - 1; break;
-      default: return;
+      case 'ArrowRight':
+        if (b < ids.length - 1) b++;
+        break;
+      case 'ArrowLeft':
+        if (b > 0) b--;
+        break;
+      case 'ArrowDown':
+        i = Math.min(places.length - 1, i + 1);
+        break;
+      case 'ArrowUp':
+        i = Math.max(0, i - 1);
+        break;
+      case 'Home':
+        i = 0;
+        break;
+      case 'End':
+        i = places.length - 1;
+        break;
+      default:
+        return;
     }
     event.preventDefault();
     const next = tiles.get(ids[b] + ' ' + places[i]);
@@ -239,44 +347,122 @@ export function open(main, {values, state}) {
   // ---- totals, if there are too many partitions to draw
 
   function sums(map) {
-    const ids = state.pulse.brokers.map((b) => b.id);
+    const ids = state.pulse.brokers.map(b => b.id);
     const shape = JSON.stringify(['sums', ids, t('leads')]);
     if (shape !== built) {
       tiles = new Map();
-      fill(boxes, state.pulse.brokers.map((broker) => box(broker, [])), cells);
+      fill(
+        boxes,
+        state.pulse.brokers.map(broker => box(broker, [])),
+        cells,
+      );
       built = shape;
     }
     before = null;
-    state.pulse.brokers.forEach((broker) => head(broker));
-    const most = Math.max(1, ...map.topics.flatMap((x) => (x.sums ?? []).map((s) => s.copies)));
-    const rows = map.topics.map((topic) => h('tr', {class: 'open'},
-      h('th', {scope: 'row'}, h('button', {class: 'plain', 'aria-expanded': String(topic.name === chosen), onclick: () => { chosen = topic.name === chosen ? '' : topic.name; load(); }}, topic.name)),
-      h('td', {class: 'num'}, count(topic.count)),
-      topic.sums
-        ? ids.map((id) => cell(topic, topic.sums.find((s) => s.broker === id), most))
-        : h('td', {colspan: ids.length}, strips(topic))));
-    const table = h('table', {class: 'card'}, h('thead', {}, h('tr', {}, h('th', {scope: 'col'}, t('topic')), h('th', {scope: 'col', class: 'num'}, t('partitions')),
-      state.pulse.brokers.map((b) => h('th', {scope: 'col'}, t('broker', {id: b.id}) + (b.live ? '' : ' · ' + t('gone')))))), h('tbody', {}, rows));
+    state.pulse.brokers.forEach(broker => head(broker));
+    const most = Math.max(1, ...map.topics.flatMap(x => (x.sums ?? []).map(s => s.copies)));
+    const rows = map.topics.map(topic =>
+      h(
+        'tr',
+        {class: 'open'},
+        h(
+          'th',
+          {scope: 'row'},
+          h(
+            'button',
+            {
+              class: 'plain',
+              'aria-expanded': String(topic.name === chosen),
+              onclick: () => {
+                chosen = topic.name === chosen ? '' : topic.name;
+                load();
+              },
+            },
+            topic.name,
+          ),
+        ),
+        h('td', {class: 'num'}, count(topic.count)),
+        topic.sums
+          ? ids.map(id =>
+              cell(
+                topic,
+                topic.sums.find(s => s.broker === id),
+                most,
+              ),
+            )
+          : h('td', {colspan: ids.length}, strips(topic)),
+      ),
+    );
+    const table = h(
+      'table',
+      {class: 'card'},
+      h(
+        'thead',
+        {},
+        h(
+          'tr',
+          {},
+          h('th', {scope: 'col'}, t('topic')),
+          h('th', {scope: 'col', class: 'num'}, t('partitions')),
+          state.pulse.brokers.map(b =>
+            h('th', {scope: 'col'}, t('broker', {id: b.id}) + (b.live ? '' : ' · ' + t('gone'))),
+          ),
+        ),
+      ),
+      h('tbody', {}, rows),
+    );
     fill(cells, table);
   }
 
   function cell(topic, s, most) {
     if (!s || !s.copies) return h('td', {class: 'soft'}, '·');
     const follows = s.copies - s.leads - s.behind;
-    return h('td', {hue: hueOf(topic.name)},
-      h('div', {class: 'bar', 'aria-hidden': 'true', 'width%': Math.max(12, 100 * s.copies / most)},
-        h('i', {'width%': 100 * s.leads / s.copies}), h('i', {class: 'copies', 'width%': 100 * Math.max(0, follows) / s.copies}), h('i', {class: 'behind', 'width%': 100 * s.behind / s.copies})),
-      h('small', {class: 'soft'}, `${count(s.leads)} ${t('leads')}, ${count(s.copies - s.leads)} ${t('follows')}` + (s.behind ? `, ${count(s.behind)} ${t('late')}` : '')));
+    return h(
+      'td',
+      {hue: hueOf(topic.name)},
+      h(
+        'div',
+        {class: 'bar', 'aria-hidden': 'true', 'width%': Math.max(12, (100 * s.copies) / most)},
+        h('i', {'width%': (100 * s.leads) / s.copies}),
+        h('i', {class: 'copies', 'width%': (100 * Math.max(0, follows)) / s.copies}),
+        h('i', {class: 'behind', 'width%': (100 * s.behind) / s.copies}),
+      ),
+      h(
+        'small',
+        {class: 'soft'},
+        `${count(s.leads)} ${t('leads')}, ${count(s.copies - s.leads)} ${t('follows')}` +
+          (s.behind ? `, ${count(s.behind)} ${t('late')}` : ''),
+      ),
+    );
   }
 
   /** Renders the partitions of one topic as a row of tiles per broker. */
   function strips(topic) {
-    return state.pulse.brokers.map((broker) => h('div', {}, h('div', {class: 'topicname'}, t('broker', {id: broker.id})),
-      h('div', {class: 'tiles small', hue: hueOf(topic.name)}, topic.partitions.map((p) => {
-        const is = role(p, broker.id, broker.live);
-        return h('div', {class: 'tile ' + is, title: topic.name + '-' + p.p + ': ' + t(WORDS[is])}, is === 'none' ? '' : String(p.p));
-      })))).concat(topic.count > topic.partitions.length
-      ? [h('p', {class: 'soft'}, t('of', {from: 1, to: count(topic.partitions.length), total: count(topic.count)}))] : []);
+    return state.pulse.brokers
+      .map(broker =>
+        h(
+          'div',
+          {},
+          h('div', {class: 'topicname'}, t('broker', {id: broker.id})),
+          h(
+            'div',
+            {class: 'tiles small', hue: hueOf(topic.name)},
+            topic.partitions.map(p => {
+              const is = role(p, broker.id, broker.live);
+              return h(
+                'div',
+                {class: 'tile ' + is, title: topic.name + '-' + p.p + ': ' + t(WORDS[is])},
+                is === 'none' ? '' : String(p.p),
+              );
+            }),
+          ),
+        ),
+      )
+      .concat(
+        topic.count > topic.partitions.length
+          ? [h('p', {class: 'soft'}, t('of', {from: 1, to: count(topic.partitions.length), total: count(topic.count)}))]
+          : [],
+      );
   }
 
   let drawnEvents = null;
@@ -306,6 +492,16 @@ export function open(main, {values, state}) {
 }
 
 function legend() {
-  const one = (kind, words) => h('span', {}, h('i', {class: 'tile ' + kind, 'aria-hidden': 'true'}, kind === 'none' ? '' : '0'), t(words));
-  return h('div', {class: 'legend'}, one('leader', 'leader'), one('follower', 'follower'), one('behind', 'late'), one('adding', 'adding'), one('gone', 'lost'), one('orphan', 'orphan'));
+  const one = (kind, words) =>
+    h('span', {}, h('i', {class: 'tile ' + kind, 'aria-hidden': 'true'}, kind === 'none' ? '' : '0'), t(words));
+  return h(
+    'div',
+    {class: 'legend'},
+    one('leader', 'leader'),
+    one('follower', 'follower'),
+    one('behind', 'late'),
+    one('adding', 'adding'),
+    one('gone', 'lost'),
+    one('orphan', 'orphan'),
+  );
 }

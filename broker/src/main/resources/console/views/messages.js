@@ -37,9 +37,24 @@ export function messages(topic, values) {
   const notes = h('div', {class: 'notes'});
   const rows = h('tbody');
   const columns = [['time'], ['partition', 'num'], ['offset', 'num'], ['key'], ['value'], ['size', 'num']];
-  const table = h('table', {class: 'records'}, h('thead', {}, h('tr', {}, columns.map(([word, kind]) => h('th', {scope: 'col', class: kind}, word === 'time' ? zoned(t(word)) : t(word))))), rows);
+  const table = h(
+    'table',
+    {class: 'records'},
+    h(
+      'thead',
+      {},
+      h(
+        'tr',
+        {},
+        columns.map(([word, kind]) => h('th', {scope: 'col', class: kind}, word === 'time' ? zoned(t(word)) : t(word))),
+      ),
+    ),
+    rows,
+  );
   const below = h('div', {class: 'row below'});
-  const write = writer(topic, () => { if (!wanted.live) read(); });
+  const write = writer(topic, () => {
+    if (!wanted.live) read();
+  });
 
   function addressOf(query) {
     return routeOf(topic, query);
@@ -60,7 +75,8 @@ export function messages(topic, values) {
   }
 
   function exportListed() {
-    const complete = !hasMore() && !shown.cut && !shown.passed && !shown.decodeError && !GAPS.some((gap) => shown.answer[gap].length);
+    const complete =
+      !hasMore() && !shown.cut && !shown.passed && !shown.decodeError && !GAPS.some(gap => shown.answer[gap].length);
     exportDialog({topic, records: shown.listed, complete, command: consumeCommand(topic, wanted, partitions)});
   }
 
@@ -78,14 +94,40 @@ export function messages(topic, values) {
 
   /** The state of one read: its results, its position, and whether it is still running. A newer read replaces it. */
   function nothing() {
-    return {records: new Map(), listed: [], decodeError: '', answer: null, scope: null, unreadable: new Set(), rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
+    return {
+      records: new Map(),
+      listed: [],
+      decodeError: '',
+      answer: null,
+      scope: null,
+      unreadable: new Set(),
+      rest: '',
+      after: '',
+      total: 0,
+      looked: 0,
+      enough: 0,
+      reading: false,
+      run: 0,
+      failure: null,
+      passed: 0,
+      quotaWait: 0,
+      cut: false,
+      asked: Infinity,
+    };
   }
 
   function ask(at, most = wanted.limit) {
     const now = shown;
     const {run} = now;
-    return getWithinQuota('records', {topic, ...parametersOf(wanted), limit: most, at},
-      (seconds) => { now.quotaWait = seconds; if (now === shown) tell(); }, () => now === shown && run === now.run);
+    return getWithinQuota(
+      'records',
+      {topic, ...parametersOf(wanted), limit: most, at},
+      seconds => {
+        now.quotaWait = seconds;
+        if (now === shown) tell();
+      },
+      () => now === shown && run === now.run,
+    );
   }
 
   function read() {
@@ -119,7 +161,8 @@ export function messages(topic, values) {
         take(answer);
         // No progress means that another search is running or a schema is being fetched, so retry, unless a leader did not respond.
         const further = answer.looked > 0 || !isUnavailable(answer);
-        now.reading &&= further && now.rest !== '' && settled(answer) < now.enough && (!wanted.live || answer.looked === 0);
+        now.reading &&=
+          further && now.rest !== '' && settled(answer) < now.enough && (!wanted.live || answer.looked === 0);
         tell();
         // Pause so that a search uses at most half of one processor on each broker.
         if (now.reading && isSearch(wanted)) await pause(Math.min(1000, Date.now() - began));
@@ -149,7 +192,10 @@ export function messages(topic, values) {
     try {
       const answer = await ask(now.after, LIVE_AT_ONCE);
       if (now !== shown) return;
-      if (answer.partitions !== partitions && !wanted.partition) { read(); return; }
+      if (answer.partitions !== partitions && !wanted.partition) {
+        read();
+        return;
+      }
       // A broker that made no progress is asked for the same records again.
       if (answer.looked > 0 || answer.left === 0) {
         now.after = answer.after;
@@ -170,18 +216,21 @@ export function messages(topic, values) {
   /** Returns how many leading records are final. Beyond the time up to which all partitions have been read, there may be gaps. */
   function settled({reached}) {
     if (reached === undefined) return 0;
-    return [...shown.records.values()].filter((record) => (wanted.from === 'latest' ? record.time >= reached : record.time <= reached)).length;
+    return [...shown.records.values()].filter(record =>
+      wanted.from === 'latest' ? record.time >= reached : record.time <= reached,
+    ).length;
   }
 
   function take(answer) {
     const first = !shown.answer;
-    answer.unreadable.forEach((p) => shown.unreadable.add(p));
+    answer.unreadable.forEach(p => shown.unreadable.add(p));
     shown.answer = {...answer, unreadable: [...shown.unreadable]};
     shown.decodeError ||= answer.decodeError ?? '';
     partitionsAre(answer.partitions);
     for (const record of answer.records) {
       const key = record.partition + ':' + record.offset;
-      if (!shown.records.has(key)) shown.records.set(key, {...record, id: key, row: row(record, key, !first && wanted.live)});
+      if (!shown.records.has(key))
+        shown.records.set(key, {...record, id: key, row: row(record, key, !first && wanted.live)});
     }
     list();
   }
@@ -199,24 +248,70 @@ export function messages(topic, values) {
       }
     }
     shown.listed = sorted.slice(0, shown.enough);
-    arrange(rows, shown.listed.map((record) => record.row));
+    arrange(
+      rows,
+      shown.listed.map(record => record.row),
+    );
     table.classList.remove('old');
   }
 
   function row(record, key, fresh) {
     const address = () => addressOf({...wanted, open: key});
-    const excerpt = (name, absent) => record[name + 'Size'] < 0 ? h('span', {class: 'soft'}, absent) : briefOf(record, name, wanted.find);
-    const headers = record.headers.map((header) => h('span', {class: 'header'}, h('b', {}, marked(header.key, wanted.find)), ' ', header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, wanted.find)));
+    const excerpt = (name, absent) =>
+      record[name + 'Size'] < 0 ? h('span', {class: 'soft'}, absent) : briefOf(record, name, wanted.find);
+    const headers = record.headers.map(header =>
+      h(
+        'span',
+        {class: 'header'},
+        h('b', {}, marked(header.key, wanted.find)),
+        ' ',
+        header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, wanted.find),
+      ),
+    );
     const [day, clock] = record.time < 0 ? ['', '–'] : moment(record.time).split(' ');
-    return h('tr', {'data-key': key, class: ['open', fresh && 'fresh', record.readCommitted !== 'yes' && 'unseen'].filter(Boolean).join(' '),
-      onclick: (event) => { if (!event.target.closest('a') && document.getSelection().isCollapsed) location.hash = address(); }},
+    return h(
+      'tr',
+      {
+        'data-key': key,
+        class: ['open', fresh && 'fresh', record.readCommitted !== 'yes' && 'unseen'].filter(Boolean).join(' '),
+        onclick: event => {
+          if (!event.target.closest('a') && document.getSelection().isCollapsed) location.hash = address();
+        },
+      },
       h('td', {class: 'when'}, h('span', {class: 'soft'}, day), ' ', clock),
       h('td', {class: 'num', 'data-word': t('partition')}, String(record.partition)),
-      h('td', {class: 'num', 'data-word': t('offset')}, h('a', {href: address(), onclick: (event) => { event.currentTarget.href = address(); }}, String(record.offset))),
+      h(
+        'td',
+        {class: 'num', 'data-word': t('offset')},
+        h(
+          'a',
+          {
+            href: address(),
+            onclick: event => {
+              event.currentTarget.href = address();
+            },
+          },
+          String(record.offset),
+        ),
+      ),
       h('td', {class: 'key'}, excerpt('key', t('nokey'))),
-      h('td', {class: 'what'}, h('div', {class: 'excerpt'}, mark(record), excerpt('value', t('tombstone'))),
-        headers.length ? h('div', {class: 'headers'}, headers, record.headerCount > headers.length ? h('span', {class: 'soft'}, t('moreheaders', {n: record.headerCount - headers.length})) : null) : null),
-      h('td', {class: 'num soft'}, bytes(Math.max(0, record.keySize) + Math.max(0, record.valueSize))));
+      h(
+        'td',
+        {class: 'what'},
+        h('div', {class: 'excerpt'}, mark(record), excerpt('value', t('tombstone'))),
+        headers.length
+          ? h(
+              'div',
+              {class: 'headers'},
+              headers,
+              record.headerCount > headers.length
+                ? h('span', {class: 'soft'}, t('moreheaders', {n: record.headerCount - headers.length}))
+                : null,
+            )
+          : null,
+      ),
+      h('td', {class: 'num soft'}, bytes(Math.max(0, record.keySize) + Math.max(0, record.valueSize))),
+    );
   }
 
   function tell() {
@@ -227,27 +322,65 @@ export function messages(topic, values) {
     const found = searching ? records.size : shown.listed.length;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
-    const words = missing ? null : reading && !(searching ? answer : found) ? t('loading') : searching ? tn('searched', found, facts) : wanted.live && !failure ? t('livenow', {n: count(LIVE_ROWS)})
-      : answer && found ? rest || shown.cut || wanted.from.includes(':') ? t('shownof', {...facts, total: count(scope.stored)}) : tn('shownall', found) : null;
-    renew(said, words ? h('span', {}, words) : null,
+    const words = missing
+      ? null
+      : reading && !(searching ? answer : found)
+        ? t('loading')
+        : searching
+          ? tn('searched', found, facts)
+          : wanted.live && !failure
+            ? t('livenow', {n: count(LIVE_ROWS)})
+            : answer && found
+              ? rest || shown.cut || wanted.from.includes(':')
+                ? t('shownof', {...facts, total: count(scope.stored)})
+                : tn('shownall', found)
+              : null;
+    renew(
+      said,
+      words ? h('span', {}, words) : null,
       searching && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && searching && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
       shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
-      passed > 0 ? h('span', {class: 'warntext'}, tn('passedover', passed)) : null);
-    renew(notes, missing ? h('p', {class: 'empty'}, t('notopic', {topic})) : failure ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message})) : null,
-      answer && !missing ? GAPS.filter((what) => answer[what].length).map((what) =>
-        h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])}))) : null,
+      passed > 0 ? h('span', {class: 'warntext'}, tn('passedover', passed)) : null,
+    );
+    renew(
+      notes,
+      missing
+        ? h('p', {class: 'empty'}, t('notopic', {topic}))
+        : failure
+          ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message}))
+          : null,
+      answer && !missing
+        ? GAPS.filter(what => answer[what].length).map(what =>
+            h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])})),
+          )
+        : null,
       decodeError ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
-      scope && scope.asked < scope.partitions && !wanted.partition ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)})) : null,
-      answer && !found && !rest && !reading && !failure && !isUnavailable(answer) ? h('p', {class: 'empty'}, whyEmpty(scope)) : null);
+      scope && scope.asked < scope.partitions && !wanted.partition
+        ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)}))
+        : null,
+      answer && !found && !rest && !reading && !failure && !isUnavailable(answer)
+        ? h('p', {class: 'empty'}, whyEmpty(scope))
+        : null,
+    );
     table.hidden = missing || !found;
     exporter.disabled = table.hidden;
-    fill(below, !reading && rest && !missing && !wanted.live ? h('button', {id: 'more', onclick: readOn}, t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer')) : null);
+    fill(
+      below,
+      !reading && rest && !missing && !wanted.live
+        ? h(
+            'button',
+            {id: 'more', onclick: readOn},
+            t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer'),
+          )
+        : null,
+    );
   }
 
   function whyEmpty(answer) {
     const [kind, offset] = wanted.from.split(':');
-    if (kind === 'offset' && answer.stored > 0 && Number(offset) >= answer.endOffset) return t('rec_beyond', {offset, first: answer.startOffset, last: answer.endOffset - 1});
+    if (kind === 'offset' && answer.stored > 0 && Number(offset) >= answer.endOffset)
+      return t('rec_beyond', {offset, first: answer.startOffset, last: answer.endOffset - 1});
     if (isSearch(wanted)) return t('notfound');
     if (answer.stored > 0) return t('nomessages');
     return t(answer.deleted > 0 ? 'alldeleted' : 'neverwritten');
@@ -260,17 +393,25 @@ export function messages(topic, values) {
     former?.close();
     if (!wanted.open) return;
     const [p, o] = wanted.open.split(':');
-    const mine = recordDialog({topic, partition: p, offset: o, find: wanted.find, beside: (step) => {
-      const row = shown.records.get(wanted.open)?.row;
-      const key = (step < 0 ? row?.previousElementSibling : row?.nextElementSibling)?.dataset.key;
-      return key && (() => location.replace(addressOf({...wanted, open: key})));
-    },
-    resent: (target) => { if (target === topic && !wanted.live) read(); },
-    closed: () => {
-      if (mine !== dialog) return;
-      if (fromList) history.back();
-      else location.replace(addressOf({...wanted, open: ''}));
-    }});
+    const mine = recordDialog({
+      topic,
+      partition: p,
+      offset: o,
+      find: wanted.find,
+      beside: step => {
+        const row = shown.records.get(wanted.open)?.row;
+        const key = (step < 0 ? row?.previousElementSibling : row?.nextElementSibling)?.dataset.key;
+        return key && (() => location.replace(addressOf({...wanted, open: key})));
+      },
+      resent: target => {
+        if (target === topic && !wanted.live) read();
+      },
+      closed: () => {
+        if (mine !== dialog) return;
+        if (fromList) history.back();
+        else location.replace(addressOf({...wanted, open: ''}));
+      },
+    });
     dialog = mine;
     dialog.writable(writable);
   }
@@ -280,7 +421,16 @@ export function messages(topic, values) {
   openNamed();
 
   return {
-    element: h('section', {class: 'card stack'}, form.element, write.element, h('div', {class: 'row results'}, said, tools), notes, h('div', {class: 'wide'}, table), below),
+    element: h(
+      'section',
+      {class: 'card stack'},
+      form.element,
+      write.element,
+      h('div', {class: 'row results'}, said, tools),
+      notes,
+      h('div', {class: 'wide'}, table),
+      below,
+    ),
 
     /** Handles a URL change within the same topic. */
     turn(to) {
@@ -288,7 +438,7 @@ export function messages(topic, values) {
       copied.textContent = '';
       wanted = queryOf(to);
       form.show(wanted);
-      const reading = (settings) => addressOf({...settings, open: '', live: ''});
+      const reading = settings => addressOf({...settings, open: '', live: ''});
       // Pausing keeps the current rows. Records written during the pause are fetched on resume.
       if (reading(before) !== reading(wanted) || !shown.answer) read();
       else if (wanted.live && !before.live) stop();
@@ -305,9 +455,16 @@ export function messages(topic, values) {
       dialog?.writable(writable);
       // Missing partitions may be available soon, because leaders are elected shortly after topic creation and brokers restart.
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
-      const due = changed || shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS;
+      const due = changed || (shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS);
       if (missing && due && !shown.reading && shown.records.size <= Number(wanted.limit) && !isSelected(table)) read();
-      else if (wanted.live && !shown.reading && shown.answer && Date.now() - shown.asked > LIVE_EVERY_MS && !isSelected(table)) follow();
+      else if (
+        wanted.live &&
+        !shown.reading &&
+        shown.answer &&
+        Date.now() - shown.asked > LIVE_EVERY_MS &&
+        !isSelected(table)
+      )
+        follow();
     },
 
     close() {

@@ -7,11 +7,32 @@ import {t} from '../words.js';
 export function positionFields(label, choices) {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const inputs = {
-    offset: h('label', {class: 'field'}, t('offset'), h('input', {name: 'offset', inputmode: 'numeric', pattern: '\\d{1,18}', required: true, autocomplete: 'off'})),
-    time: h('label', {class: 'field'}, `${t('time')} (${zone})`,
-      h('input', {name: 'time', type: 'datetime-local', step: 1, required: true, value: moment(Date.now() - 3_600_000).slice(0, 19).replace(' ', 'T')})),
+    offset: h(
+      'label',
+      {class: 'field'},
+      t('offset'),
+      h('input', {name: 'offset', inputmode: 'numeric', pattern: '\\d{1,18}', required: true, autocomplete: 'off'}),
+    ),
+    time: h(
+      'label',
+      {class: 'field'},
+      `${t('time')} (${zone})`,
+      h('input', {
+        name: 'time',
+        type: 'datetime-local',
+        step: 1,
+        required: true,
+        value: moment(Date.now() - 3_600_000)
+          .slice(0, 19)
+          .replace(' ', 'T'),
+      }),
+    ),
   };
-  const kind = h('select', {name: 'kind', oninput: reveal}, choices.map(([value, text]) => h('option', {value}, text)));
+  const kind = h(
+    'select',
+    {name: 'kind', oninput: reveal},
+    choices.map(([value, text]) => h('option', {value}, text)),
+  );
 
   function reveal() {
     for (const [name, field] of Object.entries(inputs)) field.hidden = field.lastChild.disabled = kind.value !== name;
@@ -22,13 +43,19 @@ export function positionFields(label, choices) {
 }
 
 export function partitionField(total) {
-  return h('label', {class: 'field'}, t('partition'), h('input', {name: 'partition', type: 'number', min: 0, max: total && total - 1, placeholder: t('all')}));
+  return h(
+    'label',
+    {class: 'field'},
+    t('partition'),
+    h('input', {name: 'partition', type: 'number', min: 0, max: total && total - 1, placeholder: t('all')}),
+  );
 }
 
 /** Returns the position in a form, as the API (`to`) and the command line (`word`) write it, or null if it is incomplete. */
 export function positionOf(data) {
   const kind = data.get('kind');
-  if (kind === 'offset') return data.get('offset') ? {to: 'offset:' + data.get('offset'), word: data.get('offset')} : null;
+  if (kind === 'offset')
+    return data.get('offset') ? {to: 'offset:' + data.get('offset'), word: data.get('offset')} : null;
   if (kind !== 'time') return {to: kind, word: kind};
   const time = new Date(data.get('time'));
   return time.getTime() >= 0 ? {to: 'time:' + time.getTime(), word: time.toISOString().replace('.000', '')} : null;

@@ -15,7 +15,7 @@ const LIMITS = {
 const SIZES = {'': 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30};
 
 export const empty = 'sec_noquotas';
-export const isOffered = (may) => may.describeQuotas;
+export const isOffered = may => may.describeQuotas;
 export const hint = () => t('sec_quotashint');
 
 export function buttons({may, done}) {
@@ -23,18 +23,36 @@ export function buttons({may, done}) {
 }
 
 export function list(quotas, {may, done}) {
-  return actionTable([[t('sec_entity')], [t('sec_limits')]], quotas.map((quota) => [
-    h('b', {}, describe(quota.entity)), limitLines(quota.limits),
-    may.alterQuotas ? [rowButton(t('sec_edit'), describe(quota.entity), () => edit(quota, done)), rowButton(t('sec_remove'), describe(quota.entity), () => remove(quota, done))] : null]));
+  return actionTable(
+    [[t('sec_entity')], [t('sec_limits')]],
+    quotas.map(quota => [
+      h('b', {}, describe(quota.entity)),
+      limitLines(quota.limits),
+      may.alterQuotas
+        ? [
+            rowButton(t('sec_edit'), describe(quota.entity), () => edit(quota, done)),
+            rowButton(t('sec_remove'), describe(quota.entity), () => remove(quota, done)),
+          ]
+        : null,
+    ]),
+  );
 }
 
 function describe(entity) {
-  return Object.entries(entity).map(([type, name]) => `${t('sec_' + type)} ${name || `(${t('sec_default')})`}`).join(', ');
+  return Object.entries(entity)
+    .map(([type, name]) => `${t('sec_' + type)} ${name || `(${t('sec_default')})`}`)
+    .join(', ');
 }
 
 function limitLines(limits) {
-  const text = (unit, n) => unit === 'percent' ? n + ' %' : t('persecond', {n: unit === 'size' ? bytes(n) : n});
-  return h('div', {}, Object.keys(LIMITS).filter((key) => key in limits).map((key) => h('div', {}, `${t('sec_' + key)}: ${text(LIMITS[key].unit, limits[key])}`)));
+  const text = (unit, n) => (unit === 'percent' ? n + ' %' : t('persecond', {n: unit === 'size' ? bytes(n) : n}));
+  return h(
+    'div',
+    {},
+    Object.keys(LIMITS)
+      .filter(key => key in limits)
+      .map(key => h('div', {}, `${t('sec_' + key)}: ${text(LIMITS[key].unit, limits[key])}`)),
+  );
 }
 
 /** Formats a limit for a field without rounding it. */
@@ -43,12 +61,13 @@ function editable(key, value) {
   return LIMITS[key].unit === 'size' && suffix ? `${value / size}${suffix}B` : decimal(value);
 }
 
-const decimal = (n) => n.toLocaleString('en-US', {useGrouping: false, maximumFractionDigits: 20});
+const decimal = n => n.toLocaleString('en-US', {useGrouping: false, maximumFractionDigits: 20});
 
 /** Parses a limit as the command line does. */
 function parse(key, text) {
   const {unit} = LIMITS[key];
-  const [, number, suffix = ''] = (unit === 'size' ? /^(\d+(?:\.\d+)?) ?([KMG]?)B?$/i : /^(\d+(?:\.\d+)?)$/).exec(text) ?? [];
+  const [, number, suffix = ''] =
+    (unit === 'size' ? /^(\d+(?:\.\d+)?) ?([KMG]?)B?$/i : /^(\d+(?:\.\d+)?)$/).exec(text) ?? [];
   const value = unit === 'size' ? Math.round(number * SIZES[suffix.toUpperCase()]) : Number(number);
   if (!(value > 0)) throw new Error(t('sec_invalidlimit', {name: t('sec_' + key), unit: t('sec_unit_' + unit)}));
   return decimal(value);
@@ -56,31 +75,74 @@ function parse(key, text) {
 
 /** A limit that is already set cannot be cleared, because `quota set` cannot remove a single limit. */
 function limitFields(isAddress, limits = {}) {
-  return Object.keys(LIMITS).filter((key) => (key === 'connection_creation_rate') === isAddress).map((key) =>
-    field(`${t('sec_' + key)} (${t('sec_unit_' + LIMITS[key].unit)})`, {name: key, required: key in limits, value: key in limits ? editable(key, limits[key]) : null}));
+  return Object.keys(LIMITS)
+    .filter(key => (key === 'connection_creation_rate') === isAddress)
+    .map(key =>
+      field(`${t('sec_' + key)} (${t('sec_unit_' + LIMITS[key].unit)})`, {
+        name: key,
+        required: key in limits,
+        value: key in limits ? editable(key, limits[key]) : null,
+      }),
+    );
 }
 
-const givenLimits = (data) => Object.keys(LIMITS).map((key) => [key, data.get(key)?.trim()]).filter(([, text]) => text);
+const givenLimits = data =>
+  Object.keys(LIMITS)
+    .map(key => [key, data.get(key)?.trim()])
+    .filter(([, text]) => text);
 
 /** Returns null if a name would be read as an option or as the default. */
 function quotaCommand(verb, entity, limits = []) {
   const names = Object.values(entity);
-  return hasOptionLike(...names) || names.includes('*') ? null
-    : ['quota', verb, Object.entries(entity).map(([type, name]) => ['--' + type, name || '*']), limits.map(([key, text]) => [LIMITS[key].option, text])];
+  return hasOptionLike(...names) || names.includes('*')
+    ? null
+    : [
+        'quota',
+        verb,
+        Object.entries(entity).map(([type, name]) => ['--' + type, name || '*']),
+        limits.map(([key, text]) => [LIMITS[key].option, text]),
+      ];
 }
 
 function setDialog(title, fields, entityOf, done) {
-  return securityDialog({title, button: t('sec_save'), fields,
-    command: (data) => quotaCommand('set', entityOf(data), givenLimits(data)),
-    submit: (data) => post('security/quotas/set', {...entityOf(data), ...Object.fromEntries(givenLimits(data).map(([key, text]) => [key, parse(key, text)]))}).then(done)});
+  return securityDialog({
+    title,
+    button: t('sec_save'),
+    fields,
+    command: data => quotaCommand('set', entityOf(data), givenLimits(data)),
+    submit: data =>
+      post('security/quotas/set', {
+        ...entityOf(data),
+        ...Object.fromEntries(givenLimits(data).map(([key, text]) => [key, parse(key, text)])),
+      }).then(done),
+  });
 }
 
 function create(done) {
-  const fieldsOf = (types) => [...types.map((type) => field(t('sec_' + type), {name: type, required: true})), ...limitFields(types.includes('ip'))];
-  const entityOf = (data) => Object.fromEntries(['user', 'client-id', 'ip'].filter((type) => data.get(type)).map((type) => [type, data.get(type) === '*' ? '' : data.get(type)]));
-  const kinds = ['user', 'client-id', 'user client-id', 'ip'].map((kind) => [kind, kind.split(' ').map((type) => t('sec_' + type)).join(' + ')]);
+  const fieldsOf = types => [
+    ...types.map(type => field(t('sec_' + type), {name: type, required: true})),
+    ...limitFields(types.includes('ip')),
+  ];
+  const entityOf = data =>
+    Object.fromEntries(
+      ['user', 'client-id', 'ip']
+        .filter(type => data.get(type))
+        .map(type => [type, data.get(type) === '*' ? '' : data.get(type)]),
+    );
+  const kinds = ['user', 'client-id', 'user client-id', 'ip'].map(kind => [
+    kind,
+    kind
+      .split(' ')
+      .map(type => t('sec_' + type))
+      .join(' + '),
+  ]);
   const inputs = pair(fieldsOf(['user']));
-  const {form} = setDialog(t('sec_setquota'), [choice(t('sec_entity'), 'kind', kinds), h('p', {class: 'soft'}, t('sec_entityhint')), inputs], entityOf, done);
+  const {form} = setDialog(
+    t('sec_setquota'),
+    [choice(t('sec_entity'), 'kind', kinds), h('p', {class: 'soft'}, t('sec_entityhint')), inputs],
+    entityOf,
+    done,
+  );
   form.elements.kind.addEventListener('input', ({target}) => {
     const typed = new FormData(form);
     inputs.replaceChildren(...fieldsOf(target.value.split(' ')));
@@ -93,8 +155,11 @@ function edit({entity, limits}, done) {
 }
 
 function remove({entity, limits}, done) {
-  securityDialog({title: t('sec_removequota'), danger: true,
+  securityDialog({
+    title: t('sec_removequota'),
+    danger: true,
     fields: [h('p', {}, t('sec_removequotahint', {entity: describe(entity)})), limitLines(limits)],
     command: () => quotaCommand('remove', entity),
-    submit: () => post('security/quotas/remove', entity).then(done)});
+    submit: () => post('security/quotas/remove', entity).then(done),
+  });
 }

@@ -16,7 +16,12 @@ export function recordLoader(position, status, wanted) {
   /** Fetches the record with one chunk of each field. `decoding` is set in the result if the schema registry is not responding. */
   async function piece(skip) {
     for (let attempt = 1; ; attempt++) {
-      const record = await getWithinQuota('record', {...position, skip}, (n) => status(n ? t('quotawait', {n}) : ''), wanted);
+      const record = await getWithinQuota(
+        'record',
+        {...position, skip},
+        n => status(n ? t('quotawait', {n}) : ''),
+        wanted,
+      );
       if (!record.decoding || attempt === DECODING_ATTEMPTS || !wanted()) {
         if (attempt > 1) status('');
         return record;
@@ -49,7 +54,9 @@ export async function copy(text, inside) {
   try {
     await navigator.clipboard.writeText(text);
     return;
-  } catch { /* use the fallback below */ }
+  } catch {
+    /* use the fallback below */
+  }
   const area = h('textarea', {class: 'offscreen'});
   area.value = text;
   inside.append(area);
@@ -66,4 +73,4 @@ export function download(parts, name) {
 }
 
 /** Returns the absolute URL of a route. */
-export const linkTo = (route) => location.origin + location.pathname + route;
+export const linkTo = route => location.origin + location.pathname + route;

@@ -19,40 +19,136 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
   const name = `${topic}-${partition}`;
   const said = h('span', {class: 'goodtext', role: 'status'});
   const body = h('div', {class: 'stack'}, t('loading'));
-  const step = (words, sign, way) => h('button', {class: 'plain', 'aria-label': words, title: words, onclick: () => beside(way)?.()}, sign);
+  const step = (words, sign, way) =>
+    h('button', {class: 'plain', 'aria-label': words, title: words, onclick: () => beside(way)?.()}, sign);
   const steps = [step(t('above'), '←', -1), step(t('below'), '→', 1)];
-  const dialog = h('dialog', {class: 'record', 'aria-label': t('record', {name, offset}), onclose: () => { dialog.remove(); closed(); },
-    onpointerdown: (event) => { if (event.target === dialog) dialog.close(); },
-    onkeydown: ({key}) => { if (key === 'ArrowLeft' || key === 'ArrowRight') beside(key === 'ArrowLeft' ? -1 : 1)?.(); }},
-    h('div', {class: 'head'}, h('h2', {}, t('record', {name, offset: count(Number(offset))})), said, h('span', {class: 'grow'}),
+  const dialog = h(
+    'dialog',
+    {
+      class: 'record',
+      'aria-label': t('record', {name, offset}),
+      onclose: () => {
+        dialog.remove();
+        closed();
+      },
+      onpointerdown: event => {
+        if (event.target === dialog) dialog.close();
+      },
+      onkeydown: ({key}) => {
+        if (key === 'ArrowLeft' || key === 'ArrowRight') beside(key === 'ArrowLeft' ? -1 : 1)?.();
+      },
+    },
+    h(
+      'div',
+      {class: 'head'},
+      h('h2', {}, t('record', {name, offset: count(Number(offset))})),
+      said,
+      h('span', {class: 'grow'}),
       steps,
-      h('button', {class: 'plain', autofocus: true, 'aria-label': t('close'), title: t('close'), onclick: () => dialog.close()}, '✕')), body);
+      h(
+        'button',
+        {class: 'plain', autofocus: true, 'aria-label': t('close'), title: t('close'), onclick: () => dialog.close()},
+        '✕',
+      ),
+    ),
+    body,
+  );
 
-  const loader = recordLoader({topic, partition, offset}, (text) => { said.textContent = text; }, () => dialog.open);
-  const resend = h('button', {hidden: true, onclick: () => resendDialog({topic, partition, offset}, (written) => {
-    said.className = 'goodtext';
-    fill(said, h('a', {href: recordRoute(written.topic, written.partition, written.offset)}, t('rec_resent', written)));
-    resent(written.topic);
-  })}, t('rec_resend'));
+  const loader = recordLoader(
+    {topic, partition, offset},
+    text => {
+      said.textContent = text;
+    },
+    () => dialog.open,
+  );
+  const resend = h(
+    'button',
+    {
+      hidden: true,
+      onclick: () =>
+        resendDialog({topic, partition, offset}, written => {
+          said.className = 'goodtext';
+          fill(
+            said,
+            h('a', {href: recordRoute(written.topic, written.partition, written.offset)}, t('rec_resent', written)),
+          );
+          resent(written.topic);
+        }),
+    },
+    t('rec_resend'),
+  );
 
   /** Returns a click handler that runs an action and shows its result or its error. */
-  const does = (act) => async () => {
+  const does = act => async () => {
     said.className = 'goodtext';
-    try { said.textContent = await act() ?? ''; } catch (failure) { said.className = 'badtext'; said.textContent = failure.message; }
+    try {
+      said.textContent = (await act()) ?? '';
+    } catch (failure) {
+      said.className = 'badtext';
+      said.textContent = failure.message;
+    }
   };
-  const link = h('button', {onclick: does(async () => { await copy(linkTo(recordRoute(topic, partition, offset)), dialog); return t('rec_linkcopied'); })}, t('rec_link'));
+  const link = h(
+    'button',
+    {
+      onclick: does(async () => {
+        await copy(linkTo(recordRoute(topic, partition, offset)), dialog);
+        return t('rec_linkcopied');
+      }),
+    },
+    t('rec_link'),
+  );
 
   function show(record) {
-    steps.forEach((button, i) => { button.disabled = !beside(i ? 1 : -1); });
-    fill(body,
-      h('div', {class: 'row facts'}, fact(zoned(t('time')), record.time < 0 ? '–' : moment(record.time)), fact(t('partition'), record.partition), fact(t('offset'), record.offset),
-        fact(t('keysize'), record.keySize < 0 ? '–' : bytes(record.keySize)), fact(t('valuesize'), record.valueSize < 0 ? '–' : bytes(record.valueSize)), mark(record),
-        h('span', {class: 'grow'}), h('div', {class: 'row record-actions'}, link, resend)),
+    steps.forEach((button, i) => {
+      button.disabled = !beside(i ? 1 : -1);
+    });
+    fill(
+      body,
+      h(
+        'div',
+        {class: 'row facts'},
+        fact(zoned(t('time')), record.time < 0 ? '–' : moment(record.time)),
+        fact(t('partition'), record.partition),
+        fact(t('offset'), record.offset),
+        fact(t('keysize'), record.keySize < 0 ? '–' : bytes(record.keySize)),
+        fact(t('valuesize'), record.valueSize < 0 ? '–' : bytes(record.valueSize)),
+        mark(record),
+        h('span', {class: 'grow'}),
+        h('div', {class: 'row record-actions'}, link, resend),
+      ),
       record.decoding ? h('p', {class: 'warntext'}, t('rec_registryslow')) : null,
       record.readCommitted === 'yes' ? null : h('p', {class: 'soft'}, t(record.readCommitted + 'hint')),
-      part('key', record, t('nokey')), part('value', record, t('tombstone')),
-      record.headers.length ? h('section', {}, h('h3', {}, t('headers')), h('table', {}, h('tbody', {}, record.headers.map((header) =>
-        h('tr', {}, h('th', {scope: 'row'}, marked(header.key, find)), h('td', {class: 'value'}, header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, find))))))) : null);
+      part('key', record, t('nokey')),
+      part('value', record, t('tombstone')),
+      record.headers.length
+        ? h(
+            'section',
+            {},
+            h('h3', {}, t('headers')),
+            h(
+              'table',
+              {},
+              h(
+                'tbody',
+                {},
+                record.headers.map(header =>
+                  h(
+                    'tr',
+                    {},
+                    h('th', {scope: 'row'}, marked(header.key, find)),
+                    h(
+                      'td',
+                      {class: 'value'},
+                      header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, find),
+                    ),
+                  ),
+                ),
+              ),
+            ),
+          )
+        : null,
+    );
   }
 
   /** Renders the key or the value with its actions. */
@@ -63,16 +159,19 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
     const decoded = record[what + 'Decoded'] === undefined ? null : what + 'Decoded';
     const error = record[what + 'SchemaError'];
     /** The bytes that have been loaded, by field. */
-    const loaded = Object.fromEntries([what, decoded].filter(Boolean).map((field) => [field, bytesOf(record[field])]));
+    const loaded = Object.fromEntries([what, decoded].filter(Boolean).map(field => [field, bytesOf(record[field])]));
     let how = '';
     /** Returns the field that is shown. Hex always shows the stored bytes. */
-    const shown = () => how === 'hex' ? what : decoded ?? what;
+    const shown = () => (how === 'hex' ? what : (decoded ?? what));
     const text = h('pre', {class: 'value'});
     const tags = h('span', {});
 
     async function whole(field) {
       const all = record[field + 'Size'];
-      if (loaded[field].length < all) loaded[field] = await loader.whole(record, field, (n) => { said.textContent = t('fetched', {n: bytes(n), all: bytes(all)}); });
+      if (loaded[field].length < all)
+        loaded[field] = await loader.whole(record, field, n => {
+          said.textContent = t('fetched', {n: bytes(n), all: bytes(all)});
+        });
       return loaded[field];
     }
 
@@ -84,29 +183,103 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
       const as = how || (json ? 'json' : content.text === undefined ? 'hex' : 'text');
       const schema = record[what + 'Schema'] ?? content.schema;
       const some = loaded[shown()].subarray(0, most);
-      fill(ways, [['json', json], ['text', content.text], ['hex', true]].filter(([, there]) => there).map(([way]) =>
-        h('button', {class: 'way', 'aria-pressed': String(way === as), onclick: () => { how = way; draw(most); }}, t('as_' + way))));
-      fill(tags, content.text === undefined ? binary() : null, schema === undefined ? null : schemaTag(schema), decoded ? h('span', {class: 'tag quiet'}, record[what + 'Format']) : null,
-        content.number === undefined ? null : h('span', {class: 'soft'}, t('asnumber', {number: content.number})));
+      fill(
+        ways,
+        [
+          ['json', json],
+          ['text', content.text],
+          ['hex', true],
+        ]
+          .filter(([, there]) => there)
+          .map(([way]) =>
+            h(
+              'button',
+              {
+                class: 'way',
+                'aria-pressed': String(way === as),
+                onclick: () => {
+                  how = way;
+                  draw(most);
+                },
+              },
+              t('as_' + way),
+            ),
+          ),
+      );
+      fill(
+        tags,
+        content.text === undefined ? binary() : null,
+        schema === undefined ? null : schemaTag(schema),
+        decoded ? h('span', {class: 'tag quiet'}, record[what + 'Format']) : null,
+        content.number === undefined ? null : h('span', {class: 'soft'}, t('asnumber', {number: content.number})),
+      );
       fill(text, as === 'hex' ? hexLines(some) : marked(as === 'json' ? json : content.text, find));
       rest.hidden = some.length === record[shown() + 'Size'];
       rest.textContent = t('showall', {size: bytes(record[shown() + 'Size'])});
     }
 
     const ways = h('span', {class: 'ways'});
-    const rest = h('button', {hidden: true, onclick: does(async () => { await whole(shown()); draw(Infinity); })});
+    const rest = h('button', {
+      hidden: true,
+      onclick: does(async () => {
+        await whole(shown());
+        draw(Infinity);
+      }),
+    });
     draw();
-    return h('section', {}, h('div', {class: 'row'}, title, tags, h('span', {class: 'grow'}), size > 0 ? ways : null,
-      h('button', {onclick: does(async () => { const all = await whole(shown()); await copy(contentOf(all).text ?? hex(all), dialog); return t('copied'); })}, t('copy')),
-      h('button', {onclick: does(async () => save(await whole(what), `${name}-${offset}` + (what === 'key' ? '-key' : '')))}, t('download'))),
+    return h(
+      'section',
+      {},
+      h(
+        'div',
+        {class: 'row'},
+        title,
+        tags,
+        h('span', {class: 'grow'}),
+        size > 0 ? ways : null,
+        h(
+          'button',
+          {
+            onclick: does(async () => {
+              const all = await whole(shown());
+              await copy(contentOf(all).text ?? hex(all), dialog);
+              return t('copied');
+            }),
+          },
+          t('copy'),
+        ),
+        h(
+          'button',
+          {onclick: does(async () => save(await whole(what), `${name}-${offset}` + (what === 'key' ? '-key' : '')))},
+          t('download'),
+        ),
+      ),
       error ? h('p', {class: 'warntext schema-error'}, t('rec_schemaerror', {why: error})) : null,
-      size === 0 ? h('p', {class: 'soft'}, t('emptytext')) : text, rest);
+      size === 0 ? h('p', {class: 'soft'}, t('emptytext')) : text,
+      rest,
+    );
   }
 
   document.body.append(dialog);
   dialog.showModal();
-  loader.piece(0).then(show, (failure) => fill(body, h('p', {class: 'badtext'}, failure.status === 404 ? t('norecord', {name, offset}) : t('failed', {why: failure.message}))));
-  return {close: () => dialog.close(), writable(may) { resend.hidden = !may; }};
+  loader
+    .piece(0)
+    .then(show, failure =>
+      fill(
+        body,
+        h(
+          'p',
+          {class: 'badtext'},
+          failure.status === 404 ? t('norecord', {name, offset}) : t('failed', {why: failure.message}),
+        ),
+      ),
+    );
+  return {
+    close: () => dialog.close(),
+    writable(may) {
+      resend.hidden = !may;
+    },
+  };
 }
 
 const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft'}, words), h('b', {}, String(value)));

@@ -7,11 +7,25 @@ import {blockTable} from './blocks.js';
 import './security-words.js';
 
 export function field(label, attributes) {
-  return h('label', {class: 'field'}, label, h('input', {autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false', ...attributes}));
+  return h(
+    'label',
+    {class: 'field'},
+    label,
+    h('input', {autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false', ...attributes}),
+  );
 }
 
 export function choice(label, name, options) {
-  return h('label', {class: 'field'}, label, h('select', {name}, options.map(([value, text]) => h('option', {value}, text))));
+  return h(
+    'label',
+    {class: 'field'},
+    label,
+    h(
+      'select',
+      {name},
+      options.map(([value, text]) => h('option', {value}, text)),
+    ),
+  );
 }
 
 export const pair = (...fields) => h('div', {class: 'field-pair'}, fields);
@@ -21,20 +35,29 @@ export const rowButton = (text, subject, onclick) => h('button', {'aria-label': 
 
 /** Like blockTable, with a last cell for the buttons of each row. That column is omitted if no row has a button. */
 export function actionTable(heads, rows) {
-  return rows.some((row) => row.at(-1)) ? blockTable([...heads, [t('sec_actions'), 'row-buttons']], rows) : blockTable(heads, rows.map((row) => row.slice(0, -1)));
+  return rows.some(row => row.at(-1))
+    ? blockTable([...heads, [t('sec_actions'), 'row-buttons']], rows)
+    : blockTable(
+        heads,
+        rows.map(row => row.slice(0, -1)),
+      );
 }
 
 /** Like actionDialog, but `command` may return null if no command has exactly the same effect. */
 export function securityDialog({command, fields, ...options}) {
   const none = h('p', {class: 'soft no-command', hidden: true}, t('sec_nocommand'));
-  const opened = actionDialog({...options, fields: [fields, none], command: (data) => {
-    const words = command(data);
-    none.hidden = words !== null;
-    return words ?? [];
-  }});
+  const opened = actionDialog({
+    ...options,
+    fields: [fields, none],
+    command: data => {
+      const words = command(data);
+      none.hidden = words !== null;
+      return words ?? [];
+    },
+  });
   opened.dialog.classList.add('security');
   return opened;
 }
 
 /** Returns whether the command line would take one of the names for an option. */
-export const hasOptionLike = (...names) => names.some((name) => name.startsWith('-'));
+export const hasOptionLike = (...names) => names.some(name => name.startsWith('-'));

@@ -22,14 +22,33 @@ export function open(main, {argument, values, state}) {
   let from = 0;
   let failedAt = null;
   let drawn = '';
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('security')), h('span', {class: 'grow'}),
-    h('input', {type: 'search', placeholder: t('filter'), 'aria-label': t('filter'), oninput: (e) => { filter = e.target.value.trim(); from = 0; load(); }}), buttons),
-  tabs, hint, body);
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('h1', {}, t('security')),
+      h('span', {class: 'grow'}),
+      h('input', {
+        type: 'search',
+        placeholder: t('filter'),
+        'aria-label': t('filter'),
+        oninput: e => {
+          filter = e.target.value.trim();
+          from = 0;
+          load();
+        },
+      }),
+      buttons,
+    ),
+    tabs,
+    hint,
+    body,
+  );
 
   const load = inTurn(async () => {
     try {
       const may = await get('security');
-      const offered = Object.keys(TABS).filter((name) => TABS[name].isOffered(may));
+      const offered = Object.keys(TABS).filter(name => TABS[name].isOffered(may));
       const name = offered.includes(argument) ? argument : offered[0];
       const notice = !name ? 'sec_noaccess' : name === 'acls' && !may.authorizer ? 'sec_disabled' : null;
       const page = notice ? null : await get('security/' + name, {filter, from, principal});
@@ -38,7 +57,12 @@ export function open(main, {argument, values, state}) {
       const content = JSON.stringify([may, page, filter]);
       if (content === drawn) return;
       drawn = content;
-      fill(tabs, offered.map((each) => h('a', {href: '#/security/' + each, 'aria-current': each === name ? 'page' : null}, t('sec_' + each))));
+      fill(
+        tabs,
+        offered.map(each =>
+          h('a', {href: '#/security/' + each, 'aria-current': each === name ? 'page' : null}, t('sec_' + each)),
+        ),
+      );
       if (notice) showNotice(notice);
       else showPage(TABS[name], page[name], page, {may, principal, self: state.pulse?.user, done: load});
     } catch (failure) {
@@ -57,9 +81,19 @@ export function open(main, {argument, values, state}) {
   function showPage(tab, items, page, context) {
     fill(buttons, tab.buttons(context));
     fill(hint, tab.hint(context));
-    fill(body, items.length ? tab.list(items, context) : h('p', {class: 'empty'}, t(filter ? 'sec_nomatch' : tab.empty)),
-      pager(page, (start) => { from = start; load(); }));
+    fill(
+      body,
+      items.length ? tab.list(items, context) : h('p', {class: 'empty'}, t(filter ? 'sec_nomatch' : tab.empty)),
+      pager(page, start => {
+        from = start;
+        load();
+      }),
+    );
   }
 
-  return {async beat(_, changed) { if (changed || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load(); }};
+  return {
+    async beat(_, changed) {
+      if (changed || (failedAt !== null && Date.now() - failedAt > RETRY_MS)) await load();
+    },
+  };
 }

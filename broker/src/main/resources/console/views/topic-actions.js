@@ -8,36 +8,104 @@ import {partitionField, positionFields, positionOf} from './position.js';
 
 addWords({
   en: {
-    ta_grow: 'Add partitions', ta_count: 'New number of partitions', ta_grown: '{topic} now has {n} partitions.',
-    ta_growhint: 'The current number is {n}. Partitions cannot be removed. New records with an existing key may go to a different partition than earlier records.',
-    ta_truncate: 'Delete records', ta_which: 'Records to delete', ta_all: 'all', ta_offset: 'before an offset', ta_time: 'before a time',
-    ta_preview: 'Records that will be deleted: {deleted} of {stored}.', ta_sure: 'Deleted records cannot be restored. Type the topic name to confirm.', ta_truncated: 'Records deleted: {deleted}.',
-    ta_move: 'Move', ta_movetitle: 'Move the replicas of {name}', ta_brokers: 'Brokers', ta_moved: 'Requested the reassignment of {name}.',
-    ta_movehint: 'Enter broker IDs separated by commas. The first is the preferred leader. Online brokers: {brokers}.', ta_fewer: 'This reduces the number of replicas from {from} to {to}.',
+    ta_grow: 'Add partitions',
+    ta_count: 'New number of partitions',
+    ta_grown: '{topic} now has {n} partitions.',
+    ta_growhint:
+      'The current number is {n}. Partitions cannot be removed. New records with an existing key may go to a different partition than earlier records.',
+    ta_truncate: 'Delete records',
+    ta_which: 'Records to delete',
+    ta_all: 'all',
+    ta_offset: 'before an offset',
+    ta_time: 'before a time',
+    ta_preview: 'Records that will be deleted: {deleted} of {stored}.',
+    ta_sure: 'Deleted records cannot be restored. Type the topic name to confirm.',
+    ta_truncated: 'Records deleted: {deleted}.',
+    ta_move: 'Move',
+    ta_movetitle: 'Move the replicas of {name}',
+    ta_brokers: 'Brokers',
+    ta_moved: 'Requested the reassignment of {name}.',
+    ta_movehint: 'Enter broker IDs separated by commas. The first is the preferred leader. Online brokers: {brokers}.',
+    ta_fewer: 'This reduces the number of replicas from {from} to {to}.',
   },
   ko: {
-    ta_grow: '파티션 추가', ta_count: '새 파티션 수', ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
-    ta_growhint: '현재 {n}개입니다. 파티션은 줄일 수 없습니다. 같은 키의 새 레코드가 이전 레코드와 다른 파티션에 기록될 수 있습니다.',
-    ta_truncate: '레코드 삭제', ta_which: '삭제할 레코드', ta_all: '전체', ta_offset: '특정 오프셋 이전', ta_time: '특정 시각 이전',
-    ta_preview: '레코드 {stored}개 중 {deleted}개가 삭제됩니다.', ta_sure: '삭제된 레코드는 복구할 수 없습니다. 확인하려면 토픽 이름을 입력하세요.', ta_truncated: '레코드 {deleted}개를 삭제했습니다.',
-    ta_move: '이동', ta_movetitle: '{name}의 복제본 이동', ta_brokers: '브로커', ta_moved: '{name}의 재할당을 요청했습니다.',
-    ta_movehint: '브로커 ID를 쉼표로 구분해 입력하세요. 첫 번째 브로커가 선호 리더입니다. 온라인 브로커: {brokers}.', ta_fewer: '복제본이 {from}개에서 {to}개로 줄어듭니다.',
+    ta_grow: '파티션 추가',
+    ta_count: '새 파티션 수',
+    ta_grown: '{topic} 토픽의 파티션이 {n}개가 되었습니다.',
+    ta_growhint:
+      '현재 {n}개입니다. 파티션은 줄일 수 없습니다. 같은 키의 새 레코드가 이전 레코드와 다른 파티션에 기록될 수 있습니다.',
+    ta_truncate: '레코드 삭제',
+    ta_which: '삭제할 레코드',
+    ta_all: '전체',
+    ta_offset: '특정 오프셋 이전',
+    ta_time: '특정 시각 이전',
+    ta_preview: '레코드 {stored}개 중 {deleted}개가 삭제됩니다.',
+    ta_sure: '삭제된 레코드는 복구할 수 없습니다. 확인하려면 토픽 이름을 입력하세요.',
+    ta_truncated: '레코드 {deleted}개를 삭제했습니다.',
+    ta_move: '이동',
+    ta_movetitle: '{name}의 복제본 이동',
+    ta_brokers: '브로커',
+    ta_moved: '{name}의 재할당을 요청했습니다.',
+    ta_movehint: '브로커 ID를 쉼표로 구분해 입력하세요. 첫 번째 브로커가 선호 리더입니다. 온라인 브로커: {brokers}.',
+    ta_fewer: '복제본이 {from}개에서 {to}개로 줄어듭니다.',
   },
 });
 
 /** Like the other dialogs, calls `done` with a message after the action has succeeded. */
 export function createTopic(done) {
-  const values = (data) => ({topic: data.get('topic').trim(), partitions: data.get('partitions'), replicas: data.get('replicas'), 'set.cleanup.policy': data.get('cleanup')});
+  const values = data => ({
+    topic: data.get('topic').trim(),
+    partitions: data.get('partitions'),
+    replicas: data.get('replicas'),
+    'set.cleanup.policy': data.get('cleanup'),
+  });
   actionDialog({
     title: t('create'),
     fields: [
-      h('label', {class: 'field'}, t('name'), h('input', {name: 'topic', required: true, maxlength: 249, pattern: '[a-zA-Z0-9._\\-]+', autocomplete: 'off'})),
-      h('div', {class: 'row'},
-        h('label', {class: 'field'}, t('partitions'), h('input', {name: 'partitions', type: 'number', min: 1, max: 10000, placeholder: t('defaults')})),
-        h('label', {class: 'field'}, t('replicas'), h('input', {name: 'replicas', type: 'number', min: 1, max: 100, placeholder: t('defaults')})),
-        h('label', {class: 'field'}, t('cleanup'), h('select', {name: 'cleanup'}, h('option', {value: ''}, t('delete')), h('option', {value: 'compact'}, t('compact')))))],
-    command: (data) => ['topic', 'create', withName(values(data).topic || 'NAME',
-      option('--partitions', data.get('partitions')), option('--replicas', data.get('replicas')), option('-c', data.get('cleanup') && 'cleanup.policy=compact'))],
+      h(
+        'label',
+        {class: 'field'},
+        t('name'),
+        h('input', {name: 'topic', required: true, maxlength: 249, pattern: '[a-zA-Z0-9._\\-]+', autocomplete: 'off'}),
+      ),
+      h(
+        'div',
+        {class: 'row'},
+        h(
+          'label',
+          {class: 'field'},
+          t('partitions'),
+          h('input', {name: 'partitions', type: 'number', min: 1, max: 10000, placeholder: t('defaults')}),
+        ),
+        h(
+          'label',
+          {class: 'field'},
+          t('replicas'),
+          h('input', {name: 'replicas', type: 'number', min: 1, max: 100, placeholder: t('defaults')}),
+        ),
+        h(
+          'label',
+          {class: 'field'},
+          t('cleanup'),
+          h(
+            'select',
+            {name: 'cleanup'},
+            h('option', {value: ''}, t('delete')),
+            h('option', {value: 'compact'}, t('compact')),
+          ),
+        ),
+      ),
+    ],
+    command: data => [
+      'topic',
+      'create',
+      withName(
+        values(data).topic || 'NAME',
+        option('--partitions', data.get('partitions')),
+        option('--replicas', data.get('replicas')),
+        option('-c', data.get('cleanup') && 'cleanup.policy=compact'),
+      ),
+    ],
     async submit(data) {
       done(t('created', await post('topics', values(data))));
     },
@@ -46,7 +114,8 @@ export function createTopic(done) {
 
 export function deleteTopic(topic) {
   actionDialog({
-    title: t('remove'), danger: true,
+    title: t('remove'),
+    danger: true,
     fields: confirmationField(t('sure', {topic})),
     command: () => ['topic', 'delete', withName(topic)],
     async submit(data) {
@@ -59,9 +128,16 @@ export function deleteTopic(topic) {
 export function addPartitions(topic, current, done) {
   const {form} = actionDialog({
     title: t('ta_grow'),
-    fields: [h('p', {}, t('ta_growhint', {n: count(current)})),
-      h('label', {class: 'field'}, t('ta_count'), h('input', {name: 'to', type: 'number', min: current + 1, value: current + 1, required: true}))],
-    command: (data) => ['topic', 'add-partitions', withName(topic, '--to', data.get('to') || 'N')],
+    fields: [
+      h('p', {}, t('ta_growhint', {n: count(current)})),
+      h(
+        'label',
+        {class: 'field'},
+        t('ta_count'),
+        h('input', {name: 'to', type: 'number', min: current + 1, value: current + 1, required: true}),
+      ),
+    ],
+    command: data => ['topic', 'add-partitions', withName(topic, '--to', data.get('to') || 'N')],
     async submit(data) {
       await post('topic/partitions', {topic, to: data.get('to')});
       done(t('ta_grown', {topic, n: count(Number(data.get('to')))}));
@@ -71,15 +147,38 @@ export function addPartitions(topic, current, done) {
 }
 
 export function deleteRecords(topic, partitions, done) {
-  const values = (data) => positionOf(data) && {topic, partition: data.get('partition'), to: positionOf(data).to};
+  const values = data => positionOf(data) && {topic, partition: data.get('partition'), to: positionOf(data).to};
   const counts = ({deleted, stored}) => ({deleted: count(deleted), stored: count(stored)});
   const {form} = actionDialog({
-    title: t('ta_truncate'), danger: true,
-    fields: [h('div', {class: 'row'}, positionFields(t('ta_which'), [['latest', t('ta_all')], ['offset', t('ta_offset')], ['time', t('ta_time')]]), partitionField(partitions)),
-      confirmationField(t('ta_sure'))],
-    preview: {values, load: async (asked) => h('p', {class: 'warntext'}, t('ta_preview', counts(await get('topic/truncate', asked))))},
-    command: (data) => ['topic', 'truncate', withName(topic, option('--partition', data.get('partition')),
-      option('--to', data.get('kind') !== 'latest' && (positionOf(data)?.word ?? data.get('kind').toUpperCase())), '--yes')],
+    title: t('ta_truncate'),
+    danger: true,
+    fields: [
+      h(
+        'div',
+        {class: 'row'},
+        positionFields(t('ta_which'), [
+          ['latest', t('ta_all')],
+          ['offset', t('ta_offset')],
+          ['time', t('ta_time')],
+        ]),
+        partitionField(partitions),
+      ),
+      confirmationField(t('ta_sure')),
+    ],
+    preview: {
+      values,
+      load: async asked => h('p', {class: 'warntext'}, t('ta_preview', counts(await get('topic/truncate', asked)))),
+    },
+    command: data => [
+      'topic',
+      'truncate',
+      withName(
+        topic,
+        option('--partition', data.get('partition')),
+        option('--to', data.get('kind') !== 'latest' && (positionOf(data)?.word ?? data.get('kind').toUpperCase())),
+        '--yes',
+      ),
+    ],
     async submit(data) {
       done(t('ta_truncated', counts(await post('topic/truncate', {...values(data), confirm: data.get('confirm')}))));
     },
@@ -89,17 +188,39 @@ export function deleteRecords(topic, partitions, done) {
 
 export function moveReplicas(topic, {p: partition, replicas}, brokers, done) {
   const name = topic + '-' + partition;
-  const target = (data) => data.get('to').replaceAll(' ', '');
+  const target = data => data.get('to').replaceAll(' ', '');
   const warning = h('p', {class: 'warntext note'});
   const warn = ({target: input}) => {
-    const to = input.value.split(',').filter((id) => id.trim()).length;
+    const to = input.value.split(',').filter(id => id.trim()).length;
     warning.textContent = to > 0 && to < replicas.length ? t('ta_fewer', {from: replicas.length, to}) : '';
   };
   const {form} = actionDialog({
-    title: t('ta_movetitle', {name}), button: t('ta_move'),
-    fields: [h('p', {}, t('ta_movehint', {brokers: brokers.filter((b) => b.live).map((b) => b.id + (b.rack ? ` (${b.rack})` : '')).join(', ')})),
-      h('label', {class: 'field'}, t('ta_brokers'), h('input', {name: 'to', value: replicas.join(','), required: true, autocomplete: 'off', oninput: warn})), warning],
-    command: (data) => ['topic', 'reassign', withName(topic, '--partition', partition, '--to', target(data) || 'BROKERS')],
+    title: t('ta_movetitle', {name}),
+    button: t('ta_move'),
+    fields: [
+      h(
+        'p',
+        {},
+        t('ta_movehint', {
+          brokers: brokers
+            .filter(b => b.live)
+            .map(b => b.id + (b.rack ? ` (${b.rack})` : ''))
+            .join(', '),
+        }),
+      ),
+      h(
+        'label',
+        {class: 'field'},
+        t('ta_brokers'),
+        h('input', {name: 'to', value: replicas.join(','), required: true, autocomplete: 'off', oninput: warn}),
+      ),
+      warning,
+    ],
+    command: data => [
+      'topic',
+      'reassign',
+      withName(topic, '--partition', partition, '--to', target(data) || 'BROKERS'),
+    ],
     async submit(data) {
       await post('topic/reassign', {topic, partition, to: data.get('to')});
       done(t('ta_moved', {name}));

@@ -7,7 +7,8 @@ import {plot} from './plot.js';
 
 addWords({
   en: {
-    tc_note: 'The rate is calculated from offsets and record timestamps. Records that retention has deleted are not counted.',
+    tc_note:
+      'The rate is calculated from offsets and record timestamps. Records that retention has deleted are not counted.',
     tc_partial: 'Part of this range is missing because a partition leader did not respond in time.',
   },
   ko: {
@@ -18,21 +19,47 @@ addWords({
 
 const REFRESH_MS = 15_000;
 const UNITS = {min: 60_000, h: 3600_000, d: 24 * 3600_000};
-const RANGES = [[5, 'min'], [1, 'h'], [24, 'h'], [7, 'd']];
-const CHART = {key: 'c_records', lines: [['records', 'sum']], format: (n) => t('persecond', {n: n < 10 ? Number(n.toPrecision(2)) : count(n)})};
+const RANGES = [
+  [5, 'min'],
+  [1, 'h'],
+  [24, 'h'],
+  [7, 'd'],
+];
+const CHART = {
+  key: 'c_records',
+  lines: [['records', 'sum']],
+  format: n => t('persecond', {n: n < 10 ? Number(n.toPrecision(2)) : count(n)}),
+};
 
 export function chartOf(body, topic) {
   let range = UNITS.h;
   let loadedAt = 0;
   let selected = null;
-  const chart = plot(CHART, (time) => {
+  const chart = plot(CHART, time => {
     selected = time;
     chart.mark(time, true);
   });
   const holder = h('div', {}, t('loading'));
   const problem = h('p', {class: 'warntext'});
-  const buttons = RANGES.map(([n, unit]) => h('button', {value: n * UNITS[unit], onclick: () => { range = n * UNITS[unit]; load(); }}, t(unit, {n})));
-  body.append(h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons), problem, holder, h('p', {class: 'soft'}, t('tc_note')));
+  const buttons = RANGES.map(([n, unit]) =>
+    h(
+      'button',
+      {
+        value: n * UNITS[unit],
+        onclick: () => {
+          range = n * UNITS[unit];
+          load();
+        },
+      },
+      t(unit, {n}),
+    ),
+  );
+  body.append(
+    h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons),
+    problem,
+    holder,
+    h('p', {class: 'soft'}, t('tc_note')),
+  );
 
   const load = inTurn(async () => {
     loadedAt = Date.now();
@@ -45,11 +72,18 @@ export function chartOf(body, topic) {
         return;
       }
       if (!chart.element.isConnected) fill(holder, chart.element);
-      chart.draw(samples.reverse().map(({endMs, records}) => ({t: endMs, sum: {records: records * 1000 / everyMs}})), everyMs);
+      chart.draw(
+        samples.reverse().map(({endMs, records}) => ({t: endMs, sum: {records: (records * 1000) / everyMs}})),
+        everyMs,
+      );
       chart.mark(selected, true);
     } catch (failure) {
       problem.textContent = t('failed', {why: failure.message});
     }
   });
-  return {async beat() { if (Date.now() - loadedAt > REFRESH_MS) await load(); }};
+  return {
+    async beat() {
+      if (Date.now() - loadedAt > REFRESH_MS) await load();
+    },
+  };
 }

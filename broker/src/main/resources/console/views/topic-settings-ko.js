@@ -11,14 +11,18 @@ export const KOREAN_DESCRIPTIONS = {
   'compression.zstd.level': 'compression.type이 zstd일 때의 압축 수준입니다.',
   'delete.retention.ms': '컴팩션 토픽에서 툼스톤을 보존하는 기간입니다.',
   'deletion.protection': '토픽 삭제 요청을 거부합니다.',
-  'durability': '복제본이 레코드를 확인 응답하는 시점입니다. flushed는 디스크에 기록된 뒤, replicated는 Apache Kafka처럼 메모리에 기록된 뒤입니다.',
-  'errors.deadletterqueue.group.enable': '토픽을 공유 그룹의 데드 레터 토픽으로 사용할 수 있게 합니다. 컴팩션 토픽에는 사용할 수 없습니다.',
+  durability:
+    '복제본이 레코드를 확인 응답하는 시점입니다. flushed는 디스크에 기록된 뒤, replicated는 Apache Kafka처럼 메모리에 기록된 뒤입니다.',
+  'errors.deadletterqueue.group.enable':
+    '토픽을 공유 그룹의 데드 레터 토픽으로 사용할 수 있게 합니다. 컴팩션 토픽에는 사용할 수 없습니다.',
   'file.delete.delay.ms': '세그먼트 파일을 즉시 삭제하므로 효과가 없습니다.',
   'flush.messages': NO_FLUSH,
   'flush.ms': NO_FLUSH,
-  'follower.replication.throttled.replicas': 'follower.replication.throttled.rate로 속도를 제한할 새 복제본입니다(PARTITION:BROKER, 전체는 *).',
+  'follower.replication.throttled.replicas':
+    'follower.replication.throttled.rate로 속도를 제한할 새 복제본입니다(PARTITION:BROKER, 전체는 *).',
   'index.interval.bytes': '오프셋 인덱스 항목 사이의 바이트 수입니다.',
-  'leader.replication.throttled.replicas': 'leader.replication.throttled.rate로 속도를 제한할 리더 복제본입니다(PARTITION:BROKER, 전체는 *).',
+  'leader.replication.throttled.replicas':
+    'leader.replication.throttled.rate로 속도를 제한할 리더 복제본입니다(PARTITION:BROKER, 전체는 *).',
   'local.retention.bytes': NO_TIERS,
   'local.retention.ms': NO_TIERS,
   'max.compaction.lag.ms': '레코드가 컴팩션되지 않고 로그에 남는 최대 기간입니다.',
@@ -26,11 +30,13 @@ export const KOREAN_DESCRIPTIONS = {
   'max.message.bytes': '압축 후 레코드 배치의 최대 크기입니다.',
   'message.timestamp.after.max.ms': '레코드의 타임스탬프가 브로커 시각보다 미래일 수 있는 최대 시간입니다.',
   'message.timestamp.before.max.ms': '레코드의 타임스탬프가 브로커 시각보다 과거일 수 있는 최대 시간입니다.',
-  'message.timestamp.type': '레코드의 타임스탬프가 생성 시각(CreateTime)인지 로그 추가 시각(LogAppendTime)인지 지정합니다.',
+  'message.timestamp.type':
+    '레코드의 타임스탬프가 생성 시각(CreateTime)인지 로그 추가 시각(LogAppendTime)인지 지정합니다.',
   'min.cleanable.dirty.ratio': '컴팩션을 시작하는 데 필요한, 전체 크기 대비 컴팩션되지 않은 크기의 최소 비율입니다.',
   'min.compaction.lag.ms': '레코드가 컴팩션되지 않고 로그에 남는 최소 기간입니다.',
-  'min.insync.replicas': '확인 응답 전에 쓰기가 저장되어야 하는 최소 복제본 수입니다. 복제본의 과반수는 항상 필요합니다.',
-  'preallocate': '새 세그먼트를 만들 때 파일 공간을 미리 할당합니다.',
+  'min.insync.replicas':
+    '확인 응답 전에 쓰기가 저장되어야 하는 최소 복제본 수입니다. 복제본의 과반수는 항상 필요합니다.',
+  preallocate: '새 세그먼트를 만들 때 파일 공간을 미리 할당합니다.',
   'remote.copy.lag.bytes': NO_TIERS,
   'remote.copy.lag.ms': NO_TIERS,
   'remote.log.copy.disable': NO_TIERS,
@@ -43,6 +49,8 @@ export const KOREAN_DESCRIPTIONS = {
   'segment.index.bytes': '세그먼트 인덱스의 최대 크기입니다.',
   'segment.jitter.ms': '세그먼트 전환 시간에 적용하는 무작위 편차의 최댓값입니다.',
   'segment.ms': '새 세그먼트로 전환하기까지의 기간입니다.',
-  'share.deliver.later.enable': 'dure-deliver-at 헤더에 지정된 시각까지 공유 컨슈머에게 레코드를 숨깁니다. 컴팩션 토픽에는 사용할 수 없습니다.',
-  'unclean.leader.election.enable': '효과가 없습니다. 리더에 확인 응답된 레코드가 없을 수 있는 경우는 durability=replicated뿐입니다.',
+  'share.deliver.later.enable':
+    'dure-deliver-at 헤더에 지정된 시각까지 공유 컨슈머에게 레코드를 숨깁니다. 컴팩션 토픽에는 사용할 수 없습니다.',
+  'unclean.leader.election.enable':
+    '효과가 없습니다. 리더에 확인 응답된 레코드가 없을 수 있는 경우는 durability=replicated뿐입니다.',
 };

@@ -9,17 +9,37 @@ import {KOREAN_DESCRIPTIONS} from './topic-settings-ko.js';
 
 addWords({
   en: {
-    ts_edit: 'Edit', ts_editone: 'Edit {key}', ts_save: 'Save', ts_default: 'Default', ts_usedefault: 'Use the default ({value})', ts_saved: 'Changed {key}.',
-    ts_inherited: 'Other settings', ts_noeffect: 'Settings without effect ({n})', ts_nolimit: 'no limit', ts_bytes: '{n} bytes',
-    ts_duration: 'A duration such as 30s, 12h or 7d. A number without a unit is in milliseconds.', ts_size: 'A size such as 500KiB, 10MiB or 1GiB. A number without a unit is in bytes.',
-    ts_ineffective: 'Changing this setting has no effect.', ts_stored: 'Stored {key}, but this setting has no effect.',
+    ts_edit: 'Edit',
+    ts_editone: 'Edit {key}',
+    ts_save: 'Save',
+    ts_default: 'Default',
+    ts_usedefault: 'Use the default ({value})',
+    ts_saved: 'Changed {key}.',
+    ts_inherited: 'Other settings',
+    ts_noeffect: 'Settings without effect ({n})',
+    ts_nolimit: 'no limit',
+    ts_bytes: '{n} bytes',
+    ts_duration: 'A duration such as 30s, 12h or 7d. A number without a unit is in milliseconds.',
+    ts_size: 'A size such as 500KiB, 10MiB or 1GiB. A number without a unit is in bytes.',
+    ts_ineffective: 'Changing this setting has no effect.',
+    ts_stored: 'Stored {key}, but this setting has no effect.',
     ts_deletes: 'Changing this setting can delete existing records, which cannot be restored.',
   },
   ko: {
-    ts_edit: '수정', ts_editone: '{key} 수정', ts_save: '저장', ts_default: '기본값', ts_usedefault: '기본값 사용({value})', ts_saved: '{key} 설정을 변경했습니다.',
-    ts_inherited: '기타 설정', ts_noeffect: '효과가 없는 설정({n}개)', ts_nolimit: '제한 없음', ts_bytes: '{n}바이트',
-    ts_duration: '30s, 12h, 7d와 같은 기간입니다. 단위가 없으면 밀리초입니다.', ts_size: '500KiB, 10MiB, 1GiB와 같은 크기입니다. 단위가 없으면 바이트입니다.',
-    ts_ineffective: '이 설정은 변경해도 효과가 없습니다.', ts_stored: '{key} 설정을 저장했지만 이 설정은 효과가 없습니다.',
+    ts_edit: '수정',
+    ts_editone: '{key} 수정',
+    ts_save: '저장',
+    ts_default: '기본값',
+    ts_usedefault: '기본값 사용({value})',
+    ts_saved: '{key} 설정을 변경했습니다.',
+    ts_inherited: '기타 설정',
+    ts_noeffect: '효과가 없는 설정({n}개)',
+    ts_nolimit: '제한 없음',
+    ts_bytes: '{n}바이트',
+    ts_duration: '30s, 12h, 7d와 같은 기간입니다. 단위가 없으면 밀리초입니다.',
+    ts_size: '500KiB, 10MiB, 1GiB와 같은 크기입니다. 단위가 없으면 바이트입니다.',
+    ts_ineffective: '이 설정은 변경해도 효과가 없습니다.',
+    ts_stored: '{key} 설정을 저장했지만 이 설정은 효과가 없습니다.',
     ts_deletes: '이 설정을 변경하면 기존 레코드가 삭제될 수 있으며, 삭제된 레코드는 복구할 수 없습니다.',
   },
 });
@@ -29,8 +49,8 @@ const DELETING = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 const COMMON = [...DELETING, 'max.message.bytes', 'min.insync.replicas', 'durability', 'compression.type'];
 const MAX_LONG = '9223372036854775807';
 
-const rank = ({name}) => COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length;
-const description = (setting) => (currentLanguage() === 'ko' && KOREAN_DESCRIPTIONS[setting.name]) || setting.description;
+const rank = ({name}) => (COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length);
+const description = setting => (currentLanguage() === 'ko' && KOREAN_DESCRIPTIONS[setting.name]) || setting.description;
 
 /** Adds the unit to a value for which the broker has found no larger one. */
 function display(name, value) {
@@ -42,19 +62,47 @@ function display(name, value) {
 
 function edit(topic, setting, done) {
   const key = setting.name;
-  const value = h('input', {name: 'value', value: setting.formatted, required: true, autocomplete: 'off', spellcheck: 'false'});
+  const value = h('input', {
+    name: 'value',
+    value: setting.formatted,
+    required: true,
+    autocomplete: 'off',
+    spellcheck: 'false',
+  });
   const unit = key.endsWith('.ms') ? 'ts_duration' : key.endsWith('.bytes') ? 'ts_size' : null;
   actionDialog({
-    title: t('ts_editone', {key}), button: t('ts_save'),
-    fields: [h('p', {}, description(setting)), h('label', {class: 'field'}, t('value'), value), unit && h('p', {class: 'soft'}, t(unit)),
+    title: t('ts_editone', {key}),
+    button: t('ts_save'),
+    fields: [
+      h('p', {}, description(setting)),
+      h('label', {class: 'field'}, t('value'), value),
+      unit && h('p', {class: 'soft'}, t(unit)),
       setting.source === 'TOPIC'
-        ? h('label', {}, h('input', {type: 'checkbox', name: 'unset', oninput: ({target}) => { value.disabled = target.checked; }}), t('ts_usedefault', {value: display(key, setting.default)}))
+        ? h(
+            'label',
+            {},
+            h('input', {
+              type: 'checkbox',
+              name: 'unset',
+              oninput: ({target}) => {
+                value.disabled = target.checked;
+              },
+            }),
+            t('ts_usedefault', {value: display(key, setting.default)}),
+          )
         : h('p', {class: 'soft'}, `${t('ts_default')}: ${display(key, setting.default)}`),
       !setting.hasEffect && h('p', {class: 'warntext'}, t('ts_ineffective')),
-      DELETING.includes(key) && h('p', {class: 'warntext'}, t('ts_deletes'))],
-    command: (data) => data.has('unset') ? ['config', 'unset', 'topic', withName(topic), key] : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value').trim()}`],
+      DELETING.includes(key) && h('p', {class: 'warntext'}, t('ts_deletes')),
+    ],
+    command: data =>
+      data.has('unset')
+        ? ['config', 'unset', 'topic', withName(topic), key]
+        : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value').trim()}`],
     async submit(data) {
-      await post('topic/settings', data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()});
+      await post(
+        'topic/settings',
+        data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()},
+      );
       done(t(setting.hasEffect || data.has('unset') ? 'ts_saved' : 'ts_stored', {key}));
     },
   });
@@ -66,18 +114,53 @@ export function settingsOf(body, topic, _, page) {
   const content = h('div', {class: 'stack settings'}, t('loading'));
   body.append(content);
 
-  const rows = (settings) => listTable([[t('setting')], [t('value')], [t('ts_default')], [t('source'), 'minor'], ['', 'num']], settings.map((s) => [
-    [h('code', {}, s.name), h('div', {class: 'soft'}, description(s))], h('b', {title: s.value}, display(s.name, s.formatted)), display(s.name, s.default), t('src_' + s.source),
-    page.may().configure && h('button', {'aria-label': t('ts_editone', {key: s.name}), onclick: () => edit(topic, s, page.done)}, t('ts_edit'))]));
+  const rows = settings =>
+    listTable(
+      [[t('setting')], [t('value')], [t('ts_default')], [t('source'), 'minor'], ['', 'num']],
+      settings.map(s => [
+        [h('code', {}, s.name), h('div', {class: 'soft'}, description(s))],
+        h('b', {title: s.value}, display(s.name, s.formatted)),
+        display(s.name, s.default),
+        t('src_' + s.source),
+        page.may().configure &&
+          h(
+            'button',
+            {'aria-label': t('ts_editone', {key: s.name}), onclick: () => edit(topic, s, page.done)},
+            t('ts_edit'),
+          ),
+      ]),
+    );
 
-  return reloading(content, 10_000, () => get('topic/settings', {topic}), ({settings}) => {
-    settings.sort((a, b) => rank(a) - rank(b));
-    const overrides = settings.filter((s) => s.source === 'TOPIC');
-    const inherited = settings.filter((s) => s.source !== 'TOPIC');
-    const unused = inherited.filter((s) => !s.hasEffect);
-    return [
-      h('section', {class: 'card'}, h('h2', {}, t('changed')), overrides.length ? rows(overrides) : h('p', {class: 'soft'}, t('alldefaults'))),
-      h('section', {class: 'card'}, h('h2', {}, t('ts_inherited')), rows(inherited.filter((s) => s.hasEffect))),
-      h('details', {class: 'card', open: expanded, ontoggle: (e) => { expanded = e.target.open; }}, h('summary', {}, t('ts_noeffect', {n: unused.length})), rows(unused))];
-  });
+  return reloading(
+    content,
+    10_000,
+    () => get('topic/settings', {topic}),
+    ({settings}) => {
+      settings.sort((a, b) => rank(a) - rank(b));
+      const overrides = settings.filter(s => s.source === 'TOPIC');
+      const inherited = settings.filter(s => s.source !== 'TOPIC');
+      const unused = inherited.filter(s => !s.hasEffect);
+      return [
+        h(
+          'section',
+          {class: 'card'},
+          h('h2', {}, t('changed')),
+          overrides.length ? rows(overrides) : h('p', {class: 'soft'}, t('alldefaults')),
+        ),
+        h('section', {class: 'card'}, h('h2', {}, t('ts_inherited')), rows(inherited.filter(s => s.hasEffect))),
+        h(
+          'details',
+          {
+            class: 'card',
+            open: expanded,
+            ontoggle: e => {
+              expanded = e.target.open;
+            },
+          },
+          h('summary', {}, t('ts_noeffect', {n: unused.length})),
+          rows(unused),
+        ),
+      ];
+    },
+  );
 }

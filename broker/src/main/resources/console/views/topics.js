@@ -23,15 +23,57 @@ function list(main, {values, state}) {
   const body = h('div', {class: 'card'}, t('loading'));
   const said = h('span', {role: 'status', class: 'goodtext'});
   const listing = listState('topics', values, () => load());
-  const {load, beat} = reloading(body, 4500, () => get('topics', listing.values()), (page) => [
-    page.topics.length ? topicTable(page.topics, listing)
-      : h('p', {class: 'empty'}, t(listing.values().filter || page.total ? 'notopicmatch' : state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
-    pager(page, (from) => listing.set({from}))]);
-  const make = h('button', {class: 'main', hidden: true, onclick: () => createTopic((words) => { said.textContent = words; load(); })}, t('create'));
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('topics')), make, deletedLink(), said, h('span', {class: 'grow'}), listing.filter, listing.internal), body);
+  const {load, beat} = reloading(
+    body,
+    4500,
+    () => get('topics', listing.values()),
+    page => [
+      page.topics.length
+        ? topicTable(page.topics, listing)
+        : h(
+            'p',
+            {class: 'empty'},
+            t(
+              listing.values().filter || page.total
+                ? 'notopicmatch'
+                : state.pulse?.may.cluster === false
+                  ? 'nonevisible'
+                  : 'mapempty',
+            ),
+          ),
+      pager(page, from => listing.set({from})),
+    ],
+  );
+  const make = h(
+    'button',
+    {
+      class: 'main',
+      hidden: true,
+      onclick: () =>
+        createTopic(words => {
+          said.textContent = words;
+          load();
+        }),
+    },
+    t('create'),
+  );
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('h1', {}, t('topics')),
+      make,
+      deletedLink(),
+      said,
+      h('span', {class: 'grow'}),
+      listing.filter,
+      listing.internal,
+    ),
+    body,
+  );
 
   return {
-    turn: (to) => !to.values.has('deleted') && listing.turn(to),
+    turn: to => !to.values.has('deleted') && listing.turn(to),
     async beat(now, changed) {
       make.hidden = !now.pulse?.may.create;
       await beat(now, changed);
@@ -40,17 +82,36 @@ function list(main, {values, state}) {
 }
 
 function topicTable(topics, listing) {
-  const known = (value, format) => value === undefined ? '–' : format(value);
-  const rate = (n) => t('persecond', {n: n > 0 && n < 10 ? n.toFixed(1) : count(n)});
+  const known = (value, format) => (value === undefined ? '–' : format(value));
+  const rate = n => t('persecond', {n: n > 0 && n < 10 ? n.toFixed(1) : count(n)});
   return listTable(
-    [[t('topic'), null, 'name'], [t('records'), 'num', 'records'], [t('size'), 'num', 'bytes'], [t('writerate'), 'num', 'rate'], [t('groups'), 'num', 'groups'],
-      [t('partitions'), 'num', 'partitions'], [t('replicas'), 'num minor'], [t('state')], [t('changed'), 'num minor']],
-    topics.map((topic) => {
+    [
+      [t('topic'), null, 'name'],
+      [t('records'), 'num', 'records'],
+      [t('size'), 'num', 'bytes'],
+      [t('writerate'), 'num', 'rate'],
+      [t('groups'), 'num', 'groups'],
+      [t('partitions'), 'num', 'partitions'],
+      [t('replicas'), 'num minor'],
+      [t('state')],
+      [t('changed'), 'num minor'],
+    ],
+    topics.map(topic => {
       const link = '#/topics/' + encodeURIComponent(topic.name);
-      return [[h('a', {href: link}, topic.name), topic.mirror && readOnlyMark(topic.mirror)], known(topic.records, count), known(topic.bytes, bytes), known(topic.rate, rate),
-        topic.groups ? h('a', {href: link + '/groups'}, count(topic.groups)) : '0', count(topic.partitions), count(topic.replicas), stateOf(topic),
-        topic.settings ? h('a', {href: link + '/settings'}, count(topic.settings)) : ''];
-    }), listing);
+      return [
+        [h('a', {href: link}, topic.name), topic.mirror && readOnlyMark(topic.mirror)],
+        known(topic.records, count),
+        known(topic.bytes, bytes),
+        known(topic.rate, rate),
+        topic.groups ? h('a', {href: link + '/groups'}, count(topic.groups)) : '0',
+        count(topic.partitions),
+        count(topic.replicas),
+        stateOf(topic),
+        topic.settings ? h('a', {href: link + '/settings'}, count(topic.settings)) : '',
+      ];
+    }),
+    listing,
+  );
 }
 
 function stateOf(topic) {
@@ -61,7 +122,14 @@ function stateOf(topic) {
 }
 
 /** The tabs of a topic's page. Each has its own URL, #/topics/NAME/PART. */
-const PARTS = {messages: messagesOf, partitions: partitionsOf, producers: producersOf, groups: groupsOf, charts: chartOf, settings: settingsOf};
+const PARTS = {
+  messages: messagesOf,
+  partitions: partitionsOf,
+  producers: producersOf,
+  groups: groupsOf,
+  charts: chartOf,
+  settings: settingsOf,
+};
 
 function one(main, {argument, values, state}) {
   const [name, asked] = argument.split('/');
@@ -71,14 +139,30 @@ function one(main, {argument, values, state}) {
   const said = h('p', {role: 'status', class: 'goodtext note'});
   const mirrored = h('p', {class: 'warntext note', id: 'mirrored'});
   const grow = h('button', {hidden: true, onclick: () => addPartitions(name, may.partitions, done)}, t('ta_grow'));
-  const truncate = h('button', {class: 'danger', hidden: true, onclick: () => deleteRecords(name, may.partitions, done)}, t('ta_truncate'));
+  const truncate = h(
+    'button',
+    {class: 'danger', hidden: true, onclick: () => deleteRecords(name, may.partitions, done)},
+    t('ta_truncate'),
+  );
   const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteTopic(name)}, t('remove'));
-  const link = (each) => '#/topics/' + encodeURIComponent(name) + (each === 'messages' ? '' : '/' + each);
+  const link = each => '#/topics/' + encodeURIComponent(name) + (each === 'messages' ? '' : '/' + each);
   const tabs = h('div', {class: 'tabs', role: 'navigation', 'aria-label': name});
   const body = h('div', {class: 'stack'});
   main.append(
-    h('div', {class: 'head'}, h('a', {href: '#/topics'}, t('topics')), h('span', {class: 'soft'}, '/'), h('h1', {}, name), h('span', {class: 'grow'}), h('div', {class: 'row'}, grow, truncate, erase)),
-    mirrored, said, tabs, body);
+    h(
+      'div',
+      {class: 'head'},
+      h('a', {href: '#/topics'}, t('topics')),
+      h('span', {class: 'soft'}, '/'),
+      h('h1', {}, name),
+      h('span', {class: 'grow'}),
+      h('div', {class: 'row'}, grow, truncate, erase),
+    ),
+    mirrored,
+    said,
+    tabs,
+    body,
+  );
 
   /** Reports a completed action, and opens the tab again, so that it shows the result. */
   function done(words) {
@@ -97,12 +181,20 @@ function one(main, {argument, values, state}) {
       may ??= {read: true}; // the tab displays the error
     }
     if (closed) return;
-    const parts = Object.keys(PARTS).filter((each) => ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[each] ?? each !== 'messages');
+    const parts = Object.keys(PARTS).filter(
+      each =>
+        ({messages: may.read, producers: state.pulse?.may?.cluster !== false, settings: may.settings !== false})[
+          each
+        ] ?? each !== 'messages',
+    );
     const part = asked in PARTS ? asked : parts[0];
     fill(mirrored, may.mirror && readOnlyNote(may.mirror, state.pulse?.may?.cluster !== false));
     grow.hidden = !may.alter;
     truncate.hidden = erase.hidden = !may.delete;
-    fill(tabs, parts.map((each) => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))));
+    fill(
+      tabs,
+      parts.map(each => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))),
+    );
     shown ??= PARTS[part](body, name, values, {may: () => may, brokers: () => state.pulse.brokers, done});
   });
   learn();
@@ -138,25 +230,56 @@ function partitionsOf(body, name, values, page) {
   body.append(section);
   const path = `topics/${encodeURIComponent(name)}/partitions`;
   const listing = listState(path, values, () => load());
-  const {load, beat} = reloading(section, 2000, () => get('topic', {topic: name, from: listing.values().from}),
-    (topic) => [partitionTable(topic, page), pager(topic, (from) => listing.set({from}))]);
+  const {load, beat} = reloading(
+    section,
+    2000,
+    () => get('topic', {topic: name, from: listing.values().from}),
+    topic => [partitionTable(topic, page), pager(topic, from => listing.set({from}))],
+  );
   return {beat, turn: listing.show};
 }
 
 function partitionTable(topic, page) {
   const told = new Map();
   for (const {node, replicas} of topic.nodes) for (const r of replicas) told.set(node + ' ' + r.p, r);
-  return listTable([[t('partition')], [t('leader_'), 'num'], [t('replicas')], [t('quorum'), 'minor'], [t('start'), 'num'], [t('end'), 'num'], [t('size'), 'num'], [t('epoch'), 'num minor'], ['', 'num']],
-    topic.partitions.map((p) => {
+  return listTable(
+    [
+      [t('partition')],
+      [t('leader_'), 'num'],
+      [t('replicas')],
+      [t('quorum'), 'minor'],
+      [t('start'), 'num'],
+      [t('end'), 'num'],
+      [t('size'), 'num'],
+      [t('epoch'), 'num minor'],
+      ['', 'num'],
+    ],
+    topic.partitions.map(p => {
       const led = told.get(p.leader + ' ' + p.p) ?? {};
-      return [String(p.p), p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader),
-        h('span', {}, p.replicas.map((id, i) => {
-          const r = told.get(id + ' ' + p.p);
-          const late = !p.inSync.includes(id);
-          return h('span', {class: late ? 'warntext' : null, title: r ? `${t('lag')}: ${count(r.lag)}` : t('unknown')}, (i ? ', ' : '') + id + (late ? ` (${t('late')}${r?.lag ? ' ' + count(r.lag) : ''})` : ''));
-        })),
+      return [
+        String(p.p),
+        p.leader < 0 ? h('span', {class: 'badtext'}, t('none')) : String(p.leader),
+        h(
+          'span',
+          {},
+          p.replicas.map((id, i) => {
+            const r = told.get(id + ' ' + p.p);
+            const late = !p.inSync.includes(id);
+            return h(
+              'span',
+              {class: late ? 'warntext' : null, title: r ? `${t('lag')}: ${count(r.lag)}` : t('unknown')},
+              (i ? ', ' : '') + id + (late ? ` (${t('late')}${r?.lag ? ' ' + count(r.lag) : ''})` : ''),
+            );
+          }),
+        ),
         t('quorumof', {q: p.quorum, n: p.replicas.length}),
-        led.start === undefined ? '–' : count(led.start), led.end === undefined ? '–' : count(led.end), led.size === undefined ? '–' : bytes(led.size), String(p.epoch),
-        page.may().reassign && h('button', {onclick: () => moveReplicas(topic.name, p, page.brokers(), page.done)}, t('ta_move'))];
-    }));
+        led.start === undefined ? '–' : count(led.start),
+        led.end === undefined ? '–' : count(led.end),
+        led.size === undefined ? '–' : bytes(led.size),
+        String(p.epoch),
+        page.may().reassign &&
+          h('button', {onclick: () => moveReplicas(topic.name, p, page.brokers(), page.done)}, t('ta_move')),
+      ];
+    }),
+  );
 }

@@ -8,7 +8,7 @@ import {field, pair, rowButton, actionTable, securityDialog, hasOptionLike} from
 import {taskFields, taskOptions, taskValues, preview} from './acl-dialogs.js';
 
 export const empty = 'sec_nousers';
-export const isOffered = (may) => may.describe;
+export const isOffered = may => may.describe;
 export const hint = () => t('sec_usershint');
 
 export function buttons(context) {
@@ -17,17 +17,40 @@ export function buttons(context) {
 
 export function list(users, context) {
   const {may, self} = context;
-  return actionTable([[t('user')], [t('sec_mechanisms')], [t('sec_acls'), 'num']], users.map(({name, mechanisms, acls}) => [
-    h('b', {}, name), mechanisms.join(', '),
-    may.authorizer ? h('a', {href: '#/security/acls?' + new URLSearchParams({principal: 'User:' + name}), 'aria-label': t('sec_onlyuser', {user: name}) + ': ' + acls}, count(acls)) : t('sec_unrestricted'),
-    may.alter ? [rowButton(t('sec_changepassword'), name, () => changePassword(name, context)),
-      name === self ? null : rowButton(t('sec_delete'), name, () => remove(name, context))] : null]));
+  return actionTable(
+    [[t('user')], [t('sec_mechanisms')], [t('sec_acls'), 'num']],
+    users.map(({name, mechanisms, acls}) => [
+      h('b', {}, name),
+      mechanisms.join(', '),
+      may.authorizer
+        ? h(
+            'a',
+            {
+              href: '#/security/acls?' + new URLSearchParams({principal: 'User:' + name}),
+              'aria-label': t('sec_onlyuser', {user: name}) + ': ' + acls,
+            },
+            count(acls),
+          )
+        : t('sec_unrestricted'),
+      may.alter
+        ? [
+            rowButton(t('sec_changepassword'), name, () => changePassword(name, context)),
+            name === self ? null : rowButton(t('sec_delete'), name, () => remove(name, context)),
+          ]
+        : null,
+    ]),
+  );
 }
 
 function passwordFields() {
   const attributes = {type: 'password', required: true, autocomplete: 'new-password'};
-  return [pair(field(t('sec_newpassword'), {name: 'password', ...attributes}), field(t('sec_repeat'), {name: 'repeated', ...attributes})),
-    isSecureContext ? null : h('p', {class: 'warntext'}, t('sec_unencrypted'))];
+  return [
+    pair(
+      field(t('sec_newpassword'), {name: 'password', ...attributes}),
+      field(t('sec_repeat'), {name: 'repeated', ...attributes}),
+    ),
+    isSecureContext ? null : h('p', {class: 'warntext'}, t('sec_unencrypted')),
+  ];
 }
 
 function password(data) {
@@ -38,13 +61,19 @@ function password(data) {
 function create({may, done}) {
   securityDialog({
     title: t('sec_createuser'),
-    fields: [field(t('name'), {name: 'user', required: true, maxlength: 255}), passwordFields(),
-      may.authorizer ? taskFields() : h('p', {class: 'warntext'}, t('sec_allaccess'))],
+    fields: [
+      field(t('name'), {name: 'user', required: true, maxlength: 255}),
+      passwordFields(),
+      may.authorizer ? taskFields() : h('p', {class: 'warntext'}, t('sec_allaccess')),
+    ],
     command(data) {
       const options = taskOptions(data);
-      return options === null || hasOptionLike(data.get('user')) ? null : ['user', 'create', data.get('user') || 'NAME', '--ask-password', options];
+      return options === null || hasOptionLike(data.get('user'))
+        ? null
+        : ['user', 'create', data.get('user') || 'NAME', '--ask-password', options];
     },
-    submit: (data) => post('security/users/create', {user: data.get('user'), password: password(data), ...taskValues(data)}).then(done),
+    submit: data =>
+      post('security/users/create', {user: data.get('user'), password: password(data), ...taskValues(data)}).then(done),
   });
 }
 
@@ -53,8 +82,8 @@ function changePassword(user, {done}) {
     title: t('sec_passwordof', {user}),
     button: t('sec_changepassword'),
     fields: [passwordFields(), h('p', {class: 'soft'}, t('sec_staysopen'))],
-    command: () => hasOptionLike(user) ? null : ['user', 'password', user, '--ask-password'],
-    submit: (data) => post('security/users/password', {user, password: password(data)}).then(done),
+    command: () => (hasOptionLike(user) ? null : ['user', 'password', user, '--ask-password']),
+    submit: data => post('security/users/password', {user, password: password(data)}).then(done),
   });
 }
 
@@ -64,7 +93,7 @@ function remove(user, {may, done}) {
     danger: true,
     fields: [h('p', {}, t('sec_deletehint', {user}), ' ', t('sec_staysopen')), confirmationField(t('sec_confirmuser'))],
     preview: may.authorizer ? preview('remove', () => ({principal: 'User:' + user, all: true})) : null,
-    command: () => hasOptionLike(user) ? null : ['user', 'delete', user],
-    submit: (data) => post('security/users/delete', {user, confirm: data.get('confirm')}).then(done),
+    command: () => (hasOptionLike(user) ? null : ['user', 'delete', user]),
+    submit: data => post('security/users/delete', {user, confirm: data.get('confirm')}).then(done),
   });
 }

@@ -11,29 +11,66 @@ let kept = null;
 /** @param done called after a record has been written */
 export function writer(topic, done) {
   const language = currentLanguage();
-  const draft = kept?.topic === topic ? kept : {open: false, partition: '', key: '', value: '', tombstone: false, headers: []};
+  const draft =
+    kept?.topic === topic ? kept : {open: false, partition: '', key: '', value: '', tombstone: false, headers: []};
   kept = null;
 
   const said = h('p', {role: 'status'});
   const code = h('code');
-  const into = h('select', {'aria-label': t('partition')}, draft.partition ? h('option', {value: draft.partition}, draft.partition) : null);
+  const into = h(
+    'select',
+    {'aria-label': t('partition')},
+    draft.partition ? h('option', {value: draft.partition}, draft.partition) : null,
+  );
   const key = h('input', {name: 'key', value: draft.key, autocomplete: 'off'});
   const value = h('textarea', {name: 'value', rows: 3}, draft.value);
   const tombstone = h('input', {type: 'checkbox', checked: draft.tombstone});
   const headers = h('div', {class: 'stack'}, draft.headers.map(headerRow));
   const button = h('button', {class: 'main'}, t('write'));
-  const form = h('form', {class: 'stack record-writer', oninput: refresh, onsubmit: submit},
-    h('div', {class: 'row'}, h('label', {class: 'field'}, t('partition'), into), h('label', {class: 'field wide-field'}, t('key'), key), h('label', {}, tombstone, t('rec_tombstone'))),
-    h('label', {class: 'field'}, t('value'), value), headers,
-    h('div', {class: 'row'}, button, h('button', {type: 'button', onclick: addHeader}, t('rec_addheader'))), said,
-    h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code));
+  const form = h(
+    'form',
+    {class: 'stack record-writer', oninput: refresh, onsubmit: submit},
+    h(
+      'div',
+      {class: 'row'},
+      h('label', {class: 'field'}, t('partition'), into),
+      h('label', {class: 'field wide-field'}, t('key'), key),
+      h('label', {}, tombstone, t('rec_tombstone')),
+    ),
+    h('label', {class: 'field'}, t('value'), value),
+    headers,
+    h('div', {class: 'row'}, button, h('button', {type: 'button', onclick: addHeader}, t('rec_addheader'))),
+    said,
+    h('div', {class: 'command'}, h('span', {class: 'soft'}, t('equivalent')), code),
+  );
   const element = h('details', {hidden: true, open: draft.open}, h('summary', {}, t('writeone')), form);
 
   function headerRow([name, text]) {
-    const row = h('div', {class: 'row'},
-      h('label', {class: 'field wide-field'}, t('rec_headername'), h('input', {value: name, required: true, pattern: '[^=]+', autocomplete: 'off'})),
+    const row = h(
+      'div',
+      {class: 'row'},
+      h(
+        'label',
+        {class: 'field wide-field'},
+        t('rec_headername'),
+        h('input', {value: name, required: true, pattern: '[^=]+', autocomplete: 'off'}),
+      ),
       h('label', {class: 'field wide-field'}, t('rec_headervalue'), h('input', {value: text, autocomplete: 'off'})),
-      h('button', {type: 'button', class: 'plain', 'aria-label': t('rec_removeheader'), title: t('rec_removeheader'), onclick: () => { row.remove(); refresh(); }}, '✕'));
+      h(
+        'button',
+        {
+          type: 'button',
+          class: 'plain',
+          'aria-label': t('rec_removeheader'),
+          title: t('rec_removeheader'),
+          onclick: () => {
+            row.remove();
+            refresh();
+          },
+        },
+        '✕',
+      ),
+    );
     return row;
   }
 
@@ -43,16 +80,29 @@ export function writer(topic, done) {
   }
 
   function typed() {
-    return {topic, open: element.open, partition: into.value, key: key.value, value: value.value, tombstone: tombstone.checked,
-      headers: [...headers.children].map((row) => [...row.querySelectorAll('input')].map((input) => input.value))};
+    return {
+      topic,
+      open: element.open,
+      partition: into.value,
+      key: key.value,
+      value: value.value,
+      tombstone: tombstone.checked,
+      headers: [...headers.children].map(row => [...row.querySelectorAll('input')].map(input => input.value)),
+    };
   }
 
   function refresh() {
     const record = typed();
-    const option = (name, text) => text.startsWith('-') ? `${name}=${text}` : [name, text];
+    const option = (name, text) => (text.startsWith('-') ? `${name}=${text}` : [name, text]);
     value.disabled = record.tombstone;
-    code.textContent = commandLine('produce', topic, record.partition ? ['--partition', record.partition] : null, record.key ? option('--key', record.key) : null,
-      record.headers.map((header) => option('-H', header.join('='))), record.tombstone ? '--tombstone' : option('-m', record.value));
+    code.textContent = commandLine(
+      'produce',
+      topic,
+      record.partition ? ['--partition', record.partition] : null,
+      record.key ? option('--key', record.key) : null,
+      record.headers.map(header => option('-H', header.join('='))),
+      record.tombstone ? '--tombstone' : option('-m', record.value),
+    );
   }
 
   async function submit(event) {
@@ -60,7 +110,9 @@ export function writer(topic, done) {
     const record = typed();
     const values = {topic, partition: record.partition, key: record.key};
     if (!record.tombstone) values.value = record.value;
-    record.headers.forEach(([name, text], i) => Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}));
+    record.headers.forEach(([name, text], i) =>
+      Object.assign(values, {[`header.${i}.key`]: name, [`header.${i}.value`]: text}),
+    );
     button.disabled = true;
     try {
       const written = await post('messages', values);
@@ -78,11 +130,19 @@ export function writer(topic, done) {
   refresh();
   return {
     element,
-    writable(may) { element.hidden = !may; },
+    writable(may) {
+      element.hidden = !may;
+    },
     partitions(n) {
       const chosen = into.value;
-      fill(into, h('option', {value: ''}, t('anypartition')), Array.from({length: n}, (_, i) => h('option', {value: i, selected: String(i) === chosen}, String(i))));
+      fill(
+        into,
+        h('option', {value: ''}, t('anypartition')),
+        Array.from({length: n}, (_, i) => h('option', {value: i, selected: String(i) === chosen}, String(i))),
+      );
     },
-    close() { kept = currentLanguage() === language ? null : typed(); },
+    close() {
+      kept = currentLanguage() === language ? null : typed();
+    },
   };
 }
