@@ -6,6 +6,7 @@ import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {feed} from './events.js';
 import {listState} from './listing.js';
+import {legend} from './map-legend.js';
 import {pager} from './pager.js';
 
 const TRAVEL_MS = 900;
@@ -489,19 +490,4 @@ export function open(main, {values, state}) {
       fill(box.querySelector('.counts'));
     },
   };
-}
-
-function legend() {
-  const one = (kind, words) =>
-    h('span', {}, h('i', {class: 'tile ' + kind, 'aria-hidden': 'true'}, kind === 'none' ? '' : '0'), t(words));
-  return h(
-    'div',
-    {class: 'legend'},
-    one('leader', 'leader'),
-    one('follower', 'follower'),
-    one('behind', 'late'),
-    one('adding', 'adding'),
-    one('gone', 'lost'),
-    one('orphan', 'orphan'),
-  );
 }
