@@ -19,13 +19,23 @@ final class JsonOutput {
 
   private static final int CHARS_PER_BYTE = 100;
 
+  /** The growing buffer, the string and its encoded form. */
+  private static final int HEAP_PER_CHAR = 8;
+
+  /** The limit for the text, and for the objects that a format needs to produce it. */
+  final long maxHeapBytes;
+
   private final StringWriter text = new StringWriter();
   private final JsonGenerator generator;
   private final long maxChars;
 
-  JsonOutput(int recordBytes) throws IOException {
+  JsonOutput(int recordBytes, long maxHeapBytes) throws IOException {
+    this.maxHeapBytes = maxHeapBytes;
     generator = FACTORY.createGenerator(text);
-    maxChars = Math.min(MAX_CHARS, BASE_CHARS + (long) CHARS_PER_BYTE * recordBytes);
+    maxChars =
+        Math.min(
+            Math.min(MAX_CHARS, maxHeapBytes / HEAP_PER_CHAR),
+            BASE_CHARS + (long) CHARS_PER_BYTE * recordBytes);
   }
 
   /** Returns the generator for the next value, after checking the depth and the size so far. */

@@ -33,7 +33,7 @@ final class ProtobufRecordSchema implements RecordSchema {
     try {
       Descriptor type = messageType(input);
       int start = PREFIX_BYTES + input.getTotalBytesRead();
-      estimateHeapBytes(type, input, 0);
+      estimateHeapBytes(type, input, 0, Math.min(MAX_HEAP_BYTES, output.maxHeapBytes));
       new ProtobufJson(output)
           .message(
               DynamicMessage.newBuilder(type)
@@ -65,7 +65,8 @@ final class ProtobufRecordSchema implements RecordSchema {
    * Skips a message and fails if parsing it would take too much memory. Two bytes of data can
    * become a message object of hundreds of bytes.
    */
-  private static long estimateHeapBytes(Descriptor type, CodedInputStream input, int depth)
+  private static long estimateHeapBytes(
+      Descriptor type, CodedInputStream input, int depth, long maxBytes)
       throws IOException, DecodingException {
     RecordSchema.checkDepth(depth);
     long total = MESSAGE_HEAP_BYTES + (long) Long.BYTES * type.getOneofs().size();
@@ -76,7 +77,7 @@ final class ProtobufRecordSchema implements RecordSchema {
           && field.getType() == FieldDescriptor.Type.MESSAGE
           && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         int outerLimit = input.pushLimit(input.readRawVarint32());
-        total += estimateHeapBytes(field.getMessageType(), input, depth + 1);
+        total += estimateHeapBytes(field.getMessageType(), input, depth + 1, maxBytes);
         input.popLimit(outerLimit);
       } else {
         int start = input.getTotalBytesRead();
@@ -92,7 +93,7 @@ final class ProtobufRecordSchema implements RecordSchema {
           total += length + (field == null ? MESSAGE_HEAP_BYTES : FIELD_HEAP_BYTES);
         }
       }
-      if (total > MAX_HEAP_BYTES) {
+      if (total > maxBytes) {
         throw new DecodingException("the message has too many fields to decode");
       }
     }

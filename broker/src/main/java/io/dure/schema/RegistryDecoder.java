@@ -48,6 +48,11 @@ public final class RegistryDecoder implements SchemaDecoder {
 
   @Override
   public Result decode(byte @Nullable [] data) {
+    return decode(data, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Result decode(byte @Nullable [] data, long maxHeapBytes) {
     OptionalInt schemaId = SchemaDecoder.schemaId(data);
     if (data == null || schemaId.isEmpty()) {
       return new Plain();
@@ -56,7 +61,7 @@ public final class RegistryDecoder implements SchemaDecoder {
     try {
       Optional<SchemaCache.Entry> cached = cache.get(id);
       SchemaCache.Entry entry = cached.isPresent() ? cached.get() : fetchInTurn(id);
-      var output = new JsonOutput(data.length);
+      var output = new JsonOutput(data.length, maxHeapBytes);
       entry.schema().decode(data, output);
       return new Decoded(id, entry.format(), output.finish());
     } catch (DecodingException e) {

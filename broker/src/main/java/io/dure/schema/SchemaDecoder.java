@@ -56,6 +56,11 @@ public interface SchemaDecoder {
    */
   Result decode(byte @Nullable [] data);
 
+  /** Like {@link #decode(byte[])}, but rejects data whose text would need more memory than this. */
+  default Result decode(byte @Nullable [] data, long maxHeapBytes) {
+    return decode(data);
+  }
+
   /** Returns the schema ID at the start of the data, if it has one. IDs are positive. */
   static OptionalInt schemaId(byte @Nullable [] data) {
     if (data == null || data.length < PREFIX_BYTES || data[0] != 0) {

@@ -11,6 +11,7 @@ import io.dure.config.SecurityKeys;
 import io.dure.console.Console;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.node.NodeView;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
@@ -57,6 +58,7 @@ final class NodeConsole {
       PeerLinks peers,
       ServerListeners listeners,
       Clock clock,
+      MemoryBudget memory,
       Supplier<Optional<Node>> node,
       Supplier<Optional<ApiHandlers>> handlers) {
     this.config = config;
@@ -83,7 +85,7 @@ final class NodeConsole {
                 new InProcessClient(
                     user, rpcClient::client, () -> handlers.get().map(ApiHandlers::userRequests)),
             new InProcessRecords(
-                new InProcessRecordReader(() -> node.get().map(Node::partitions)),
+                new InProcessRecordReader(() -> node.get().map(Node::partitions), memory),
                 InProcessRecords.decoderOf(config)));
   }
 

@@ -162,7 +162,15 @@ final class Server {
             peerEvents);
     console =
         new NodeConsole(
-            config, identity.node(), threads, peers, listeners, clock, () -> node, () -> handlers);
+            config,
+            identity.node(),
+            threads,
+            peers,
+            listeners,
+            clock,
+            memory.of(Budget.CONSOLE),
+            () -> node,
+            () -> handlers);
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.clientListeners());
@@ -390,7 +398,7 @@ final class Server {
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.certificateAuthorities(nodes, cluster),
-                new SourceLinks(maxSourceResponseBytes())));
+                new SourceLinks(memory.of(Budget.MIRROR_BUFFERS), maxSourceResponseBytes())));
     apis.registerWith(fresh.brokerHandlers());
     new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());

@@ -17,6 +17,7 @@ import io.dure.console.node.NodeView;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -66,6 +67,7 @@ import java.util.function.Consumer;
 /** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode
     implements NodeView, ClusterClient.Factory, NodeRecords, LocalRecordReader {
+  public final MemoryBudget budget = new MemoryBudget(200 << 20);
   static final NodeId SELF = new NodeId(1);
 
   public volatile ClusterImage image = ClusterImage.EMPTY;
@@ -420,6 +422,11 @@ public final class FakeNode
   }
 
   /** Reads batches of ten offsets, because a real log also reads whole batches. */
+  @Override
+  public MemoryBudget budget() {
+    return budget;
+  }
+
   @Override
   public ReadResult readLocal(
       PartitionId partition, Range range, boolean fromEnd, int most, Consumer<Entry> reader) {

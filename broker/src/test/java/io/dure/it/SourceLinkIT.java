@@ -3,6 +3,7 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.dure.memory.MemoryBudget;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceLinks;
 import io.dure.mirror.link.SourceSettings;
@@ -61,7 +62,8 @@ class SourceLinkIT {
   }
 
   private static SourceLink open(String address, Map<String, String> settings) {
-    return new SourceLinks(8 << 20).open(new MirrorSource(address, settings), Optional.empty());
+    return new SourceLinks(new MemoryBudget(4 << 20), 8 << 20)
+        .open(new MirrorSource(address, settings), Optional.empty());
   }
 
   /** Returns the reason for which a request fails, or "ok". */

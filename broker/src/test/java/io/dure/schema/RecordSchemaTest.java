@@ -117,6 +117,17 @@ class RecordSchemaTest {
   }
 
   @Test
+  void textAndMessagesAreLimitedByTheCallersMemory() {
+    byte[] text = data("JSON", "{}", ("[" + "1,".repeat(50_000) + "1]").getBytes(UTF_8));
+    byte[] messages = node(hex("1200".repeat(2_000)));
+
+    for (byte[] each : List.of(text, messages)) {
+      assertThat(decoder.decode(each)).isInstanceOf(SchemaDecoder.Decoded.class);
+      assertThat(decoder.decode(each, 100_000)).isInstanceOf(SchemaDecoder.Undecodable.class);
+    }
+  }
+
+  @Test
   void protobufRecordWithTooManyMessagesIsRejected() {
     assertThat(reason(node(hex("1200".repeat(200_000))))).contains("too many fields");
   }

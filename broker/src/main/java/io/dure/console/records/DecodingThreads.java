@@ -1,13 +1,13 @@
 package io.dure.console.records;
 
 import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.memory.MemoryBudget;
 import io.dure.schema.SchemaDecoder;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,14 +28,15 @@ final class DecodingThreads {
   private static final int MAX_DECODED_BYTES = 2 << 20;
 
   private final SchemaDecoder decoder;
-  private final Semaphore permits = new Semaphore(MAX_THREADS, true);
+  private final MemorySlots slots;
 
   // Platform threads, because a busy virtual thread could keep a request from timing out.
   private final Executor threads =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("console-decoder-", 0).factory());
 
-  DecodingThreads(SchemaDecoder decoder) {
+  DecodingThreads(SchemaDecoder decoder, MemoryBudget budget, long totalBytes) {
+    this.slots = new MemorySlots(budget, MAX_THREADS, totalBytes);
     this.decoder = decoder;
   }
 
@@ -64,7 +65,7 @@ final class DecodingThreads {
     return bytes != null && id > 0 && bytes.length > MAX_DECODED_BYTES
         ? new SchemaDecoder.Undecodable(
             id, "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
-        : decoder.decode(bytes);
+        : decoder.decode(bytes, slots.slotBytes());
   }
 
   /**
@@ -75,7 +76,7 @@ final class DecodingThreads {
     long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
     var task = new Task<>(step, results);
     try {
-      if (permits.tryAcquire(withinMs, TimeUnit.MILLISECONDS)) {
+      if (slots.tryAcquire(withinMs)) {
         threads.execute(task);
         var _ = task.done.await(untilNs - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
@@ -107,7 +108,7 @@ final class DecodingThreads {
       } catch (RuntimeException e) {
         log.error("failed to decode a record for the console", e);
       } finally {
-        permits.release();
+        slots.release();
         done.countDown();
       }
     }

@@ -1,6 +1,7 @@
 package io.dure.console.records;
 
 import io.dure.base.PartitionId;
+import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Ends;
@@ -13,6 +14,9 @@ import java.util.function.Consumer;
 
 /** Reads records of the partitions that this node leads. Methods block. */
 public interface LocalRecordReader {
+  /** Returns the budget in which callers reserve what they read and decode. */
+  MemoryBudget budget();
+
   /** Returns the partition's offsets; empty if this node does not lead it. */
   Optional<Ends> ends(PartitionId partition);
 

@@ -29,13 +29,18 @@ final class PartitionReader {
 
   private static final long DECODING_TIMEOUT_MS = 300;
 
-  /** What the partitions of one request have in common. */
+  /**
+   * What the partitions of one request have in common.
+   *
+   * @param maxKeptBytes the size of the records that a step, and then the page, may keep
+   */
   record Scan(
       LocalRecordReader reader,
       DecodingThreads decoding,
       RecordMatcher matcher,
       PageOrder order,
-      int limit) {}
+      int limit,
+      long maxKeptBytes) {}
 
   /** A record that may belong on the page. */
   private sealed interface Candidate {
@@ -148,6 +153,7 @@ final class PartitionReader {
     private Optional<Candidate> next = Optional.empty();
 
     private int matches;
+    private long matchBytes;
     private long encodedBytes;
     private long lastMs = reachedMs;
     private boolean begun;
@@ -179,7 +185,9 @@ final class PartitionReader {
       }
       count(candidate, 1);
       while (candidates.size() > 1
-          && (matches > scan.limit() || encodedBytes > MAX_ENCODED_BYTES)) {
+          && (matches > scan.limit()
+              || encodedBytes > MAX_ENCODED_BYTES
+              || matchBytes + encodedBytes > scan.maxKeptBytes())) {
         Candidate last = candidates.removeLast();
         count(last, -1);
         next = Optional.of(last);
@@ -188,7 +196,10 @@ final class PartitionReader {
 
     private void count(Candidate candidate, int sign) {
       switch (candidate) {
-        case Match _ -> matches += sign;
+        case Match match -> {
+          matches += sign;
+          matchBytes += (long) sign * match.json().length();
+        }
         case Encoded encoded -> encodedBytes += sign * encoded.bytes();
       }
     }

@@ -122,11 +122,17 @@ public final class RecordJson {
         "headers",
         into -> {
           for (Header header : headers) {
-            into.begin().put("key", header.key());
+            into.begin().put("key", truncated(header.key(), most));
             put(into, "value", header.value(), 0, most);
             into.end();
           }
         });
+  }
+
+  private static String truncated(String name, int maxChars) {
+    return name.length() <= maxChars
+        ? name
+        : name.substring(0, name.offsetByCodePoints(maxChars + 1, -1)) + "…";
   }
 
   private static int size(Optional<ByteBuffer> bytes) {

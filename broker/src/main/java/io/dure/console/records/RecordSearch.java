@@ -4,6 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.ReadResult;
+import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.ConsoleRequest.Messages;
@@ -27,9 +28,11 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads a page of records from the partitions that this node leads: either the first records by
@@ -44,47 +47,55 @@ public final class RecordSearch {
   private static final long READ_TIMEOUT_MS = 500;
   private static final long SEARCH_TIMEOUT_MS = 250;
   private static final long ACQUIRE_TIMEOUT_MS = 600;
+  private static final long READ_ACQUIRE_TIMEOUT_MS = 1_200;
 
+  private static final long READ_SLOT_BYTES = 4L << 20;
   private static final long MAX_BYTES = 32L << 20;
   private static final long MESSAGES_BYTES = 8L << 20;
 
   private final LocalRecordReader localRecordReader;
   private final DecodingThreads decoding;
-  private final Semaphore turns = new Semaphore(1, true);
+  private final MemorySlots searches;
+  private final MemorySlots reads;
 
   public RecordSearch(NodeRecords records) {
     this.localRecordReader = records.reader();
-    this.decoding = new DecodingThreads(records.decoder());
+    MemoryBudget budget = localRecordReader.budget();
+    long fifth = budget.limitBytes() / 5;
+    this.decoding = new DecodingThreads(records.decoder(), budget, 3 * fifth);
+    this.searches = new MemorySlots(budget, 1, fifth);
+    this.reads = new MemorySlots(budget, Math.clamp(fifth / READ_SLOT_BYTES, 1, 3), fifth);
   }
 
-  /** Returns this node's share of a page; empty if the thread is interrupted. */
+  /** Returns this node's part of a page; empty if the thread is interrupted. */
   public Optional<Search.Response> page(TopicId topic, Records query, Conditions conditions) {
     var matcher = new RecordMatcher(query, conditions);
-    if (matcher.matchesAll()) {
-      return Optional.of(new Round(topic, query, matcher, READ_TIMEOUT_MS).answer(true));
-    }
-    boolean mine = false;
-    try {
-      mine = turns.tryAcquire(ACQUIRE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-      return Optional.of(new Round(topic, query, matcher, SEARCH_TIMEOUT_MS).answer(mine));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } finally {
-      if (mine) {
-        turns.release();
-      }
-    }
+    MemorySlots slots = matcher.matchesAll() ? reads : searches;
+    long withinMs = matcher.matchesAll() ? READ_TIMEOUT_MS : SEARCH_TIMEOUT_MS;
+    Function<Boolean, Optional<Search.Response>> answer =
+        mayRead ->
+            Optional.of(
+                new Round(topic, query, matcher, withinMs, slots.slotBytes()).answer(mayRead));
+    return slots
+        .run(ACQUIRE_TIMEOUT_MS, () -> answer.apply(true))
+        .or(() -> Thread.currentThread().isInterrupted() ? Optional.empty() : answer.apply(false));
+  }
+
+  /** Runs a read of one partition; empty if this node does not lead it or has no memory in time. */
+  private <T> Optional<T> withEnds(PartitionId partition, Function<Ends, Optional<T>> read) {
+    return reads.run(
+        READ_ACQUIRE_TIMEOUT_MS, () -> localRecordReader.ends(partition).flatMap(read));
   }
 
   /** Returns one record for display; empty if this node does not lead the partition. */
   public Optional<OneRecord.Response> one(PartitionId partition, OneRecord request) {
-    return localRecordReader
-        .ends(partition)
-        .map(ends ->
-            new OneRecord.Response(
-                read(partition, ends, request.offset())
-                    .map(entry -> render(partition.index(), entry, request.skip()))));
+    return withEnds(
+        partition,
+        ends ->
+            Optional.of(
+                new OneRecord.Response(
+                    read(partition, ends, request.offset())
+                        .map(entry -> render(partition.index(), entry, request.skip())))));
   }
 
   private Rendered render(int partition, Entry entry, int skip) {
@@ -103,18 +114,19 @@ public final class RecordSearch {
 
   /** Returns the exact content of one record; empty if this node does not lead the partition. */
   public Optional<Content.Response> content(PartitionId partition, long offset) {
-    return localRecordReader
-        .ends(partition)
-        .map(ends -> {
-          Optional<RecordContent> record = read(partition, ends, offset).map(Entry::content);
-          if (record.isEmpty()) {
-            return new Content.Response(new Content.Missing());
-          }
-          return new Content.Response(
-              record.get().sizeBytes() > Content.MAX_BYTES
-                  ? new Content.TooLarge()
-                  : new Content.Stored(record.get()));
-        });
+    return withEnds(
+        partition,
+        ends -> Optional.of(new Content.Response(contentOf(read(partition, ends, offset)))));
+  }
+
+  private static Content.Result contentOf(Optional<Entry> entry) {
+    if (entry.isEmpty()) {
+      return new Content.Missing();
+    }
+    RecordContent record = entry.get().content();
+    return record.sizeBytes() > Content.MAX_BYTES
+        ? new Content.TooLarge()
+        : new Content.Stored(record);
   }
 
   private Optional<Entry> read(PartitionId partition, Ends ends, long offset) {
@@ -127,9 +139,9 @@ public final class RecordSearch {
 
   /** Returns consecutive records; empty if this node does not lead the partition. */
   public Optional<Rendered> messages(PartitionId partition, Messages request) {
-    return localRecordReader
-        .ends(partition)
-        .flatMap(ends ->
+    return withEnds(
+        partition,
+        ends ->
             (request.from() instanceof From.Latest
                     ? Optional.of(Math.max(ends.start(), ends.end() - request.limit()))
                     : localRecordReader.first(partition, request.from()))
@@ -138,22 +150,26 @@ public final class RecordSearch {
 
   private Rendered messages(PartitionId partition, Ends ends, long from, int limit) {
     List<Found> found = new ArrayList<>();
+    var keptBytes = new AtomicLong();
+    // The response is built from two more copies of the records.
+    BooleanSupplier hasRoom = () -> found.size() < limit && keptBytes.get() < reads.slotBytes() / 4;
     Consumer<Entry> keep =
         entry -> {
-          if (found.size() < limit) {
+          if (hasRoom.getAsBoolean()) {
             found.add(new Found(entry.offset(), entry.timestampMs(), RecordJson.message(entry)));
+            keptBytes.addAndGet(found.getLast().json().length());
           }
         };
     long next = Math.min(from, ends.end());
     long bytes = 0;
-    while (found.size() < limit && next < ends.end() && bytes < MESSAGES_BYTES) {
+    while (hasRoom.getAsBoolean() && next < ends.end() && bytes < MESSAGES_BYTES) {
       var left = new Range(next, ends.end());
       if (!(localRecordReader.readLocal(partition, left, false, limit - found.size(), keep)
           instanceof ReadResult.Success seen)) {
         break;
       }
       bytes += seen.bytes();
-      next = found.size() < limit ? seen.range().to() : found.getLast().offset() + 1;
+      next = hasRoom.getAsBoolean() ? seen.range().to() : found.getLast().offset() + 1;
     }
     var json = new JsonWriter().begin().put("start", ends.start()).put("end", ends.end());
     return new Rendered(
@@ -167,22 +183,24 @@ public final class RecordSearch {
     private final PageOrder order;
     private final PartitionReader.Scan scan;
     private final long untilNs;
+    private long keptBytes;
 
     /** The ranks of the records found for the page so far, largest first. */
     private final PriorityQueue<Long> ranks = new PriorityQueue<>(Comparator.reverseOrder());
 
-    Round(TopicId topic, Records query, RecordMatcher matcher, long withinMs) {
+    Round(TopicId topic, Records query, RecordMatcher matcher, long withinMs, long slotBytes) {
       this.topic = topic;
       this.query = query;
       this.order = PageOrder.of(query.from());
       this.scan =
-          new PartitionReader.Scan(localRecordReader, decoding, matcher, order, query.limit());
+          new PartitionReader.Scan(
+              localRecordReader, decoding, matcher, order, query.limit(), slotBytes / 4);
       this.untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
     }
 
     /**
-     * @param mayRead false while another search is running, in which case nothing is read and the
-     *     whole range is left for the next request
+     * @param mayRead false while other requests have the memory, in which case nothing is read and
+     *     the whole range is left for the next request
      */
     Search.Response answer(boolean mayRead) {
       List<PartitionReader> readers = open();
@@ -241,11 +259,15 @@ public final class RecordSearch {
         int known = next.get().found().size();
         bytes += next.get().readNext();
         next.get().found().stream().skip(known).forEach(this::count);
-        next = bytes < MAX_BYTES && hasTime() ? next(readers) : Optional.empty();
+        next =
+            bytes < MAX_BYTES && keptBytes < scan.maxKeptBytes() && hasTime()
+                ? next(readers)
+                : Optional.empty();
       }
     }
 
     private void count(Found found) {
+      keptBytes += found.json().length();
       ranks.add(order.rank(found.timestampMs()));
       if (ranks.size() > query.limit()) {
         ranks.remove();

@@ -71,7 +71,7 @@ final class BrokerSession {
 
   /** Returns the time at which {@link #receive} must be called even without a socket event. */
   long dueMs() {
-    return socket.hasInput() ? 0 : deadlineMs();
+    return Math.min(socket.inputDueMs(), deadlineMs());
   }
 
   private long deadlineMs() {

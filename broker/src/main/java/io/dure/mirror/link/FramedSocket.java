@@ -91,7 +91,7 @@ final class FramedSocket {
   /** Handles the selected events, and returns whether {@link #read} should be called. */
   boolean poll() throws IOException {
     if (!selector.selectedKeys().contains(transport.selectionKey())) {
-      return hasInput();
+      return inputDueMs() < Long.MAX_VALUE;
     }
     if (!connected && !finishConnect()) {
       return false;
@@ -119,14 +119,15 @@ final class FramedSocket {
     return connected;
   }
 
-  /** Returns whether {@link #read} can make progress without a socket event. */
-  boolean hasInput() {
+  /** Returns the time at which {@link #read} may make progress without a socket event, if any. */
+  long inputDueMs() {
     if (setupStage().isPresent()) {
-      return false;
+      return Long.MAX_VALUE;
     }
-    return (frame == null && !length.hasRemaining())
-        ? memory.isAvailable(length.getInt(0))
-        : transport.hasBytesBuffered();
+    if (frame == null && !length.hasRemaining()) {
+      return NetworkLink.nowMs() + ReceiveMemory.RETRY_MS;
+    }
+    return transport.hasBytesBuffered() ? 0 : Long.MAX_VALUE;
   }
 
   /** Queues a frame, which has no length prefix. */
@@ -168,12 +169,12 @@ final class FramedSocket {
       if (size < Integer.BYTES || size > maxBytes) {
         throw new LinkFailure(sizeRejection(size, maxBytes, first));
       }
-      if (!memory.isAvailable(size)) {
+      frame = memory.tryAllocate(size).orElse(null);
+      if (frame == null) {
         transport.removeInterestOps(SelectionKey.OP_READ);
         return Optional.empty();
       }
       transport.addInterestOps(SelectionKey.OP_READ);
-      frame = memory.allocate(size);
     }
     ByteBuffer current = frame;
     if (!fill(current)) {

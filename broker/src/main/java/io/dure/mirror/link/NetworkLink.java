@@ -34,18 +34,18 @@ final class NetworkLink implements SourceLink {
   private final Optional<String> rejection;
   private final SourceSecurity security;
   private final Optional<String> clusterId;
-  private final int maxResponseBytes;
+  private final ReceiveMemory memory;
 
   // Guarded by this.
   private final List<PendingCall> submitted = new ArrayList<>();
   private @Nullable Selector running;
   private boolean closed;
 
-  NetworkLink(MirrorSource source, Optional<String> clusterId, int maxResponseBytes) {
+  NetworkLink(MirrorSource source, Optional<String> clusterId, ReceiveMemory memory) {
     this.rejection = SourceSettings.rejection(source);
     this.security = new SourceSecurity(source);
     this.clusterId = clusterId;
-    this.maxResponseBytes = maxResponseBytes;
+    this.memory = memory;
   }
 
   @Override
@@ -85,7 +85,7 @@ final class NetworkLink implements SourceLink {
 
   @Override
   public int maxResponseBytes() {
-    return maxResponseBytes;
+    return memory.maxResponseBytes();
   }
 
   @Override
@@ -106,9 +106,7 @@ final class NetworkLink implements SourceLink {
             new LinkedBlockingQueue<>(MAX_CONNECTIONS),
             Thread.ofPlatform().daemon().name("mirror-lookup").factory());
     lookups.allowCoreThreadTimeOut(true);
-    var context =
-        new BrokerConnection.Shared(
-            selector, lookups, security, clusterId, new ReceiveMemory(maxResponseBytes));
+    var context = new BrokerConnection.Shared(selector, lookups, security, clusterId, memory);
     var connections = new LinkedHashMap<Route, BrokerConnection>();
     String reason = CLOSED;
     try {

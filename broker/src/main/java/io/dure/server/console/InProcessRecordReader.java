@@ -3,8 +3,8 @@ package io.dure.server.console;
 import io.dure.base.PartitionId;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.log.format.BatchFormat;
-import io.dure.log.format.BatchRecords;
 import io.dure.log.segment.LogSlice;
+import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
 import io.dure.rpc.PartitionPage.Ends;
@@ -17,7 +17,6 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -26,17 +25,17 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class InProcessRecordReader implements LocalRecordReader {
-  /**
-   * The maximum number of concurrent reads. Each may decompress a record of {@value
-   * BatchRecords#MAX_RECORD_BYTES} bytes.
-   */
-  private static final int MAX_CONCURRENT_READS = 4;
-
-  private final Semaphore readPermits = new Semaphore(MAX_CONCURRENT_READS, true);
+  private final MemoryBudget budget;
   private final Supplier<Optional<Partitions>> partitions;
 
-  public InProcessRecordReader(Supplier<Optional<Partitions>> partitions) {
+  public InProcessRecordReader(Supplier<Optional<Partitions>> partitions, MemoryBudget budget) {
     this.partitions = partitions;
+    this.budget = budget;
+  }
+
+  @Override
+  public MemoryBudget budget() {
+    return budget;
   }
 
   @Override
@@ -63,14 +62,9 @@ public final class InProcessRecordReader implements LocalRecordReader {
   @Override
   public ReadResult readLocal(
       PartitionId partition, Range range, boolean fromEnd, int most, Consumer<Entry> reader) {
-    readPermits.acquireUninterruptibly();
-    try {
-      var readLocal =
-          new RecordRangeReader(request -> read(partition, request), range, most, reader);
-      return fromEnd ? readLocal.atEnd() : readLocal.atStart();
-    } finally {
-      readPermits.release();
-    }
+
+    var readLocal = new RecordRangeReader(request -> read(partition, request), range, most, reader);
+    return fromEnd ? readLocal.atEnd() : readLocal.atStart();
   }
 
   private long first(PartitionId partition, From from, Ends ends) {

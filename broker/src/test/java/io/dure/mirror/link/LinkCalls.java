@@ -3,6 +3,7 @@ package io.dure.mirror.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
+import io.dure.memory.MemoryBudget;
 import io.dure.model.MirrorSource;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class LinkCalls {
   }
 
   static SourceLink open(Endpoint broker, Map<String, String> settings) {
-    return new SourceLinks(8 << 20)
+    return new SourceLinks(new MemoryBudget(4 << 20), 8 << 20)
         .open(new MirrorSource(broker.toString(), settings), Optional.of("source"));
   }
 
