@@ -98,6 +98,7 @@ final class WindowFeed {
       lastScanMs = services.clock().nowMs();
       new LogScanner(core, readsTimes, room)
           .run(log, () -> core.window().isRescanning() || core.needsRecords(maxRecords));
+      assert FIXED_BYTES + core.sizeBytes() <= memory.bytes() : "the scan exceeded its memory";
       reserve(0);
     }
   }

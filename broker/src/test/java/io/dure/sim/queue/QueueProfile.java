@@ -34,10 +34,10 @@ record QueueProfile(
   static final String TOPIC = "jobs";
   static final String DEAD_LETTER_TOPIC = "dlq.jobs";
 
-  static QueueProfile pick(SimRng rng) {
+  static QueueProfile pick(SimRng rng, int minPartitions) {
     boolean hasDeadLetters = rng.below(4) > 0;
     return new QueueProfile(
-        1 + rng.below(2),
+        minPartitions + rng.below(2),
         2 + rng.below(3),
         rng.below(2) == 0,
         rng.pick(List.of(1_000, 1_000, 3_000)),

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 class QueueSimulationTest {
   private static final int SOAK_SEEDS = 20;
 
+  /** A seed with key order and few workers. */
+  private static final long SMALL_BUDGET_SEED = 2;
+
   private final QueueSimulation simulation = new QueueSimulation();
 
   @Test
@@ -23,6 +26,13 @@ class QueueSimulationTest {
             assertThatCode(() -> simulation.run(seed, Trace.DISCARD))
                 .as("./dev sim --level queues --seed %d", seed)
                 .doesNotThrowAnyException());
+  }
+
+  /** Some leader has two partitions, which must take turns, and reads a few records at a time. */
+  @Test
+  void partitionsThatDoNotFitAtOnceCompleteEveryRecord() {
+    assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 6, 9_000).run())
+        .doesNotThrowAnyException();
   }
 
   @Test

@@ -40,11 +40,13 @@ final class QueueWorld {
   private final List<Worker> workers = new ArrayList<>();
 
   QueueWorld(long seed, Trace.Sink sink) {
+    this(seed, sink, 1, new SimRng(seed ^ 0xB0D6E7L).pick(QUEUE_BYTES));
+  }
+
+  QueueWorld(long seed, Trace.Sink sink, int minPartitions, long queueBytes) {
     rng = new SimRng(seed ^ 0x5A4E9E0EL);
-    profile = QueueProfile.pick(rng);
-    cluster =
-        new FaultyCluster(
-            seed, sink, Map.of(Budget.QUEUES, new SimRng(seed ^ 0xB0D6E7L).pick(QUEUE_BYTES)));
+    profile = QueueProfile.pick(rng, minPartitions);
+    cluster = new FaultyCluster(seed, sink, Map.of(Budget.QUEUES, queueBytes));
     trace = new Trace(cluster.scheduler(), sink);
     history = new History(cluster.scheduler());
     logs = new CommittedRecords(history);

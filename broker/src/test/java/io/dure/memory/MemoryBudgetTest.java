@@ -1,0 +1,98 @@
+package io.dure.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.memory.MemoryBudget.Growth;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class MemoryBudgetTest {
+  private static final long HEAP = 256_000_000;
+
+  private final List<String> warnings = new ArrayList<>();
+  private final MemoryBudgets budgets =
+      new MemoryBudgets(HEAP, Map.of(), (budget, owner) -> warnings.add(budget + " " + owner));
+  private final MemoryBudget groups = budgets.of(Budget.GROUPS);
+
+  @Test
+  void allBudgetsAndTheReplicationCacheFitTheHeap() {
+    long sum = budgets.usage().stream().mapToLong(MemoryUse::limitBytes).sum();
+    assertThat(sum + HEAP / 16).isLessThan(HEAP);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Budget.class)
+  void budgetIsAvailableWhileAllOthersAreFullAndIsALimit(Budget budget) {
+    for (MemoryUse other : budgets.usage()) {
+      budgets.of(other.budget()).add(other.budget() == budget ? 0 : other.limitBytes());
+    }
+    MemoryBudget memory = budgets.of(budget);
+
+    assertThat(memory.tryReserve(Growth.OPERATION, memory.limitBytes())).isTrue();
+    assertThat(memory.tryReserve(Growth.OPERATION, 1)).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Budget.class)
+  void budgetIsDocumentedWithItsPercentage(Budget budget) throws IOException {
+    assertThat(Files.readString(Path.of("../docs/sizing.md")))
+        .contains("| `%s` | %d %% |".formatted(budget.label(), budget.percent));
+  }
+
+  @Test
+  void concurrentReservationsFillTheBudgetExactly() {
+    var memory = new MemoryBudget(100_000);
+    long granted =
+        IntStream.range(0, 200_000)
+            .parallel()
+            .filter(_ -> memory.tryReserve(Growth.OPERATION, 1))
+            .count();
+
+    assertThat(granted).isEqualTo(100_000).isEqualTo(memory.usedBytes());
+  }
+
+  @Test
+  void partReportsUsageAndRejectionsToItsBudget() {
+    MemoryBudget part = groups.part("p-0", 1_600);
+    part.add(1_400);
+
+    assertThat(part.admit(Growth.NEW, 1)).isFalse();
+    assertThat(part.admit(Growth.EXTENSION, 100)).isTrue();
+    assertThat(groups.use(Budget.GROUPS))
+        .isEqualTo(new MemoryUse(Budget.GROUPS, groups.limitBytes(), 1_400, 1, 0));
+    assertThat(warnings).containsExactly("GROUPS p-0");
+  }
+
+  @Test
+  void storedStateBorrowsUnusedMemoryWhichOthersThenCannotUse() {
+    long borrowed = budgets.state().limitBytes() * 3 / 4;
+    assertThat(borrowed).isGreaterThan(groups.limitBytes());
+    assertThat(groups.canLoad(borrowed)).isTrue();
+    groups.add(borrowed);
+    MemoryBudget producers = budgets.of(Budget.PRODUCERS);
+    producers.add(producers.limitBytes());
+
+    assertThat(groups.canLoad(1)).isFalse();
+    MemoryBudget metadata = budgets.of(Budget.METADATA);
+    assertThat(metadata.fits(Growth.OPERATION, metadata.limitBytes())).isFalse();
+    assertThat(metadata.fits(Growth.OPERATION, 1_000)).isTrue();
+  }
+
+  @Test
+  void closedReservationCannotGrowAgain() {
+    var reservation = new Reservation(groups);
+    assertThat(reservation.tryResize(Growth.NEW, 100)).isTrue();
+    reservation.close();
+
+    assertThat(reservation.tryResize(Growth.NEW, 100)).isFalse();
+    assertThat(budgets.state().usedBytes()).isZero();
+  }
+}
