@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests creating and operating a secure cluster with {@code --secure} and a join token. */
-@Tag("soak")
 class SecureClusterIT {
   @TempDir private Path directory;
 
@@ -151,6 +150,7 @@ class SecureClusterIT {
   }
 
   @Test
+  @Tag("soak")
   void plaintextClusterIsSecuredWithoutDowntime() throws Exception {
     String founders = cluster.bootstrap(3);
     for (int n = 1; n <= 3; n++) {
