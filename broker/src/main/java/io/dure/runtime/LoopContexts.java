@@ -18,6 +18,7 @@ import io.dure.runtime.storage.DirectoryLocks;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
+import io.dure.runtime.storage.StrayDirectories;
 import io.dure.runtime.tail.TailCache;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,18 @@ final class LoopContexts {
 
   Journal journal() {
     return journal;
+  }
+
+  /** Deletes old stray directories in the background. */
+  void expireStrayDirectories() {
+    long wallMs = environment.clock().plausibleWallMs();
+    LoopContext first = contexts.getFirst();
+    environment
+        .backgroundTasks()
+        .submit(
+            () -> StrayDirectories.expire(environment.disk(), wallMs, first.diskSpace().isLow()),
+            first.loop(),
+            () -> {});
   }
 
   private DurabilityContext durabilityContext(Loop loop) {

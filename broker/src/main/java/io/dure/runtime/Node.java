@@ -33,7 +33,6 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.states.ReplicaStates;
-import io.dure.runtime.storage.StrayDirectories;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -198,13 +197,7 @@ public final class Node {
     // If the metadata on this node is incomplete, a stray directory may hold the only copy of its
     // records.
     if (isServing() && !metadata.isIncomplete()) {
-      long wallMs = environment.clock().plausibleWallMs();
-      environment
-          .backgroundTasks()
-          .submit(
-              () -> StrayDirectories.expire(environment.disk(), wallMs, diskIsLow()),
-              metadataLoop(),
-              () -> {});
+      shared.expireStrayDirectories();
     }
   }
 

@@ -1,7 +1,11 @@
 package io.dure.server;
 
 import io.dure.base.DiskException;
+import io.dure.config.Feature;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureMismatch;
 import io.dure.runtime.loop.FatalHandler;
+import io.dure.server.bootstrap.NodeIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,5 +36,20 @@ final class FatalErrors implements FatalHandler {
    */
   void ignore() {
     ignored = true;
+  }
+
+  /**
+   * Exits if the cluster uses a feature level that this broker does not support. Runs on the
+   * metadata loop, before this broker acts on the image. Other brokers also reject this broker's
+   * connections, but that does not stop a voter that they still need, or a broker that has no
+   * peers.
+   */
+  static void exitOnUnsupportedFeatureLevel(ClusterImage image, NodeIdentity identity) {
+    FeatureMismatch.between(image.features(), Feature.supported())
+        .ifPresent(featureMismatch -> {
+          System.err.println(
+              "dure: " + featureMismatch.message(identity.node(), identity.address()));
+          Runtime.getRuntime().halt(1);
+        });
   }
 }

@@ -2,10 +2,14 @@ package io.dure.server;
 
 import io.dure.config.BalanceKeys;
 import io.dure.config.GroupKeys;
+import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.net.NetSettings;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
@@ -15,6 +19,7 @@ import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.server.config.Config;
+import io.dure.server.listener.ConnectionLimit;
 import java.util.Optional;
 
 /** Creates the {@link Node} of this broker from its settings and its identity. */
@@ -61,5 +66,15 @@ final class NodeFactory {
                 config.get(BalanceKeys.BALANCE_MOVES)))
         .withGroups(GroupKeys.Brokers.of(config::get))
         .withAuthorizer(config.authorizer());
+  }
+
+  static NetSettings netSettings(
+      Config config, MemoryBudgets memory, ConnectionLimit connectionLimit) {
+    return new NetSettings(
+        config.get(NetworkKeys.REQUEST_MAX_BYTES),
+        memory.of(Budget.REQUESTS).limitBytes(),
+        config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
+        connectionLimit.limitFor(config.get(NetworkKeys.MAX_CONNECTIONS)),
+        config.get(NetworkKeys.PEER_QUEUE_BYTES));
   }
 }

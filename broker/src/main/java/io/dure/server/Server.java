@@ -8,7 +8,6 @@ import io.dure.broker.NodeCluster;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.BrokerAudit;
 import io.dure.config.ConfigException;
-import io.dure.config.Feature;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
@@ -16,11 +15,8 @@ import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureMismatch;
 import io.dure.mirror.link.SourceLinks;
-import io.dure.net.NetSettings;
 import io.dure.net.peer.PeerLinks;
-import io.dure.net.tls.Tls;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
@@ -50,7 +46,6 @@ import io.dure.share.host.DeadLetterResumer;
 import io.dure.wire.PeerHello;
 import java.io.File;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -88,8 +83,6 @@ final class Server {
    */
   private static final long COMPARE_CLOCKS_EVERY_MS = 600_000;
 
-  private static final long REFRESH_CERTIFICATES_EVERY_MS = 5_000;
-
   /** The capacity of the main thread's task queue, far more than a startup needs. */
   private static final int TASK_QUEUE_CAPACITY = 10_000;
 
@@ -121,6 +114,8 @@ final class Server {
   private final OnlyVoterCheck onlyVoterCheck;
   private final NodeStarter starter;
   private final InitialResources initialResources;
+  private final StartupLog startupLog;
+  private final CertificateRefresh certificates;
 
   private volatile Optional<Node> node = Optional.empty();
   private volatile Optional<ApiHandlers> handlers = Optional.empty();
@@ -155,7 +150,7 @@ final class Server {
         new PeerLinks(
             threads.sockets(),
             clock,
-            netSettings(),
+            NodeFactory.netSettings(config, memory, connectionLimit),
             memory,
             listeners.brokers(),
             identity.hello(),
@@ -178,6 +173,8 @@ final class Server {
     entry.bind(threads.sockets());
     onlyVoterCheck = entry.onlyVoterCheck();
     starter = new NodeStarter(onlyVoterCheck, clock);
+    startupLog = new StartupLog(config, disk, identity, entry, starter, peerEvents);
+    certificates = new CertificateRefresh(listeners, console, threads.first());
     peers.setHello(identity.hello());
   }
 
@@ -188,38 +185,10 @@ final class Server {
     return Math.clamp(Runtime.getRuntime().maxMemory() / 8, 8 << 20, 100 << 20);
   }
 
-  private NetSettings netSettings() {
-    return new NetSettings(
-        config.get(NetworkKeys.REQUEST_MAX_BYTES),
-        memory.of(Budget.REQUESTS).limitBytes(),
-        config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
-        connectionLimit.limitFor(config.get(NetworkKeys.MAX_CONNECTIONS)),
-        config.get(NetworkKeys.PEER_QUEUE_BYTES));
-  }
-
   /** Runs the broker until the process exits. */
   void run() throws ConfigException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
-    log.info(
-        "starting broker {} at {} with data directory {}",
-        identity.node().value(),
-        identity.address(),
-        disk.root());
-    log.info("{}", config.sizing().summary());
-    config.sizing().warning().ifPresent(warning -> log.warn("{}", warning));
-    config.notices().forEach(notice -> log.warn("{}", notice));
-    listeners
-        .tls()
-        .filter(Tls::allowsPlaintext)
-        .ifPresent(_ ->
-            log.warn(
-                "this port also accepts connections without TLS (ssl.allow.plaintext);"
-                    + " disable the setting once all clients and brokers use TLS"));
-    unprotectedAddresses.forEach(address ->
-        log.warn(
-            "any client that can reach {} can read, change and delete all data. To prevent"
-                + " this, start with --secure (docs/security.md) or listen on 127.0.0.1",
-            address));
+    startupLog.logStart(listeners, unprotectedAddresses);
     threads.start();
     if (identity.hello().founders().size() > 1) {
       printIntroduction(); // the other founders need the token before this node is ready
@@ -232,7 +201,7 @@ final class Server {
     console.open(identity.address().host()); // while the event loops open the replicas
     threads.first().schedule(REPORT_EVERY_MS, this::report);
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
-    listeners.certificates().forEach(this::refresh);
+    certificates.start();
     while (true) {
       tasks.take().run();
     }
@@ -403,14 +372,14 @@ final class Server {
     new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
-    security.registerWith(fresh.brokerHandlers(), this::reloadCertificates);
+    security.registerWith(fresh.brokerHandlers(), certificates::reloadNow);
     handlers = Optional.of(apis);
     fresh.setStorageUpgradeGate(upgrade ->
         post(() -> {
           storeIdentity(identity.meta().upgraded());
           upgrade.run();
         }));
-    fresh.onImage(this::exitOnUnsupportedFeatureLevel);
+    fresh.onImage(image -> FatalErrors.exitOnUnsupportedFeatureLevel(image, identity));
     fresh.onImage(console::onImage);
     fresh.onImage(_ -> apis.mirrors().onImage());
     fresh.onImage(image -> post(() -> onImage(image)));
@@ -441,21 +410,6 @@ final class Server {
   }
 
   // ---- metadata changes
-
-  /**
-   * Exits if the cluster uses a feature level that this broker does not support. Runs on the
-   * metadata loop, before this broker acts on the image. Other brokers also reject this broker's
-   * connections, but that does not stop a voter that they still need, or a broker that has no
-   * peers.
-   */
-  private void exitOnUnsupportedFeatureLevel(ClusterImage image) {
-    FeatureMismatch.between(image.features(), Feature.supported())
-        .ifPresent(featureMismatch -> {
-          System.err.println(
-              "dure: " + featureMismatch.message(identity.node(), identity.address()));
-          Runtime.getRuntime().halt(1);
-        });
-  }
 
   private void onImage(ClusterImage image) throws ConfigException {
     if (image.clusterId().isPresent() && identity.meta().cluster().isEmpty()) {
@@ -514,51 +468,9 @@ final class Server {
     post(() -> {
       starter.startIfAllowed();
       entry.checkRejections();
-      if (starter.waitsFor().isPresent()) {
-        log.warn("still waiting for {}", starter.waitsFor().get());
-      } else if (node.isEmpty()) {
-        log.info("waiting for {}", entry.waitsFor());
-      } else if (!serving) {
-        exitIfMetadataIsLost();
-        log.info(
-            "waiting for a majority of voters {}; connected to {}{}",
-            identity.meta().voters().stream().map(NodeId::value).toList(),
-            peerEvents.connected().stream().map(NodeId::value).toList(),
-            node.get().metadata().incomplete()
-                ? ". If a majority of the voters have lost their data, see dure"
-                    + " recover-metadata --help"
-                : "");
-      }
+      startupLog.logWait(node, serving);
     });
     threads.first().schedule(REPORT_EVERY_MS, this::report);
-  }
-
-  /**
-   * Fails if the metadata is damaged and no other broker can restore it, so that an operator can
-   * decide.
-   */
-  private void exitIfMetadataIsLost() throws ConfigException {
-    boolean incomplete = node.filter(here -> here.metadata().incomplete()).isPresent();
-    if (incomplete && peerEvents.connected().isEmpty() && identity.meta().members().isEmpty()) {
-      throw new ConfigException(
-          ("the metadata in %s is damaged and no other broker has a replica; restore the data"
-                  + " directory from a backup, or inspect the remaining metadata with: dure"
-                  + " recover-metadata --data %s")
-              .formatted(disk.root(), disk.root()));
-    }
-  }
-
-  private void refresh(Tls certificates) {
-    certificates.refresh(console::refreshCertificates);
-    threads.first().schedule(REFRESH_CERTIFICATES_EVERY_MS, () -> refresh(certificates));
-  }
-
-  /** Reloads the certificates. May be called from any thread. */
-  private void reloadCertificates() throws GeneralSecurityException {
-    for (Tls certificates : listeners.certificates()) {
-      certificates.reloadNow();
-    }
-    console.refreshCertificates();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
+import java.nio.ByteBuffer;
 
 /**
  * The state machine of a coordinator. It performs no I/O, and its state is replayed from a single
@@ -60,4 +61,10 @@ public interface CoordinatorCore<C, A> {
    * Called about every 50 ms to process timeouts. {@code image} is the latest image on this node.
    */
   Decision<KeyValue, A, Runnable> tick(Moment now, ClusterImage image);
+
+  static byte[] bytes(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
 }

@@ -5,10 +5,8 @@ import io.dure.base.Clock;
 import io.dure.base.Moment;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
-import io.dure.codec.MalformedData;
 import io.dure.coordinator.Decision;
 import io.dure.log.format.LogRecord;
-import io.dure.log.format.RecordWalk;
 import io.dure.log.format.TxnMarker;
 import io.dure.memory.MemoryBudget;
 import io.dure.runtime.loop.Loop;
@@ -19,7 +17,6 @@ import io.dure.runtime.partition.api.Partitions.Preparation;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,14 +53,8 @@ public final class CoordinatorHost<C, A> {
    */
   private static final int MAX_PENDING_COMMANDS = 50_000;
 
-  /** Records are appended in batches of about this size. */
-  private static final int BATCH_BYTES = 512 * 1024;
-
   private static final int REPLAY_BYTES = 1 << 20;
   private static final long PAUSE_AFTER_FAILURE_MS = 300;
-
-  /** An upper bound of the heap that a replayed record adds, for each of its bytes. */
-  private static final int HEAP_PER_STORED_BYTE = 16;
 
   /** Creates an empty core for each replay. */
   public interface CoreFactory<C, A> {
@@ -207,8 +198,7 @@ public final class CoordinatorHost<C, A> {
             ? log.readCommitted(replayedTo, REPLAY_BYTES).filter(ByteBuffer::hasRemaining)
             : Optional.empty();
     if (piece.isPresent()) {
-      neededBytes = 0;
-      RecordWalk.replay(piece.get(), replayedTo, new Replay());
+      neededBytes = new ChunkReplay(partition, core, memory, replayedTo).run(piece.get());
       if (neededBytes > 0) {
         onOutOfMemory();
         return;
@@ -241,47 +231,6 @@ public final class CoordinatorHost<C, A> {
     memory.countRejection("a coordinator");
     loadingError = WireError.COORDINATOR_NOT_AVAILABLE;
     load(PAUSE_AFTER_FAILURE_MS);
-  }
-
-  /** Replays records, skipping any that were not written by a coordinator. */
-  private final class Replay implements RecordWalk.Reader {
-    @Override
-    public boolean record(LogRecord record) {
-      long bytes = (long) HEAP_PER_STORED_BYTE * record.contentBytes();
-      if (!memory.canLoad(bytes)) {
-        neededBytes = memory.usedBytes() + bytes;
-        return false;
-      }
-      try {
-        if (record.offset() >= replayedTo) {
-          core.replay(record);
-        }
-      } catch (MalformedData e) {
-        LOG.warn(
-            "the coordinator for {} is skipping the malformed record at offset {}: {}",
-            partition,
-            record.offset(),
-            e.getMessage());
-      }
-      return true;
-    }
-
-    @Override
-    public boolean unreadable(long from, long to) {
-      LOG.warn(
-          "the coordinator for {} is skipping offsets {} to {} (exclusive) because the"
-              + " records cannot be decoded",
-          partition,
-          from,
-          to);
-      return true;
-    }
-  }
-
-  public static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
   }
 
   // ---- commands
@@ -447,7 +396,7 @@ public final class CoordinatorHost<C, A> {
   private void applyDecision(
       Decision<KeyValue, A, Runnable> decision, Optional<VerifiedTransaction> transaction) {
     int deciding = incarnation;
-    for (List<KeyValue> batch : batches(decision.records())) {
+    for (List<KeyValue> batch : CoordinatorAppends.batches(decision.records())) {
       if (incarnation == deciding && phase == Phase.SERVING) {
         appendedBatches++;
         append(batch, transaction, outcome -> onOutcome(deciding, outcome));
@@ -478,26 +427,6 @@ public final class CoordinatorHost<C, A> {
     }
   }
 
-  private static List<List<KeyValue>> batches(List<KeyValue> records) {
-    List<List<KeyValue>> batches = new ArrayList<>();
-    List<KeyValue> batch = new ArrayList<>();
-    int sizeBytes = 0;
-    for (KeyValue entry : records) {
-      int entryBytes = entry.key().length + entry.value().map(v -> v.length).orElse(0);
-      if (!batch.isEmpty() && sizeBytes + entryBytes > BATCH_BYTES) {
-        batches.add(batch);
-        batch = new ArrayList<>();
-        sizeBytes = 0;
-      }
-      batch.add(entry);
-      sizeBytes += entryBytes;
-    }
-    if (!batch.isEmpty()) {
-      batches.add(batch);
-    }
-    return batches;
-  }
-
   private void onOutcome(int appendedIn, AppendOutcome outcome) {
     if (appendedIn != incarnation || phase == Phase.CLOSED) {
       return;
@@ -517,7 +446,7 @@ public final class CoordinatorHost<C, A> {
               rejected.error(),
               rejected.reason());
         }
-        loadingError = toCoordinatorError(rejected.error());
+        loadingError = CoordinatorAppends.toCoordinatorError(rejected.error());
         failAll(loadingError);
         load(PAUSE_AFTER_FAILURE_MS);
       }
@@ -550,20 +479,6 @@ public final class CoordinatorHost<C, A> {
 
   private static <A> void send(Waiter<A> waiter, A response) {
     Loop.reply(waiter.caller(), waiter.done(), new CoordinatorReply.Answered<>(response));
-  }
-
-  /**
-   * Maps an append error to an error that group members and producers expect, as Kafka's
-   * coordinator does.
-   */
-  private static WireError toCoordinatorError(WireError error) {
-    return switch (error) {
-      case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, KAFKA_STORAGE_ERROR ->
-          WireError.NOT_COORDINATOR;
-      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_RECORD, CORRUPT_MESSAGE ->
-          WireError.UNKNOWN_SERVER_ERROR;
-      default -> WireError.COORDINATOR_NOT_AVAILABLE;
-    };
   }
 
   private void failAll(WireError error) {

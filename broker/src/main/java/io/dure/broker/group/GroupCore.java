@@ -62,8 +62,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   }
 
   private static Optional<GroupRecord> decoded(LogRecord record, ByteBuffer keyBytes) {
-    byte[] key = CoordinatorHost.bytes(keyBytes);
-    Optional<byte[]> value = record.value().map(CoordinatorHost::bytes);
+    byte[] key = CoordinatorCore.bytes(keyBytes);
+    Optional<byte[]> value = record.value().map(CoordinatorCore::bytes);
     return record.transactional()
         ? RecordCodec.decode(
             key, value, new ProducerRef(record.producerId(), record.producerEpoch()))

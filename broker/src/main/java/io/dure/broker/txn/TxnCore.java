@@ -40,7 +40,7 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnResponse> {
   public void replay(LogRecord record) {
     if (record.key().isPresent()) {
       TxnRecordCodec.decode(
-              CoordinatorHost.bytes(record.key().get()), record.value().map(CoordinatorHost::bytes))
+              CoordinatorCore.bytes(record.key().get()), record.value().map(CoordinatorCore::bytes))
           .ifPresent(shard::apply);
     }
   }

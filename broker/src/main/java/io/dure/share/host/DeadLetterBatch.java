@@ -2,7 +2,7 @@ package io.dure.share.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.broker.coordinator.CoordinatorHost;
+import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.LogRecord;
@@ -87,8 +87,8 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     readBytes += record.contentBytes();
     addMissing(record.offset());
     if (hasNext() && next().offset() == record.offset()) {
-      Optional<byte[]> recordKey = record.key().map(CoordinatorHost::bytes);
-      Optional<byte[]> value = record.value().map(CoordinatorHost::bytes);
+      Optional<byte[]> recordKey = record.key().map(CoordinatorCore::bytes);
+      Optional<byte[]> value = record.value().map(CoordinatorCore::bytes);
       List<Header> headers = headers(record.headers());
       if (BatchFormat.HEADER_BYTES + sizeOf(recordKey, value, headers) > maxBytes) {
         addWithoutCopy("The record exceeds max.message.bytes of the dead-letter topic.");

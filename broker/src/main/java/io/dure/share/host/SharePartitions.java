@@ -3,7 +3,7 @@ package io.dure.share.host;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
-import io.dure.broker.coordinator.CoordinatorHost;
+import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.memory.MemoryBudgets;
@@ -177,7 +177,7 @@ public final class SharePartitions implements Deliveries {
   private void append(AppendDeadLetters request, Consumer<Optional<Outcome>> respond) {
     partitions.append(
         request.partition(),
-        ByteBuffer.wrap(CoordinatorHost.bytes(request.batch())),
+        ByteBuffer.wrap(CoordinatorCore.bytes(request.batch())),
         -1,
         cluster.nowMs() + DeadLetterWriter.APPEND_TIMEOUT_MS,
         Runnable::run,
