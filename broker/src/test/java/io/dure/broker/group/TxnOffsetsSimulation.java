@@ -1,7 +1,7 @@
 package io.dure.broker.group;
 
 import io.dure.base.TopicId;
-import io.dure.broker.coordinator.CoordinatorHost;
+import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.VerifiedTransaction;
 import io.dure.coordinator.ProducerRef;
@@ -469,8 +469,8 @@ public final class TxnOffsetsSimulation {
       if (counted.contains(record.offset()) && record.key().isPresent()) {
         GroupRecord decoded =
             RecordCodec.decode(
-                    CoordinatorHost.bytes(record.key().get()),
-                    record.value().map(CoordinatorHost::bytes))
+                    CoordinatorCore.bytes(record.key().get()),
+                    record.value().map(CoordinatorCore::bytes))
                 .orElseThrow();
         if (decoded instanceof GroupRecord.OffsetStored stored && stored.groupId().equals(group)) {
           last.put(stored.partition(), stored.offset().offset());
