@@ -19,6 +19,7 @@ public record RegistrySettings(
     String urls, Optional<String> userInfo, Optional<ClientTls> tls, List<String> unsupported) {
   public static final String PREFIX = "schema.registry.";
   public static final String URL = PREFIX + "url";
+  private static final String CREDENTIALS_SOURCE = "basic.auth.credentials.source";
 
   /**
    * Reads the registry settings among a client's or a broker's settings, and loads the stores.
@@ -38,9 +39,9 @@ public record RegistrySettings(
         .removeIf(it -> it.getValue().isEmpty() && !it.getKey().equals(ClientTls.IDENTIFICATION));
     String urls = Optional.ofNullable(own.remove("url")).orElse("");
     Optional<String> userInfo = Optional.ofNullable(own.remove("basic.auth.user.info"));
-    own.computeIfPresent(
-        "basic.auth.credentials.source",
-        (_, source) -> source.matches("(?i)URL|USER_INFO") ? null : source);
+    if (own.getOrDefault(CREDENTIALS_SOURCE, "").matches("(?i)URL|USER_INFO")) {
+      own.remove(CREDENTIALS_SOURCE); // both are always used
+    }
     var tls = new TreeMap<>(own);
     tls.keySet()
         .removeIf(
