@@ -44,8 +44,10 @@ import io.dure.broker.replica.DescribeQuorumHandler;
 import io.dure.broker.replica.ElectLeadersHandler;
 import io.dure.broker.replica.ListPartitionReassignmentsHandler;
 import io.dure.broker.replica.UnregisterBrokerApi;
+import io.dure.broker.request.BrokerAudit;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.AlterCredentialsApi;
@@ -94,6 +96,7 @@ import io.dure.share.api.ShareFetchApis;
 import io.dure.share.api.ShareGroupApis;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.host.SharePartitions;
+import io.dure.wire.ConnectionSignals;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -139,6 +142,15 @@ public record ApiHandlers(
     Partitions partitions = broker.partitions();
     BrokerSettings settings = broker.settings();
     Rng rng = broker.rng();
+    var accessLog = new AccessLog(cluster::wallMs);
+    var authorization = new Authorization(broker.authorizer(), cluster, accessLog);
+    var quotas = new ClientQuotas(cluster, broker.quotaWindow(), broker.clock(), broker.home());
+    var delegation =
+        new Delegation(
+            it -> authorization.of(ApiKeys.PRODUCE, it.principal(), it.host()),
+            (it, bytes) ->
+                quotas.of(it.principal(), Delegation.CLIENT_ID, bytes, ConnectionSignals.NONE),
+            new BrokerAudit(broker.audit(), broker.blocking())::write);
     var creation = new TopicCreation(cluster, settings, rng);
     var groups = new GroupShards(cluster, broker.groupSettings(), broker.memory(), broker.clock());
     partitions.listen(InternalTopics.OFFSETS, groups);
@@ -146,17 +158,20 @@ public record ApiHandlers(
     ShareDefaults shareDefaults = broker.groupSettings().share();
     var sharePartitions =
         new SharePartitions(
-            cluster, partitions, shareDefaults, settings, broker.memory(), broker.clock(), rng);
+            cluster,
+            partitions,
+            shareDefaults,
+            settings,
+            delegation,
+            broker.memory(),
+            broker.clock(),
+            rng);
     var ids = new ProducerIds(cluster, broker.home());
     var transactions =
         new TxnShards(cluster, broker.txnSettings(), ids, broker.memory(), broker.clock());
     partitions.listen(InternalTopics.TRANSACTIONS, transactions);
     TransactionVerifier verifier = new RemoteTransactionVerifier(cluster);
     var telemetry = new ClientTelemetry(cluster, broker.home(), broker.telemetryMaxBytes(), rng);
-
-    var accessLog = new AccessLog(cluster::wallMs);
-    var authorization = new Authorization(broker.authorizer(), cluster, accessLog);
-    var quotas = new ClientQuotas(cluster, broker.quotaWindow(), broker.clock(), broker.home());
 
     var reports =
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
@@ -235,18 +250,16 @@ public record ApiHandlers(
     var configs =
         new DescribeConfigsHandler(
             cluster, settings.staticDefaults(), broker.configs(), broker.loggers());
+    var replace = new AlterConfigsApi(settings.staticDefaults());
+    var alter = new IncrementalAlterConfigsApi(settings.staticDefaults());
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
         .on(ApiKeys.DESCRIBE_CONFIGS, new AdminResourceHandler(configs, admin, cluster))
-        .on(
-            ApiKeys.ALTER_CONFIGS,
-            reloads.wrap(
-                new AlterConfigsApi(), ForwardingHandler.of(new AlterConfigsApi(), cluster)))
+        .on(ApiKeys.ALTER_CONFIGS, reloads.wrap(replace, ForwardingHandler.of(replace, cluster)))
         .on(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             reloads.wrap(
-                new IncrementalAlterConfigsApi(),
-                new IncrementalAlterConfigsHandler(cluster, broker.loggers())))
+                alter, new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers())))
         .on(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster))
         .on(ApiKeys.UPDATE_FEATURES, ForwardingHandler.of(new UpdateFeaturesApi(), cluster));
     // Replicas and brokers

@@ -66,8 +66,8 @@ public final class ControllerRequestHandler {
     serve(new AlterPartitionReassignmentsApi());
     serve(new ElectLeadersApi());
     serve(new UnregisterBrokerApi());
-    serve(new IncrementalAlterConfigsApi());
-    serve(new AlterConfigsApi());
+    serve(new IncrementalAlterConfigsApi(Map.of()));
+    serve(new AlterConfigsApi(Map.of()));
     serve(new UpdateFeaturesApi());
     serve(new CreateAclsApi());
     serve(new DeleteAclsApi());

@@ -117,6 +117,11 @@ public final class ShareGroupKeys {
       KEYS.group("errors.deadletterqueue.copy.record.enable", BOOLEAN, "false")
           .requires(Feature.SHARE_VERSION, 2)
           .text("Copies the key, value and headers of a record into its dead letter.");
+  public static final Setting<String> DEAD_LETTER_AUTHOR =
+      KEYS.group("errors.deadletterqueue.author", string("PRINCIPAL at ADDRESS"), "")
+          .with(INTERNAL)
+          .requires(Feature.DURE_VERSION, 1)
+          .text("The client with whose permissions and quotas dead letters are written.");
 
   private static final List<Limited> LIMITED =
       List.of(

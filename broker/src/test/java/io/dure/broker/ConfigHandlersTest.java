@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
+import io.dure.broker.config.IncrementalAlterConfigsApi;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
 import io.dure.broker.config.ListConfigResourcesHandler;
 import io.dure.broker.config.UpdateFeaturesApi;
@@ -76,7 +77,8 @@ class ConfigHandlersTest {
     List.of(resources).forEach(request.resources()::add);
     return send(
         ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-        new IncrementalAlterConfigsHandler(cluster, loggers),
+        new IncrementalAlterConfigsHandler(
+            new IncrementalAlterConfigsApi(Map.of()), cluster, loggers),
         request,
         1);
   }
@@ -291,7 +293,7 @@ class ConfigHandlersTest {
     var response =
         send(
             ApiKeys.ALTER_CONFIGS,
-            ForwardingHandler.of(new AlterConfigsApi(), cluster),
+            ForwardingHandler.of(new AlterConfigsApi(Map.of()), cluster),
             request,
             0);
 

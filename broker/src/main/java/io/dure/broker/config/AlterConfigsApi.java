@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -24,6 +25,10 @@ public final class AlterConfigsApi
         AlterConfigsResponseData,
         AlterConfigsResource,
         AlterConfigsResourceResponse> {
+  public AlterConfigsApi(Map<String, String> staticDefaults) {
+    super(staticDefaults);
+  }
+
   @Override
   public ApiKeys key() {
     return ApiKeys.ALTER_CONFIGS;

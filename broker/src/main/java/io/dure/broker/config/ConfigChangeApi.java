@@ -5,6 +5,7 @@ import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.EntryRule;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.Access;
+import io.dure.broker.request.ManualPermission;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
@@ -12,6 +13,7 @@ import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -25,6 +27,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public abstract sealed class ConfigChangeApi<Q extends ApiMessage, R extends ApiMessage, E, X>
     implements ForwardedApi<Q, R> permits AlterConfigsApi, IncrementalAlterConfigsApi {
   private static final int TIMEOUT_MS = 30_000;
+
+  private final Map<String, String> staticDefaults;
+
+  /**
+   * @param staticDefaults the broker's static topic defaults, which only {@link #accessRule} uses
+   */
+  ConfigChangeApi(Map<String, String> staticDefaults) {
+    this.staticDefaults = staticDefaults;
+  }
 
   /** Returns the mutable resources of a request. */
   abstract Collection<E> resources(Q request);
@@ -73,18 +84,32 @@ public abstract sealed class ConfigChangeApi<Q extends ApiMessage, R extends Api
     return response(request, new CommandResult.Rejected(result), (short) 0);
   }
 
-  /** Requires ALTER_CONFIGS on each topic and group, and on the cluster for all other resources. */
+  /**
+   * Requires ALTER_CONFIGS on each topic and group, and on the cluster for all other resources, and
+   * the {@link SettingPermissions}.
+   */
   @Override
   public AccessRule<Q, R> accessRule() {
-    return new EntryRule<Q, R, E, X>(
-        this::resources, resource -> change(resource).key(), this::denial, this::results);
+    return (request, access, image) ->
+        new EntryRule<Q, R, E, X>(
+                this::resources,
+                it -> change(it).key(),
+                (it, _) -> denial(it, access, image),
+                this::results)
+            .check(request, access, image);
   }
 
   /** Authorizes an entry. Malformed entries are skipped because they are rejected anyway. */
-  private Optional<X> denial(E resource, Access access) {
+  private Optional<X> denial(E resource, Access access, ClusterImage image) {
     RequestedChange it = change(resource);
     return it.alteration()
-        .flatMap(_ -> ConfigTypes.denial(access, AclOperation.ALTER_CONFIGS, it.type(), it.name()))
+        .flatMap(alteration ->
+            ConfigTypes.denial(access, AclOperation.ALTER_CONFIGS, it.type(), it.name())
+                .or(() ->
+                    ManualPermission.denial(
+                        SettingPermissions.of(alteration, image, staticDefaults),
+                        access,
+                        image.acls())))
         .map(denial -> CommandResult.Result.rejected(denial.error(), denial.text()))
         .map(denied -> result(it.type(), it.name(), denied));
   }

@@ -3,6 +3,7 @@ package io.dure.broker.config;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.Denial;
+import io.dure.config.ShareGroupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
@@ -128,13 +129,8 @@ public final class ConfigTypes {
     if (requested.alteration().isEmpty()) {
       return true;
     }
-    Map<String, String> now =
-        switch (requested.alteration().get().target()) {
-          case Command.ConfigTarget.Topic(String name) ->
-              image.topic(name).map(TopicImage::configs).orElse(Map.of());
-          case Command.ConfigTarget.Of(ConfigResource resource) -> image.configs().of(resource);
-        };
-    Map<String, String> left = new HashMap<>(now);
+    Map<String, String> left =
+        new HashMap<>(overrides(requested.alteration().get().target(), image));
     for (Command.ConfigChange change : requested.alteration().get().changes()) {
       String value = left.remove(change.key());
       boolean seen =
@@ -147,6 +143,15 @@ public final class ConfigTypes {
         return false;
       }
     }
+    left.remove(ShareGroupKeys.DEAD_LETTER_AUTHOR.key());
     return !requested.alteration().get().replace() || left.isEmpty();
+  }
+
+  static Map<String, String> overrides(Command.ConfigTarget target, ClusterImage image) {
+    return switch (target) {
+      case Command.ConfigTarget.Topic(String name) ->
+          image.topic(name).map(TopicImage::configs).orElse(Map.of());
+      case Command.ConfigTarget.Of(ConfigResource resource) -> image.configs().of(resource);
+    };
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,10 @@ public final class IncrementalAlterConfigsApi
         IncrementalAlterConfigsResponseData,
         AlterConfigsResource,
         AlterConfigsResourceResponse> {
+  public IncrementalAlterConfigsApi(Map<String, String> staticDefaults) {
+    super(staticDefaults);
+  }
+
   @Override
   public ApiKeys key() {
     return ApiKeys.INCREMENTAL_ALTER_CONFIGS;

@@ -30,14 +30,16 @@ public final class IncrementalAlterConfigsHandler
     implements Handler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
   private static final String ROOT = "root";
 
-  private final IncrementalAlterConfigsApi api = new IncrementalAlterConfigsApi();
+  private final IncrementalAlterConfigsApi api;
   private final Cluster cluster;
   private final ForwardingHandler<
           IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData>
       controller;
   private final Loggers loggers;
 
-  public IncrementalAlterConfigsHandler(Cluster cluster, Loggers loggers) {
+  public IncrementalAlterConfigsHandler(
+      IncrementalAlterConfigsApi api, Cluster cluster, Loggers loggers) {
+    this.api = api;
     this.cluster = cluster;
     this.controller = ForwardingHandler.of(api, cluster);
     this.loggers = loggers;

@@ -41,7 +41,7 @@ public record Denial(WireError error, String text) {
         : Optional.empty();
   }
 
-  private static Denial missingPermission(AclOperation operation, ResourceType type) {
+  static Denial missingPermission(AclOperation operation, ResourceType type) {
     return switch (type) {
       case TOPIC ->
           missingPermission(WireError.TOPIC_AUTHORIZATION_FAILED, "Topic", operation, "topic");

@@ -71,6 +71,7 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
       String topic =
           deadLetterTopic.or(() -> options.deadLetterTopic).orElse(DEFAULT_PREFIX + group);
       grants.add(RequiredAccess.grant("create topic", topic));
+      grants.add(RequiredAccess.grant("write topic", topic));
       grants.add(RequiredAccess.grant("alter-configs topic", topic));
     }
     return new RequiredAccess(cluster, grants);

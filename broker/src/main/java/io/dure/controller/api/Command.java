@@ -23,6 +23,7 @@ public sealed interface Command {
     return switch (this) {
       case CreateTopics c -> new CreateTopics(c.topics(), c.validateOnly(), author);
       case CreatePartitions c -> new CreatePartitions(c.topics(), c.validateOnly(), author);
+      case AlterConfigs c -> new AlterConfigs(c.alterations(), c.validateOnly(), author);
       default -> this;
     };
   }
@@ -177,9 +178,14 @@ public sealed interface Command {
   record UnregisterBroker(NodeId node) implements Command {}
 
   /** Changes settings; each resource is changed atomically and independently of the others. */
-  record AlterConfigs(List<Alteration> alterations, boolean validateOnly) implements Command {
+  record AlterConfigs(List<Alteration> alterations, boolean validateOnly, Optional<Author> author)
+      implements Command {
     public AlterConfigs {
       alterations = List.copyOf(alterations);
+    }
+
+    public AlterConfigs(List<Alteration> alterations, boolean validateOnly) {
+      this(alterations, validateOnly, Optional.empty());
     }
   }
 

@@ -22,6 +22,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,7 +59,7 @@ public final class ConfigChanges {
                       .map(topic -> alter(alteration, topic, command.validateOnly()))
                       .orElseGet(() -> unknown(name));
               case Command.ConfigTarget.Of(ConfigResource resource) ->
-                  alter(alteration, resource, command.validateOnly());
+                  alter(alteration, resource, command.author(), command.validateOnly());
             },
         CommandResult.ConfigsAltered::new);
   }
@@ -119,7 +120,10 @@ public final class ConfigChanges {
   }
 
   private CommandResult.Result alter(
-      Command.Alteration alteration, ConfigResource resource, boolean validateOnly) {
+      Command.Alteration alteration,
+      ConfigResource resource,
+      Optional<Author> author,
+      boolean validateOnly) {
     Optional<CommandResult.Result> unknownName = validateName(resource);
     if (unknownName.isPresent()) {
       return unknownName.get();
@@ -132,7 +136,8 @@ public final class ConfigChanges {
       return rejectionReason.get();
     }
     List<MetadataRecord> records = new ArrayList<>();
-    differences(before, changed.after())
+    differences(
+            before, ShareSettingChanges.withAuthor(context, alteration, changed.after(), author))
         .forEach(
             (key, value) -> records.add(new MetadataRecord.ConfigChanged(resource, key, value)));
     // Brokers have a fixed set of settings, and operators need them to drain or decommission one.

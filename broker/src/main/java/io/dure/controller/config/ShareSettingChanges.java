@@ -8,8 +8,11 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.ShareTopics;
+import io.dure.security.Author;
 import io.dure.wire.WireError;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,7 +35,8 @@ final class ShareSettingChanges {
           case GROUP ->
               requested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration, after)
                   .filter(name -> !name.isEmpty())
-                  .flatMap(name -> deadLetterProblem(context, name));
+                  .flatMap(name -> deadLetterProblem(context, name))
+                  .or(() -> authorProblem(alteration));
           case BROKER ->
               requested(TopicKeys.CLEANUP_POLICY.synonym().orElseThrow(), alteration, after)
                   .filter(policy -> policy.contains("compact"))
@@ -42,11 +46,47 @@ final class ShareSettingChanges {
     return reason.map(text -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, text));
   }
 
+  /**
+   * Returns the settings with the author of a group's dead letters, which is the client that has
+   * last set their topic or enabled copying. Without ACLs, or before the upgrade is finalized, no
+   * author is stored.
+   */
+  static Map<String, String> withAuthor(
+      ControllerContext context,
+      Command.Alteration alteration,
+      Map<String, String> after,
+      Optional<Author> author) {
+    Map<String, String> result = new LinkedHashMap<>(after);
+    String key = ShareGroupKeys.DEAD_LETTER_AUTHOR.key();
+    if (ShareGroupKeys.DEAD_LETTER_TOPIC.get(after).isEmpty()) {
+      result.remove(key);
+    } else if (isRequested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration)
+        || requested(ShareGroupKeys.DEAD_LETTER_COPY, alteration, after).orElse(false)) {
+      result.remove(key);
+      if (context.settings().authorizer().isPresent()
+          && FeatureLevel.RELEASE_0_2.isReached(context.image())) {
+        author.ifPresent(it -> result.put(key, it.toString()));
+      }
+    }
+    return result;
+  }
+
+  /** A client that replaces all settings may send back the author that it has read. */
+  private static Optional<String> authorProblem(Command.Alteration alteration) {
+    return Optional.of(ShareGroupKeys.DEAD_LETTER_AUTHOR)
+        .filter(it -> isRequested(it, alteration) && !alteration.replace())
+        .map(it ->
+            "%s cannot be changed. To become the author, set %s again."
+                .formatted(it.key(), ShareGroupKeys.DEAD_LETTER_TOPIC.key()));
+  }
+
   private static <T> Optional<T> requested(
       Setting<T> setting, Command.Alteration alteration, Map<String, String> after) {
-    return alteration.changes().stream().anyMatch(change -> change.key().equals(setting.key()))
-        ? setting.in(after)
-        : Optional.empty();
+    return isRequested(setting, alteration) ? setting.in(after) : Optional.empty();
+  }
+
+  private static boolean isRequested(Setting<?> setting, Command.Alteration alteration) {
+    return alteration.changes().stream().anyMatch(change -> change.key().equals(setting.key()));
   }
 
   private static Optional<String> deadLetterProblem(ControllerContext context, String name) {

@@ -3,6 +3,7 @@ package io.dure.share.host;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.request.Allowance;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
@@ -15,6 +16,7 @@ import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.DeadLetter;
 import io.dure.share.core.SharePartition;
+import io.dure.share.core.ShareSettings;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -54,6 +56,9 @@ final class DeadLetterWriter {
   private Optional<String> problem = Optional.empty();
   private boolean isWriting;
 
+  /** The monotonic time until which the author's quota is exhausted. */
+  private long throttledUntilMs = Long.MIN_VALUE;
+
   DeadLetterWriter(
       ShareServices services,
       ShareKey key,
@@ -76,6 +81,7 @@ final class DeadLetterWriter {
   void writeNext() {
     if (isWriting
         || !core.hasDeadLetters()
+        || services.clock().nowMs() < throttledUntilMs
         || failure.filter(it -> services.clock().nowMs() < it.retryMs()).isPresent()) {
       return;
     }
@@ -84,23 +90,35 @@ final class DeadLetterWriter {
     writer.confirm(result -> {
       if (result != StateWriter.Result.COMMITTED) {
         isWriting = false;
-      } else if (core.settings().deadLetterTopic().isPresent()) {
-        write(letters, core.settings().deadLetterTopic().get());
       } else {
-        archive(letters);
+        write(letters);
       }
     });
   }
 
-  private void write(List<DeadLetter> letters, String name) {
+  /** Takes the settings and their author from the same image, so that they belong together. */
+  private void write(List<DeadLetter> letters) {
     ClusterImage image = services.cluster().image();
+    ShareSettings settings = services.defaults().forGroup(image, key.groupId());
+    if (settings.deadLetterTopic().isEmpty()) {
+      archive(letters);
+      return;
+    }
+    String name = settings.deadLetterTopic().get();
+    Optional<TopicImage> source = image.topic(key.partition().topic());
+    var author = DeadLetterAuthor.of(services.delegation(), image, key.groupId());
+    Optional<String> denial =
+        author.denial(name, source.filter(_ -> settings.copiesRecord()).map(TopicImage::name));
+    if (denial.isPresent()) {
+      fail(denial.get());
+      return;
+    }
     Optional<TopicImage> target = image.topic(name).filter(it -> !it.partitions().isEmpty());
     if (target.isEmpty() && services.defaults().createsDeadLetterTopic(image, name)) {
-      create(name);
+      create(name, author.allowance(0));
       return;
     }
     Optional<String> unusable = services.defaults().deadLetterProblem(image, name);
-    Optional<TopicImage> source = image.topic(key.partition().topic());
     Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
     if (unusable.isPresent() || target.isEmpty() || source.isEmpty() || log.isEmpty()) {
       fail(unusable.orElse("A partition is not available."));
@@ -111,12 +129,14 @@ final class DeadLetterWriter {
         new DeadLetterBatch(key, source.get().name(), letters, maxBytes, services.now().wallMs());
     ByteBuffer bytes;
     try {
-      bytes =
-          core.settings().copiesRecord() ? batch.withRecords(log.get()) : batch.withoutRecords();
+      bytes = settings.copiesRecord() ? batch.withRecords(log.get()) : batch.withoutRecords();
     } catch (DiskException e) {
       fail("The records cannot be read: " + e.getMessage());
       return;
     }
+    Allowance allowance = author.allowance(bytes.remaining());
+    allowance.countProduce();
+    throttledUntilMs = services.clock().nowMs() + allowance.waitMs();
     append(target.get(), bytes, batch.letters());
   }
 
@@ -147,7 +167,11 @@ final class DeadLetterWriter {
             });
   }
 
-  private void create(String name) {
+  private void create(String name, Allowance allowance) {
+    if (!allowance.tryCountPartitions(1)) {
+      fail("Topic " + name + " cannot be created yet, because a quota is exceeded.");
+      return;
+    }
     var topic =
         new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1);
     ShareTopics.DEAD_LETTER_SETTINGS.forEach((setting, value) ->
@@ -165,7 +189,14 @@ final class DeadLetterWriter {
               var result = response.topics().iterator().next();
               if (result.errorCode() == WireError.NONE.code()) {
                 isWriting = false;
+                allowance.countPartitions(result.numPartitions() - 1);
+                services
+                    .delegation()
+                    .audit()
+                    .accept(
+                        "dead letters of group " + key.groupId(), List.of("created topic " + name));
               } else {
+                allowance.countPartitions(-1);
                 fail("Topic " + name + " cannot be created: " + result.errorMessage());
               }
             });

@@ -6,6 +6,7 @@ import io.dure.base.Rng;
 import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Delegation;
 import io.dure.memory.MemoryBudgets;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
@@ -54,6 +55,7 @@ public final class SharePartitions implements Deliveries {
       Partitions partitions,
       ShareDefaults defaults,
       BrokerSettings settings,
+      Delegation delegation,
       MemoryBudgets memory,
       Clock clock,
       Rng rng) {
@@ -64,7 +66,15 @@ public final class SharePartitions implements Deliveries {
         loop ->
             new LoopSharePartitions(
                 new ShareServices(
-                    cluster, partitions, defaults, settings, admission, clock, rng, loop));
+                    cluster,
+                    partitions,
+                    defaults,
+                    settings,
+                    delegation,
+                    admission,
+                    clock,
+                    rng,
+                    loop));
   }
 
   private void post(PartitionId partition, Consumer<LoopSharePartitions> task) {

@@ -6,6 +6,7 @@ import io.dure.base.Rng;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -24,6 +25,7 @@ record ShareServices(
     Partitions partitions,
     ShareDefaults defaults,
     BrokerSettings settings,
+    Delegation delegation,
     QueueMemory memory,
     Clock clock,
     Rng rng,

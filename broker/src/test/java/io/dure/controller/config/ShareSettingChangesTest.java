@@ -2,15 +2,21 @@ package io.dure.controller.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.NodeId;
 import io.dure.config.Feature;
 import io.dure.config.GroupKeys;
+import io.dure.controller.Controller;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.Command.ConfigTarget;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
+import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
+import io.dure.security.Author;
+import io.dure.security.Authorizer;
 import io.dure.server.config.Config;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -18,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +36,7 @@ class ShareSettingChangesTest {
   private static final ConfigTarget GROUP = new ConfigTarget.Of(ConfigResource.group("g"));
   private static final ConfigTarget BROKERS = new ConfigTarget.Of(ConfigResource.ALL_BROKERS);
   private static final String DLQ = "errors.deadletterqueue.topic.name";
+  private static final String AUTHOR = "errors.deadletterqueue.author";
   private static final String ACCEPTS = "errors.deadletterqueue.group.enable";
   private static final String AUTO_CREATE = "errors.deadletterqueue.auto.create.topics.enable";
   private static final String LATER = "share.deliver.later.enable";
@@ -70,6 +78,74 @@ class ShareSettingChangesTest {
     var update = new Command.FeatureUpdate("share.version", level, true);
     var result = cluster.execute(new Command.UpdateFeatures(List.of(update), false));
     return ((CommandResult.FeaturesUpdated) result).features().getFirst();
+  }
+
+  private Optional<String> authorAfter(String user, String key, String value) {
+    var change = new Command.ConfigChange(key, Command.Change.SET, value);
+    cluster.execute(
+        new Command.AlterConfigs(
+            List.of(new Command.Alteration(GROUP, false, List.of(change))),
+            false,
+            Optional.of(new Author(user, "::1"))));
+    return Optional.ofNullable(cluster.image.configs().of(ConfigResource.group("g")).get(AUTHOR));
+  }
+
+  private void enableAcls() {
+    cluster.controller =
+        new Controller(
+            new NodeId(1),
+            ControllerSettings.DEFAULTS.withAuthorizer(
+                Optional.of(new Authorizer(Set.of(), false))));
+    cluster.step(
+        new ControllerEvent.Activated(
+            ++cluster.controllerEpoch,
+            cluster.image,
+            Set.of(new NodeId(1)),
+            TestCluster.CLUSTER_ID,
+            cluster.nowMs));
+  }
+
+  @Test
+  void authorOfDeadLettersIsTheLastClientToSetTheirTopicOrToEnableCopying() {
+    String copy = "errors.deadletterqueue.copy.record.enable";
+    assertDone(create("dlq.g", Map.of(ACCEPTS, "true")));
+    assertThat(authorAfter("User:ann", DLQ, "dlq.g")).as("without ACLs").isEmpty();
+    enableAcls();
+
+    assertThat(authorAfter("User:ann", DLQ, "dlq.g")).contains("User:ann at ::1");
+    assertThat(authorAfter("User:bob", copy, "false")).contains("User:ann at ::1");
+    assertInvalid(set(GROUP, AUTHOR, "User:admin at ::1"), "cannot be changed");
+    assertThat(authorAfter("User:bob", copy, "true")).contains("User:bob at ::1");
+    assertThat(authorAfter("User:ann", DLQ, "")).isEmpty();
+  }
+
+  @Test
+  void clientCannotChooseTheAuthorByReplacingAllSettings() {
+    assertDone(create("dlq.g", Map.of(ACCEPTS, "true")));
+    enableAcls();
+    var changes =
+        List.of(
+            new Command.ConfigChange(DLQ, Command.Change.SET, "dlq.g"),
+            new Command.ConfigChange(AUTHOR, Command.Change.SET, "User:admin at ::1"));
+
+    cluster.execute(
+        new Command.AlterConfigs(
+            List.of(new Command.Alteration(GROUP, true, changes)),
+            false,
+            Optional.of(new Author("User:ann", "::1"))));
+
+    assertThat(cluster.image.configs().of(ConfigResource.group("g")))
+        .containsEntry(AUTHOR, "User:ann at ::1");
+  }
+
+  @Test
+  void authorIsNotStoredBeforeTheUpgradeIsFinalized() {
+    assertDone(create("dlq.g", Map.of(ACCEPTS, "true")));
+    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
+    enableAcls();
+
+    assertThat(authorAfter("User:ann", DLQ, "dlq.g")).isEmpty();
+    assertThat(cluster.image.configs().of(ConfigResource.group("g"))).containsKey(DLQ);
   }
 
   private static void assertDone(Result result) {

@@ -3,8 +3,11 @@ package io.dure.sim.queue;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.group.GroupShards;
+import io.dure.broker.request.Access;
+import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.Node;
@@ -52,6 +55,8 @@ final class Brokers implements FaultyCluster.Listener {
             node.partitions(),
             defaults(),
             BrokerSettings.DEFAULT,
+            new Delegation(
+                _ -> Optional.of(Access.ALL), (_, _) -> Allowance.UNLIMITED, (_, _) -> {}),
             node.memory(),
             sim.clock(),
             rng.split());
