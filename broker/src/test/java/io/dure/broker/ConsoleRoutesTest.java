@@ -235,6 +235,15 @@ class ConsoleRoutesTest {
       console.broker.audited.clear();
     }
 
+    static Scene of(Sample sample, Set<ResourcePermission> permissions) {
+      var scene = new Scene(permissions);
+      if (sample.route().equals("GET findings")) {
+        // The doctor connects to live brokers, and these do not exist.
+        List.of(1, 2, 3).forEach(scene.console.cluster::fence);
+      }
+      return scene;
+    }
+
     String send(String request) {
       return console.send("ann", request.replace(ID, deleted.toString()));
     }
@@ -271,7 +280,7 @@ class ConsoleRoutesTest {
   @ParameterizedTest
   @MethodSource("samples")
   void listedPermissionsAreSufficientAndOnlyPostChangesAnything(Sample sample) {
-    var scene = new Scene(sample.needs());
+    var scene = Scene.of(sample, sample.needs());
     List<Object> before = scene.state();
     scene.assertOffered(sample, true);
 
@@ -291,7 +300,7 @@ class ConsoleRoutesTest {
     for (ResourcePermission missing : sample.needs()) {
       Set<ResourcePermission> others = new HashSet<>(sample.needs());
       others.remove(missing);
-      var scene = new Scene(others);
+      var scene = Scene.of(sample, others);
       List<Object> before = scene.state();
       scene.assertOffered(sample, false);
 
@@ -312,7 +321,7 @@ class ConsoleRoutesTest {
   @ParameterizedTest
   @MethodSource("samples")
   void getAndHeadChangeNothingWithTheParametersOfAnyRoute(Sample sample) {
-    var scene = new Scene(sample.needs());
+    var scene = Scene.of(sample, sample.needs());
     List<Object> before = scene.state();
 
     for (String method : List.of("GET", "HEAD")) {
