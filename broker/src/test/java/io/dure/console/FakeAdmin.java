@@ -105,6 +105,11 @@ public final class FakeAdmin implements ClusterClient {
             record("redrive %s %s-%d %d", group, topic, index, offsets.getFirst());
             yield new AdminRequest.RedriveRecords.Response(1);
           }
+          case AdminRequest.ListDeletedTopics _ -> {
+            var topic =
+                new AdminRequest.ListDeletedTopics.Topic(FakeNode.topicId("old"), "old", 1, 5, 9);
+            yield new AdminRequest.ListDeletedTopics.Response(List.of(topic), Optional.empty());
+          }
           case AdminRequest.DescribeBalance _ -> {
             var reasons = List.of(BalanceReport.Reason.MANUAL);
             var move =

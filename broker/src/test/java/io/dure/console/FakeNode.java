@@ -48,6 +48,7 @@ import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.SampleMirrors;
+import io.dure.rpc.TopicProducer;
 import io.dure.rpc.TypedRequest;
 import io.dure.schema.SchemaDecoder;
 import io.dure.security.Authorizer;
@@ -330,7 +331,9 @@ public final class FakeNode
       return Optional.empty();
     }
     if (request instanceof AdminRequest.ListTopicProducers) {
-      return Optional.empty();
+      var producer = new TopicProducer("app", "User:ann", "10.0.0.7", 9, 1.5, 300, wallMs);
+      return Optional.of(
+          (R) new AdminRequest.ListTopicProducers.Response(List.of(producer), false));
     }
     if (request instanceof DescribeNode) {
       return Optional.of((R) status());
