@@ -10,7 +10,7 @@ import java.util.Map;
  * A client that has written to a topic. The counts cover the time since the broker started.
  *
  * @param principal the user in Kafka's notation
- * @param host the client's IP address; empty for the console
+ * @param host the client's IP address; empty for a console without login
  * @param lastWriteMs milliseconds since the Unix epoch
  */
 public record TopicProducer(

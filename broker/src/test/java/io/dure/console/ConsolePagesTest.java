@@ -337,7 +337,7 @@ class ConsolePagesTest {
     String map = get("/api/map?from=40").body();
 
     assertThat(map)
-        .contains("\"detail\":false,\"total\":201,\"partitions\":10006,\"from\":40,\"page\":40")
+        .contains("\"detail\":false,\"partitions\":10006,\"total\":201,\"from\":40,\"page\":40")
         .contains("\"name\":\"t139\"")
         .doesNotContain("\"name\":\"t138\"")
         .doesNotContain("\"name\":\"t179\"")

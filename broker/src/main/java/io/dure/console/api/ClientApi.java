@@ -11,15 +11,9 @@ import java.util.TreeMap;
 /**
  * Lists the clients that push metrics (KIP-714), as seen by the broker that receives the metrics.
  */
-public final class ClientApi {
+public record ClientApi(NodeView nodeView) {
   /** The maximum number of clients listed per broker. */
   static final int MAX_CLIENTS = 200;
-
-  private final NodeView nodeView;
-
-  ClientApi(NodeView nodeView) {
-    this.nodeView = nodeView;
-  }
 
   /** Lists the clients of all brokers. Brokers that do not respond are omitted. */
   Response list(Query query) {
@@ -39,9 +33,8 @@ public final class ClientApi {
           .put("address", client.address())
           .put("silentMs", client.silentMs())
           .put("everyMs", client.pushIntervalMs());
-      json.object("labels", into -> new TreeMap<>(client.labels()).forEach(into::put));
-      json.object("figures", into -> new TreeMap<>(client.figures()).forEach(into::put));
-      json.end();
+      json.put("labels", new TreeMap<>(client.labels()));
+      json.put("figures", new TreeMap<>(client.figures())).end();
     }
     return json.endArray().toString();
   }

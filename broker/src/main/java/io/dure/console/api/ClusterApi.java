@@ -25,7 +25,9 @@ import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -87,7 +89,21 @@ final class ClusterApi {
     ClusterImage image = now.image();
     Optional<NodeView.Quorum> quorum = nodeView.quorum();
     quorum.ifPresent(known -> events.onController(known.leader()));
-    var json =
+    // This queries all event loops, so do it only while there is nothing else to show.
+    List<String> waitsFor = image.brokers().isEmpty() ? nodeView.waitsFor() : List.of();
+    long after = query.number("after", 0, 0, Long.MAX_VALUE);
+    boolean seesCluster = permissions.showsCluster();
+    record Quorum(int leader, int epoch, List<Integer> voters) {}
+    record May(
+        boolean cluster, boolean create, boolean denials, boolean mirrors, boolean security) {}
+    var may =
+        new May(
+            seesCluster,
+            mayWrite && mayCreate(),
+            seesCluster && !permissions.allowsAll(),
+            seesCluster && !image.mirrors().all().isEmpty(),
+            SecurityApi.isOffered(permissions));
+    return Response.json(
         new JsonWriter()
             .begin()
             .put("node", nodeView.self().value())
@@ -100,32 +116,20 @@ final class ClusterApi {
             .put("partitions", now.partitions())
             .put("offline", now.offline())
             .put("behind", now.behind())
-            .put("moving", now.moving());
-    // This queries all event loops, so do it only while there is nothing else to show.
-    List<String> waitsFor = image.brokers().isEmpty() ? nodeView.waitsFor() : List.of();
-    json.array("waitsFor", into -> waitsFor.forEach(into::item));
-    quorum.ifPresent(known -> writeQuorum(json, known));
-    json.array(
-        "brokers", into -> image.brokers().forEach(broker -> writeBroker(into, broker, now)));
-    long after = query.number("after", 0, 0, Long.MAX_VALUE);
-    boolean seesCluster = permissions.showsCluster();
-    json.array(
-        "events",
-        into -> {
-          if (seesCluster) {
-            events(after).forEach(event -> event.write(into));
-          }
-        });
-    json.put("user", permissions.user().name()).put("session", permissions.user().hasSession());
-    json.object(
-        "may",
-        into ->
-            into.put("cluster", seesCluster)
-                .put("create", mayWrite && mayCreate())
-                .put("denials", seesCluster && !permissions.allowsAll())
-                .put("mirrors", seesCluster && !image.mirrors().all().isEmpty())
-                .put("security", SecurityApi.isOffered(permissions)));
-    return Response.json(json.end().toString());
+            .put("moving", now.moving())
+            .put("waitsFor", waitsFor)
+            .put(
+                "quorum",
+                quorum.map(it -> new Quorum(id(it.leader()), it.epoch(), ids(it.voters()))))
+            .put("brokers", image.brokers().stream().map(it -> broker(it, now)).toList())
+            .put(
+                "events",
+                seesCluster ? events(after).stream().map(EventRow::new).toList() : List.of())
+            .put("user", permissions.user().name())
+            .put("session", permissions.user().hasSession())
+            .put("may", may)
+            .end()
+            .toString());
   }
 
   /** Formats an ID as Kafka's clients and tools show it. */
@@ -133,6 +137,12 @@ final class ClusterApi {
     ByteBuffer bytes = ByteBuffer.allocate(16);
     bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+  }
+
+  private record EventRow(long id, long at, Event.Kind kind, Map<String, String> facts) {
+    EventRow(Event event) {
+      this(event.id(), event.atMs(), event.kind(), event.facts());
+    }
   }
 
   /** Returns the latest events after {@code id}, excluding events about hidden topics. */
@@ -152,29 +162,25 @@ final class ClusterApi {
         || permissions.showsOnCluster(AclOperation.CREATE);
   }
 
-  private static void writeQuorum(JsonWriter json, NodeView.Quorum quorum) {
-    json.object(
-        "quorum",
-        into -> {
-          into.put("leader", quorum.leader().map(NodeId::value).orElse(-1))
-              .put("epoch", quorum.epoch());
-          into.array(
-              "voters", voters -> quorum.voters().forEach(voter -> voters.item(voter.value())));
-        });
+  private record Counts(int leads, int copies, int behind) {
+    static Counts of(PartitionSummary summary, NodeId broker) {
+      PartitionSummary.BrokerCounts counts = summary.of(broker);
+      return new Counts(counts.leads(), counts.replicas(), counts.behind());
+    }
   }
 
-  private void writeBroker(JsonWriter json, BrokerImage broker, PartitionSummary now) {
-    PartitionSummary.BrokerCounts counts = now.of(broker.node());
-    json.begin()
-        .put("id", broker.node().value())
-        .put("address", broker.endpoint().toString())
-        .put("rack", broker.rack().orElse(""))
-        .put("live", broker.live())
-        .put("heard", nodeView.reachable(broker.node()))
-        .put("leads", counts.leads())
-        .put("copies", counts.replicas())
-        .put("behind", counts.behind())
-        .end();
+  private record Broker(
+      int id, String address, String rack, boolean live, boolean heard, @Inline Counts counts) {}
+
+  private Broker broker(BrokerImage broker, PartitionSummary now) {
+    NodeId node = broker.node();
+    return new Broker(
+        node.value(),
+        broker.endpoint().toString(),
+        broker.rack().orElse(""),
+        broker.live(),
+        nodeView.reachable(node),
+        Counts.of(now, node));
   }
 
   /**
@@ -193,51 +199,69 @@ final class ClusterApi {
     int partitions = topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     Optional<String> chosen = query.value("topic");
     boolean detail = partitions <= MAX_DETAIL;
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    var json =
-        new JsonWriter()
-            .begin()
-            .put("image", now.image().endOffset())
-            .put("detail", detail)
-            .put("total", topics.size())
-            .put("partitions", partitions)
-            .put("from", detail ? 0 : from)
-            .put("page", detail ? topics.size() : TOPICS_PER_PAGE);
-    json.array(
-        "topics",
-        into -> {
-          for (TopicImage topic :
-              detail ? topics : topics.stream().skip(from).limit(TOPICS_PER_PAGE).toList()) {
-            into.begin().put("name", topic.name()).put("count", topic.partitions().size());
-            if (detail || chosen.filter(topic.name()::equals).isPresent()) {
-              into.array(
-                  "partitions",
-                  each ->
-                      topic.partitions().stream()
-                          .limit(MAX_DETAIL)
-                          .forEach(p -> write(each, p, now.image())));
-            } else {
-              into.array("sums", each -> writeSums(each, topic, now.image()));
-            }
-            into.end();
-          }
-        });
-    return Response.json(json.end().toString());
+    Paging requested = Paging.of(query, "from", topics, TOPICS_PER_PAGE);
+    Paging paging = detail ? new Paging(topics.size(), 0, topics.size()) : requested;
+    ClusterImage image = now.image();
+    List<Record> rows =
+        paging.map(
+            topics,
+            it ->
+                detail || chosen.equals(Optional.of(it.name()))
+                    ? partitions(it, image)
+                    : sums(it, image));
+    record Result(
+        long image, boolean detail, int partitions, @Inline Paging paging, List<Record> topics) {}
+    return Response.of(new Result(image.endOffset(), detail, partitions, paging, rows));
   }
 
-  private static void write(JsonWriter json, PartitionImage partition, ClusterImage image) {
-    json.begin()
-        .put("p", partition.id().index())
-        .put("leader", partition.leader().map(NodeId::value).orElse(-1))
-        .put("epoch", partition.epoch());
-    writeNodes(json, "replicas", partition.replicas());
-    writeNodes(json, "inSync", inSync(partition, image));
-    writeNodes(json, "inStep", inSync(partition, image)); // legacy field name
-    if (partition.isChanging()) {
-      writeNodes(json, "adding", partition.adding());
-      writeNodes(json, "removing", partition.removing());
+  private static Record partitions(TopicImage topic, ClusterImage image) {
+    record Partition(int p, int leader, int epoch, @Inline Replicas replicas) {}
+    record Topic(String name, int count, List<Partition> partitions) {}
+    return new Topic(
+        topic.name(),
+        topic.partitions().size(),
+        topic.partitions().stream()
+            .limit(MAX_DETAIL)
+            .map(it ->
+                new Partition(
+                    it.id().index(),
+                    id(it.leader()),
+                    it.epoch(),
+                    Replicas.of(it, inSync(it, image), it.isChanging())))
+            .toList());
+  }
+
+  private static Record sums(TopicImage topic, ClusterImage image) {
+    record Sum(int broker, @Inline Counts counts) {}
+    record Topic(String name, int count, List<Sum> sums) {}
+    PartitionSummary summary = PartitionSummary.of(image, List.of(topic));
+    return new Topic(
+        topic.name(),
+        topic.partitions().size(),
+        image.brokers().stream()
+            .map(it -> new Sum(it.node().value(), Counts.of(summary, it.node())))
+            .toList());
+  }
+
+  /**
+   * @param inStep the legacy name of {@code inSync}
+   */
+  record Replicas(
+      List<Integer> replicas,
+      List<Integer> inSync,
+      List<Integer> inStep,
+      Optional<List<Integer>> adding,
+      Optional<List<Integer>> removing) {
+    static Replicas of(PartitionImage partition, Collection<NodeId> inSync, boolean withMove) {
+      List<Integer> sorted = inSync.stream().map(NodeId::value).sorted().toList();
+      Optional<PartitionImage> move = Optional.of(partition).filter(_ -> withMove);
+      return new Replicas(
+          ids(partition.replicas()),
+          sorted,
+          sorted,
+          move.map(it -> ids(it.adding())),
+          move.map(it -> ids(it.removing())));
     }
-    json.end();
   }
 
   static List<NodeId> inSync(PartitionImage partition, ClusterImage image) {
@@ -247,21 +271,12 @@ final class ClusterApi {
         .toList();
   }
 
-  static void writeNodes(JsonWriter json, String name, Collection<NodeId> nodes) {
-    json.array(name, into -> nodes.forEach(node -> into.item(node.value())));
+  static List<Integer> ids(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).toList();
   }
 
-  private static void writeSums(JsonWriter json, TopicImage topic, ClusterImage image) {
-    PartitionSummary sums = PartitionSummary.of(image, List.of(topic));
-    for (BrokerImage broker : image.brokers()) {
-      PartitionSummary.BrokerCounts of = sums.of(broker.node());
-      json.begin()
-          .put("broker", broker.node().value())
-          .put("leads", of.leads())
-          .put("copies", of.replicas())
-          .put("behind", of.behind())
-          .end();
-    }
+  static int id(Optional<NodeId> leader) {
+    return leader.map(NodeId::value).orElse(-1);
   }
 
   /**
@@ -277,47 +292,40 @@ final class ClusterApi {
             .limit(MAX_DETAIL)
             .toList();
     Map<NodeId, Sizes.Response> sizes = sizes(moving);
-    var json = new JsonWriter().begin().put("image", nodeView.image().endOffset());
-    json.array("moves", into -> moving.forEach(move -> move.write(into, sizes)));
     Optional<BalanceReport> report = reader.balance();
     List<BalanceReport.Move> planned =
         report.map(BalanceReport::plan).orElse(List.of()).stream()
             .filter(move -> permissions.showsTopic(move.topic()))
             .toList();
-    json.put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
-        .put("planned", planned.size());
-    json.array(
-        "carried",
-        into -> report.ifPresent(it -> it.loads().forEach((id, load) -> write(into, id, load))));
-    json.array(
-        "plan",
-        into -> planned.stream().limit(MAX_PLANNED_MOVES).forEach(move -> write(into, move)));
-    return Response.json(json.end().toString());
+    record Load(int id, long bytes, long rate) {}
+    List<Load> loads = new ArrayList<>();
+    report
+        .map(BalanceReport::loads)
+        .orElse(Map.of())
+        .forEach((id, it) -> loads.add(new Load(id, it.bytes(), it.bytesPerSecond())));
+    return Response.json(
+        new JsonWriter()
+            .begin()
+            .put("image", nodeView.image().endOffset())
+            .put("moves", moving.stream().map(move -> move.progress(sizes)).toList())
+            .put("balance", report.map(it -> it.enabled() ? "on" : "paused").orElse(""))
+            .put("planned", planned.size())
+            .put("carried", loads)
+            .put("plan", planned.stream().limit(MAX_PLANNED_MOVES).map(Planned::of).toList())
+            .end()
+            .toString());
   }
 
-  private static void write(JsonWriter json, int broker, BalanceReport.Load load) {
-    json.begin()
-        .put("id", broker)
-        .put("bytes", load.bytes())
-        .put("rate", load.bytesPerSecond())
-        .end();
-  }
-
-  private static void write(JsonWriter json, BalanceReport.Move move) {
-    json.begin()
-        .put("partition", move.name())
-        .put("from", BalanceReport.Move.text(move.from()))
-        .put("to", BalanceReport.Move.text(move.to()));
-    json.array(
-        "reasons",
-        into ->
-            move.reasons().forEach(it -> into.item(MoveTexts.ENGLISH.of(it.code(), it.values()))));
-    json.array(
-            "reasonsKo",
-            into ->
-                move.reasons()
-                    .forEach(it -> into.item(MoveTexts.KOREAN.of(it.code(), it.values()))))
-        .end();
+  private record Planned(
+      String partition, String from, String to, List<String> reasons, List<String> reasonsKo) {
+    static Planned of(BalanceReport.Move move) {
+      return new Planned(
+          move.name(),
+          BalanceReport.Move.text(move.from()),
+          BalanceReport.Move.text(move.to()),
+          move.reasons().stream().map(it -> MoveTexts.ENGLISH.of(it.code(), it.values())).toList(),
+          move.reasons().stream().map(it -> MoveTexts.KOREAN.of(it.code(), it.values())).toList());
+    }
   }
 
   /** Returns the replica sizes of the first partitions being reassigned, by broker. */
@@ -328,17 +336,14 @@ final class ClusterApi {
   }
 
   private record Move(String topic, PartitionImage partition) {
-    void write(JsonWriter json, Map<NodeId, Sizes.Response> sizes) {
-      json.begin().put("topic", topic).put("partition", partition.id().index());
-      writeNodes(json, "replicas", partition.replicas());
-      writeNodes(json, "inSync", partition.inSync());
-      writeNodes(json, "inStep", partition.inSync()); // legacy field name
-      writeNodes(json, "adding", partition.adding());
-      writeNodes(json, "removing", partition.removing());
+    Record progress(Map<NodeId, Sizes.Response> sizes) {
+      record Progress(
+          @Inline TopicPartition id, @Inline Replicas replicas, long bytes, long copied) {}
       long whole = partition.leader().map(leader -> size(leader, sizes)).orElse(0L);
       long copied =
           partition.adding().stream().mapToLong(node -> size(node, sizes)).min().orElse(whole);
-      json.put("bytes", whole).put("copied", Math.min(whole, copied)).end();
+      Replicas replicas = Replicas.of(partition, partition.inSync(), true);
+      return new Progress(id(), replicas, whole, Math.min(whole, copied));
     }
 
     private long size(NodeId node, Map<NodeId, Sizes.Response> sizes) {

@@ -18,12 +18,7 @@ import java.util.Optional;
  * Lists the consoles of the other brokers. A page keeps the list, and links to them when its own
  * broker stops responding.
  */
-public final class ConsoleLinks {
-  private final NodeView nodeView;
-
-  ConsoleLinks(NodeView nodeView) {
-    this.nodeView = nodeView;
-  }
+public record ConsoleLinks(NodeView nodeView) {
 
   /** Returns the link to this broker's console. */
   public static Link.Response report(HttpGateway gateway, Optional<String> advertisedHost) {

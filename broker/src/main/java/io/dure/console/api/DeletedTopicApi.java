@@ -10,8 +10,8 @@ import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.rpc.AdminRequest.RestoreTopic;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.text.JsonWriter;
 import java.util.List;
+import java.util.Map;
 
 /** Lists, restores and erases deleted topics. */
 record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
@@ -23,28 +23,25 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
     String filter = query.value("filter").orElse("");
     List<ListDeletedTopics.Topic> topics =
         all.topics().stream().filter(topic -> topic.name().contains(filter)).toList();
-    return Response.json(
-        new JsonWriter()
-            .begin()
-            .put("enabled", all.disabled().isEmpty())
-            .put("total", topics.size())
-            .array(
-                "topics", json -> topics.stream().limit(MAX_LISTED).forEach(it -> write(json, it)))
-            .end()
-            .toString());
+    record Result(boolean enabled, int total, List<Row> topics) {}
+    List<Row> rows = topics.stream().limit(MAX_LISTED).map(this::row).toList();
+    return Response.of(new Result(all.disabled().isEmpty(), topics.size(), rows));
   }
 
-  private void write(JsonWriter json, ListDeletedTopics.Topic topic) {
-    boolean mayPurge = mayWrite && shows(AclOperation.DELETE, topic);
-    json.begin()
-        .put("id", topic.id().toString())
-        .put("name", topic.name())
-        .put("partitions", topic.partitions())
-        .put("deleted", topic.deletedMs())
-        .put("until", topic.expiresMs())
-        .put("purge", mayPurge)
-        .put("restore", mayPurge && shows(AclOperation.READ, topic))
-        .end();
+  private record Row(
+      String id,
+      String name,
+      int partitions,
+      long deleted,
+      long until,
+      boolean purge,
+      boolean restore) {}
+
+  private Row row(ListDeletedTopics.Topic it) {
+    boolean purge = mayWrite && shows(AclOperation.DELETE, it);
+    boolean restore = purge && shows(AclOperation.READ, it);
+    String id = it.id().toString();
+    return new Row(id, it.name(), it.partitions(), it.deletedMs(), it.expiresMs(), purge, restore);
   }
 
   private boolean shows(AclOperation operation, ListDeletedTopics.Topic topic) {
@@ -56,7 +53,7 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
     ListDeletedTopics.Topic topic = find(query);
     String name = query.required("as");
     client.send(new RestoreTopic(topic.id(), name), ClusterClient.RESPONSE_TIMEOUT_MS);
-    return Response.field("topic", name);
+    return Response.of(Map.of("topic", name));
   }
 
   /** Erases the topic {@code id}. {@code confirm} must equal its name. */
@@ -64,7 +61,7 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
     ListDeletedTopics.Topic topic = find(query);
     query.confirm(topic.name(), "topic name");
     client.send(new PurgeTopic(topic.id()), ClusterClient.RESPONSE_TIMEOUT_MS);
-    return Response.field("topic", topic.name());
+    return Response.of(Map.of("topic", topic.name()));
   }
 
   private ListDeletedTopics.Topic find(Query query) {

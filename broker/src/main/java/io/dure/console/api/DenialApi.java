@@ -22,14 +22,7 @@ import java.util.Optional;
  * Lists the recent denials of all brokers, with commands that would allow the operations. Denials
  * on resources that the user may not describe are only counted.
  */
-public final class DenialApi {
-  private final NodeView nodeView;
-  private final UserPermissions permissions;
-
-  DenialApi(NodeView nodeView, UserPermissions permissions) {
-    this.nodeView = nodeView;
-    this.permissions = permissions;
-  }
+record DenialApi(NodeView nodeView, UserPermissions permissions) {
 
   /** Lists the denials of all brokers. Brokers that do not respond are omitted. */
   Response list(Query query) {
@@ -54,38 +47,31 @@ public final class DenialApi {
   }
 
   private void write(JsonWriter json, Denial denial, List<Suggestion> suggestions) {
-    begin(json, denial, suggestions.stream().findFirst().map(Suggestion::command));
-    json.array(
-        "suggestions",
-        into -> {
-          for (Suggestion each : suggestions) {
-            into.begin().put("purpose", each.purpose().name()).put("command", each.command());
-            each.acl().ifPresent(acl -> into.put("acl", AclFields.of(acl)));
-            into.put("applied", isApplied(each));
-            into.end();
-          }
-        });
-    json.end();
-  }
-
-  /** Returns whether the suggested ACL has been added since the denial. */
-  private boolean isApplied(Suggestion suggestion) {
-    return suggestion.purpose() != DenialAdvice.Purpose.REMOVE_RULE
-        && suggestion.acl().filter(nodeView.image().acls()::contains).isPresent();
-  }
-
-  /** Opens the JSON object of a denial. The caller must close it. */
-  public static JsonWriter begin(JsonWriter json, Denial denial, Optional<String> command) {
-    return json.begin()
+    record Row(
+        DenialAdvice.Purpose purpose, String command, Optional<AclFields> acl, boolean applied) {}
+    List<Row> rows =
+        suggestions.stream()
+            .map(it ->
+                new Row(it.purpose(), it.command(), it.acl().map(AclFields::of), isApplied(it)))
+            .toList();
+    json.begin()
         .put("principal", denial.principal())
         .put("host", denial.host())
         .put("operation", denial.operation().name())
         .put("type", denial.type().name())
         .put("name", denial.name())
         .put("rule", denial.rule().map(AclCommands::text).orElse(""))
-        .put("command", command.orElse(""))
+        .put("command", rows.isEmpty() ? "" : rows.getFirst().command())
         .put("times", denial.times())
         .put("first", denial.firstMs())
-        .put("last", denial.lastMs());
+        .put("last", denial.lastMs())
+        .put("suggestions", rows)
+        .end();
+  }
+
+  /** Returns whether the suggested ACL has been added since the denial. */
+  private boolean isApplied(Suggestion suggestion) {
+    return suggestion.purpose() != DenialAdvice.Purpose.REMOVE_RULE
+        && suggestion.acl().filter(nodeView.image().acls()::contains).isPresent();
   }
 }

@@ -22,7 +22,6 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
-import io.dure.text.JsonWriter;
 import io.dure.text.QuotaWait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,35 +51,26 @@ final class Doctor {
     this.events = events;
   }
 
-  Response answer(Query query) {
-    var json = new JsonWriter().begin();
-    write(json, findings());
-    return Response.json(json.end().toString());
+  Response list(Query query) {
+    return Response.of(Map.of("findings", texts(findings())));
   }
 
-  /** Writes the array {@code findings}, with the texts in each language. */
-  static void write(JsonWriter json, List<Finding> findings) {
-    json.array(
-        "findings",
-        into -> {
-          for (Finding finding : findings) {
-            into.begin()
-                .put("code", finding.code().name())
-                .put("severity", finding.severity().name());
-            write(into, "en", FindingTexts.ENGLISH, finding);
-            write(into, "ko", FindingTexts.KOREAN, finding);
-            into.end();
-          }
-        });
-  }
-
-  private static void write(
-      JsonWriter json, String name, FindingTexts findingTexts, Finding finding) {
-    json.object(
-        name,
-        into ->
-            into.put("what", findingTexts.description(finding))
-                .put("remedy", findingTexts.remedy(finding)));
+  /** Returns the findings with their texts in each language. */
+  static List<?> texts(List<Finding> findings) {
+    record Text(String what, String remedy) {
+      Text(FindingTexts texts, Finding finding) {
+        this(texts.description(finding), texts.remedy(finding));
+      }
+    }
+    record Row(String code, String severity, Text en, Text ko) {}
+    return findings.stream()
+        .map(it ->
+            new Row(
+                it.code().name(),
+                it.severity().name(),
+                new Text(FindingTexts.ENGLISH, it),
+                new Text(FindingTexts.KOREAN, it)))
+        .toList();
   }
 
   private synchronized List<Finding> findings() {
@@ -168,8 +158,8 @@ final class Doctor {
                 topic.name(),
                 partition.id().index(),
                 partition.leader().map(NodeId::value),
-                numbers(partition.replicas()),
-                numbers(ClusterApi.inSync(partition, image)),
+                ClusterApi.ids(partition.replicas()),
+                ClusterApi.ids(ClusterApi.inSync(partition, image)),
                 partition.commitQuorum(),
                 partition.isChanging(),
                 Optional.ofNullable(troubledSince.get(partition.id())).map(since -> nowMs - since),
@@ -179,14 +169,10 @@ final class Doctor {
     return partitions;
   }
 
-  private static List<Integer> numbers(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::value).toList();
-  }
-
   private static Observations.Quorum of(NodeView.Quorum quorum) {
     Map<Integer, Long> behind = new HashMap<>();
     quorum.behind().forEach(each -> behind.put(each.node().value(), each.records()));
     return new Observations.Quorum(
-        quorum.leader().map(NodeId::value), numbers(quorum.voters()), behind);
+        quorum.leader().map(NodeId::value), ClusterApi.ids(quorum.voters()), behind);
   }
 }

@@ -2,7 +2,6 @@ package io.dure.console.api;
 
 import io.dure.admin.OffsetReset;
 import io.dure.admin.OffsetUndo;
-import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
@@ -33,7 +32,7 @@ import java.util.regex.Pattern;
  * each topic and request separately, so a change that has several parts checks their permissions
  * first.
  */
-final class GroupActions {
+record GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, VisibleGroups groups) {
   private static final int MAX_PREVIEW_ROWS = 100;
 
   /** The prefix of the parameters that revert a reset. The topic name follows. */
@@ -41,20 +40,6 @@ final class GroupActions {
 
   /** The partition, its offset before the reset if it had one, and its offset after the reset. */
   private static final Pattern UNDO_ENTRY = Pattern.compile("(\\d{1,9}):(\\d{1,18})?:(\\d{1,18})");
-
-  private final NodeView nodeView;
-  private final ClusterReader reader;
-  private final GroupLag lag;
-  private final VisibleGroups groups;
-  private final UserPermissions permissions;
-
-  GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, VisibleGroups groups) {
-    this.nodeView = nodeView;
-    this.reader = reader;
-    this.lag = lag;
-    this.groups = groups;
-    this.permissions = groups.permissions();
-  }
 
   private record Row(
       @Inline TopicPartition partition,
@@ -166,7 +151,7 @@ final class GroupActions {
             new GroupChanges(client, group).commit(undo.restored());
           }
         });
-    return Response.field("group", group.id());
+    return Response.of(Map.of("group", group.id()));
   }
 
   private static Query.InvalidQueryException invalidUndo() {
@@ -179,7 +164,7 @@ final class GroupActions {
     Group group = groups.consumerGroup(query);
     query.confirm(group.id(), "group ID");
     change(group, () -> new GroupChanges(client, group).delete());
-    return Response.field("group", group.id());
+    return Response.of(Map.of("group", group.id()));
   }
 
   private void change(Group group, Runnable request) {
@@ -196,11 +181,12 @@ final class GroupActions {
   }
 
   private void requireRead(Group group, Collection<TopicPartition> partitions) {
-    permissions.require(AclOperation.READ, ResourceType.GROUP, group.id());
+    groups.permissions().require(AclOperation.READ, ResourceType.GROUP, group.id());
     partitions.stream()
         .map(TopicPartition::topic)
         .distinct()
-        .forEach(topic -> permissions.require(AclOperation.READ, ResourceType.TOPIC, topic));
+        .forEach(
+            topic -> groups.permissions().require(AclOperation.READ, ResourceType.TOPIC, topic));
   }
 
   private Map<TopicPartition, Long> committed(Group group) {

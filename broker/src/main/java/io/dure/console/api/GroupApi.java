@@ -4,9 +4,9 @@ import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.GroupLag;
-import io.dure.console.node.GroupReader;
 import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
+import io.dure.console.node.GroupReader.Member;
 import io.dure.console.node.LagHistory.Point;
 import io.dure.console.node.LagMonitor;
 import io.dure.console.node.NodeView;
@@ -14,6 +14,7 @@ import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,21 +24,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Serves a consumer group with its members, its lag, and the trend and diagnosis of the lag. */
-final class GroupApi {
+record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MEMBERS_PER_PAGE = 100;
-
-  private final NodeView nodeView;
-  private final GroupLag lag;
-  private final UserPermissions permissions;
-  private final boolean mayWrite;
-
-  GroupApi(NodeView nodeView, GroupLag lag, VisibleGroups groups, boolean mayWrite) {
-    this.nodeView = nodeView;
-    this.lag = lag;
-    this.permissions = groups.permissions();
-    this.mayWrite = mayWrite;
-  }
 
   /** Returns the progress of a group on one topic, or on all topics that the user may describe. */
   GroupProgress progress(Group group, Optional<String> topic) {
@@ -68,14 +57,12 @@ final class GroupApi {
     if (!trend.isEmpty() && progress.lags().stream().allMatch(each -> each.records() >= 0)) {
       trend.add(new Point(nodeView.wallMs(), progress.records()));
     }
-    json.array(
-        "trend",
-        into -> trend.forEach(it -> into.beginArray().item(it.atMs()).item(it.lag()).endArray()));
+
     ToLongFunction<GroupLag.Lag> waitingMs =
         it ->
             monitor.waitingMs(
                 group.id(), new Committed(it.topic(), it.partition(), it.committed()));
-    json.object("diagnosis", LagDiagnosis.of(group.state(), progress, trend, waitingMs)::write);
+    LagDiagnosis.of(group.state(), progress, trend, waitingMs).write(json, trend);
   }
 
   Response one(Group group, Query query) {
@@ -84,32 +71,13 @@ final class GroupApi {
     List<GroupLag.Lag> lags = progress.lags();
     var json = new JsonWriter();
     write(json, group, Optional.of(progress));
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    json.put("total", lags.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
-    json.array(
-        "lags",
-        into -> {
-          for (GroupLag.Lag each : page(lags, from)) {
-            into.begin()
-                .put("topic", each.topic())
-                .put("partition", each.partition())
-                .put("committed", each.committed())
-                .put("end", each.end())
-                .put("lag", each.records())
-                .put("seconds", each.seconds());
-            writeOwner(into, progress, new TopicPartition(each.topic(), each.partition()));
-            into.end();
-          }
-        });
-    int uncommittedFrom = (int) query.number("uncommittedFrom", 0, 0, Integer.MAX_VALUE);
-    json.object("uncommitted", into -> writeUncommitted(into, progress, uncommittedFrom));
-    writeMembers(json, progress, query);
-    json.array("topicNames", into -> progress.topics().forEach(into::item));
-    json.object(
-        "may",
-        into ->
-            into.put("reset", offers(AclOperation.READ, group))
-                .put("delete", offers(AclOperation.DELETE, group)));
+    Paging paging = Paging.of(query, "from", lags, PARTITIONS_PER_PAGE);
+    json.members(paging).put("lags", paging.map(sorted(lags), it -> row(it, progress)));
+    json.put("uncommitted", uncommitted(progress, query));
+    writeMembers(json, progress.members(), query);
+    record May(boolean reset, boolean delete) {}
+    json.put("topicNames", progress.topics());
+    json.put("may", new May(offers(AclOperation.READ, group), offers(AclOperation.DELETE, group)));
     return Response.json(json.end().toString());
   }
 
@@ -117,66 +85,49 @@ final class GroupApi {
     return mayWrite && permissions.shows(operation, ResourceType.GROUP, group.id());
   }
 
-  private static void writeOwner(JsonWriter json, GroupProgress progress, TopicPartition key) {
-    GroupReader.Member owner = progress.owners().get(key);
-    if (owner != null) {
-      json.put("member", owner.id()).put("client", owner.client()).put("host", owner.host());
+  /** The member to which a partition is assigned, if any. */
+  private record Owner(Optional<String> member, Optional<String> client, Optional<String> host) {
+    static Owner of(GroupProgress progress, String topic, int partition) {
+      var owner = Optional.ofNullable(progress.owners().get(new TopicPartition(topic, partition)));
+      return new Owner(owner.map(Member::id), owner.map(Member::client), owner.map(Member::host));
     }
   }
 
-  /** Writes all members, or one page of them if {@code membersFrom} is given. */
-  private void writeMembers(JsonWriter json, GroupProgress progress, Query query) {
-    List<GroupReader.Member> all = progress.members();
-    int from = (int) query.number("membersFrom", 0, 0, Integer.MAX_VALUE);
-    int page = query.value("membersFrom").isPresent() ? MEMBERS_PER_PAGE : all.size();
-    json.array(
-        "members",
-        into -> {
-          for (GroupReader.Member member : all.stream().skip(from).limit(page).toList()) {
-            into.begin()
-                .put("id", member.id())
-                .put("client", member.client())
-                .put("host", member.host())
-                .put("holds", formatAssignment(member))
-                .end();
-          }
-        });
-    json.object(
-        "membersPage", into -> into.put("total", all.size()).put("from", from).put("page", page));
+  private static Record row(GroupLag.Lag it, GroupProgress progress) {
+    record Row(@Inline GroupLag.Lag measured, long lag, @Inline Owner owner) {}
+    return new Row(it, it.records(), Owner.of(progress, it.topic(), it.partition()));
   }
 
-  /**
-   * Returns a page sorted by topic and partition, or by descending lag if there is more than one
-   * page.
-   */
-  private static List<GroupLag.Lag> page(List<GroupLag.Lag> lags, int from) {
+  /** Writes all members, or one page of them if {@code membersFrom} is given. */
+  private void writeMembers(JsonWriter json, List<Member> all, Query query) {
+    record Row(String id, String client, String host, String holds) {}
+    int page = query.value("membersFrom").isPresent() ? MEMBERS_PER_PAGE : all.size();
+    Paging paging = Paging.of(query, "membersFrom", all, page);
+    List<Row> rows =
+        paging.map(all, it -> new Row(it.id(), it.client(), it.host(), formatAssignment(it)));
+    json.put("members", rows).put("membersPage", paging);
+  }
+
+  /** Sorts by topic and partition, or by descending lag if there is more than one page. */
+  private static List<GroupLag.Lag> sorted(List<GroupLag.Lag> lags) {
     Comparator<GroupLag.Lag> order =
         Comparator.comparing(GroupLag.Lag::topic).thenComparing(GroupLag.Lag::partition);
     if (lags.size() > PARTITIONS_PER_PAGE) {
       order = Comparator.comparing(GroupLag.Lag::records).reversed().thenComparing(order);
     }
-    return lags.stream().sorted(order).skip(from).limit(PARTITIONS_PER_PAGE).toList();
+    return lags.stream().sorted(order).toList();
   }
 
-  private static void writeUncommitted(JsonWriter json, GroupProgress progress, int from) {
+  private static Record uncommitted(GroupProgress progress, Query query) {
+    record Row(@Inline GroupLag.Uncommitted partition, @Inline Owner owner) {}
+    record Result(@Inline Paging paging, List<Row> partitions) {}
     List<GroupLag.Uncommitted> all = progress.uncommitted();
-    json.put("total", all.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
-    json.array(
-        "partitions",
-        into -> {
-          for (GroupLag.Uncommitted each :
-              all.stream().skip(from).limit(PARTITIONS_PER_PAGE).toList()) {
-            into.begin()
-                .put("topic", each.topic())
-                .put("partition", each.partition())
-                .put("end", each.end());
-            writeOwner(into, progress, new TopicPartition(each.topic(), each.partition()));
-            into.end();
-          }
-        });
+    Paging paging = Paging.of(query, "uncommittedFrom", all, PARTITIONS_PER_PAGE);
+    return new Result(
+        paging, paging.map(all, it -> new Row(it, Owner.of(progress, it.topic(), it.partition()))));
   }
 
-  private String formatAssignment(GroupReader.Member member) {
+  private String formatAssignment(Member member) {
     return member.partitions().entrySet().stream()
         .filter(topic -> permissions.showsTopic(topic.getKey()))
         .map(topic -> topic.getKey() + " " + ranges(topic.getValue()))
@@ -187,14 +138,13 @@ final class GroupApi {
   /** Formats partitions as ranges: 0–4, 7, 9–11. */
   private static String ranges(List<Integer> partitions) {
     int[] sorted = partitions.stream().mapToInt(Integer::intValue).sorted().toArray();
-    var formatAssignment = new ArrayList<String>();
+    var ranges = new ArrayList<String>();
     for (int i = 0, first = 0; i < sorted.length; i++) {
       if (i + 1 == sorted.length || sorted[i + 1] != sorted[i] + 1) {
-        formatAssignment.add(
-            first == i ? String.valueOf(sorted[i]) : sorted[first] + "–" + sorted[i]);
+        ranges.add(first == i ? String.valueOf(sorted[i]) : sorted[first] + "–" + sorted[i]);
         first = i + 1;
       }
     }
-    return String.join(", ", formatAssignment);
+    return String.join(", ", ranges);
   }
 }

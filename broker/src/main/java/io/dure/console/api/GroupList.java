@@ -32,7 +32,7 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details, Queu
 
   Response list(Query query) {
     String filter = query.value("filter").orElse("");
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+
     Optional<String> topic = query.value("topic").map(_ -> TopicApi.topic(nodeView, query).name());
     Map<String, Long> lags = lags(topic);
     List<Group> listed =
@@ -41,14 +41,10 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details, Queu
             .filter(group -> topic.isEmpty() || lags.containsKey(group.id()))
             .sorted(order(query, lags))
             .toList();
-    List<Group> page = listed.stream().skip(from).limit(GROUPS_PER_PAGE).toList();
+    Paging paging = Paging.of(query, "from", listed, GROUPS_PER_PAGE);
+    List<Group> page = paging.map(listed, it -> it);
     List<Consumer<JsonWriter>> rows = measure(page, topic);
-    var json =
-        new JsonWriter()
-            .begin()
-            .put("total", listed.size())
-            .put("from", from)
-            .put("page", GROUPS_PER_PAGE);
+    var json = new JsonWriter().begin().members(paging);
     json.array(
         "groups",
         into -> {

@@ -2,6 +2,7 @@ package io.dure.console.api;
 
 import io.dure.console.node.GroupLag.Lag;
 import io.dure.console.node.LagHistory.Point;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Set;
@@ -102,14 +103,14 @@ record LagDiagnosis(Kind kind, List<Lag> partitions) {
     return later.getMax() < earlier.getMin() ? Kind.CATCHING_UP : Kind.CONSUMING;
   }
 
-  void write(JsonWriter json) {
-    json.put("kind", kind.name()).put("total", partitions.size());
-    json.array(
-        "partitions",
-        into -> {
-          for (Lag lag : partitions.stream().limit(MAX_NAMED_PARTITIONS).toList()) {
-            into.begin().put("topic", lag.topic()).put("partition", lag.partition()).end();
-          }
-        });
+  /** Adds the members {@code trend} and {@code diagnosis} to a group's object. */
+  void write(JsonWriter json, List<Point> trend) {
+    record Diagnosis(Kind kind, int total, List<TopicPartition> partitions) {}
+    var named =
+        partitions.stream()
+            .limit(MAX_NAMED_PARTITIONS)
+            .map(it -> new TopicPartition(it.topic(), it.partition()));
+    json.put("trend", trend.stream().map(it -> List.of(it.atMs(), it.lag())).toList());
+    json.put("diagnosis", new Diagnosis(kind, partitions.size(), named.toList()));
   }
 }

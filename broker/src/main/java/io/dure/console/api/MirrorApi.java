@@ -88,7 +88,7 @@ record MirrorApi(NodeView nodeView) {
     json.put("sourceClusterId", mirror.sourceClusterId())
         .put("rateLimit", mirror.options().bytesPerSecond());
     mirror.sync().ifPresent(sync -> json.object("sync", into -> writeSync(into, sync)));
-    Doctor.write(json, Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror))));
+    json.put("findings", Doctor.texts(Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror)))));
     writeAborted(json, rows);
     json.put("total", matching.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(

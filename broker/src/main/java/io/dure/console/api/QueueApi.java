@@ -8,7 +8,7 @@ import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
-import io.dure.console.node.GroupReader;
+import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagHistory.Point;
 import io.dure.rpc.AdminRequest.RedriveRecords;
@@ -18,6 +18,7 @@ import io.dure.rpc.ShareStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,23 +28,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Serves a share group with its partitions, members and settings, and redrives its records. */
-final class QueueApi {
+record QueueApi(
+    ClusterReader cluster, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MAX_PROBLEMS = 5;
-
-  private final ClusterReader cluster;
-  private final GroupReader reader;
-  private final VisibleGroups groups;
-  private final UserPermissions permissions;
-  private final boolean mayWrite;
-
-  QueueApi(ClusterReader cluster, GroupReader reader, VisibleGroups groups, boolean mayWrite) {
-    this.cluster = cluster;
-    this.reader = reader;
-    this.groups = groups;
-    this.permissions = groups.permissions();
-    this.mayWrite = mayWrite;
-  }
 
   /**
    * The state of a share group.
@@ -68,7 +56,7 @@ final class QueueApi {
 
   /** Returns the state on one topic, or on all topics that the user may describe. */
   Queue measure(Group group, Optional<String> topic) {
-    QueueReport report = reader.queue(group.id());
+    QueueReport report = lag.reader().queue(group.id());
     return new Queue(
         group,
         report,
@@ -83,8 +71,7 @@ final class QueueApi {
     Group group = queue.group();
     QueueTotals totals = QueueTotals.of(queue.partitions());
     Set<String> topics = Set.copyOf(queue.topics());
-    List<Point> trend =
-        new ArrayList<>(groups.monitor().history().of(group.id(), topics::contains));
+    List<Point> trend = new ArrayList<>(lag.monitor().history().of(group.id(), topics::contains));
     if (!trend.isEmpty() && totals.unmeasured() == 0) {
       trend.add(new Point(queue.report().wallMs(), totals.lag()));
     }
@@ -96,10 +83,8 @@ final class QueueApi {
         .put("topics", topics.size())
         .put("seconds", -1)
         .members(totals);
-    json.array(
-        "trend",
-        into -> trend.forEach(it -> into.beginArray().item(it.atMs()).item(it.lag()).endArray()));
-    json.object("diagnosis", new LagDiagnosis(diagnose(queue, totals, trend), List.of())::write);
+
+    new LagDiagnosis(diagnose(queue, totals, trend), List.of()).write(json, trend);
   }
 
   private static Kind diagnose(Queue queue, QueueTotals totals, List<Point> trend) {
@@ -116,47 +101,26 @@ final class QueueApi {
   }
 
   Response one(Group group, Query query) {
-    groups.monitor().refresh();
+    lag.monitor().refresh();
     Queue queue = measure(group, Optional.empty());
     var json = new JsonWriter();
     write(json, queue);
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
-    json.put("total", queue.partitions().size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
-    json.array(
-        "partitions",
-        into ->
-            queue.partitions().stream()
-                .skip(from)
-                .limit(PARTITIONS_PER_PAGE)
-                .forEach(each -> write(into, each, queue.report().wallMs())));
-    json.array(
-        "problems",
-        into ->
-            queue.problems().entrySet().stream()
-                .limit(MAX_PROBLEMS)
-                .forEach(each ->
-                    begin(into, each.getValue().getFirst())
-                        .put("total", each.getValue().size())
-                        .put("text", each.getKey())
-                        .end()));
-    writeMembers(json, queue);
+    Paging paging = Paging.of(query, "from", queue.partitions(), PARTITIONS_PER_PAGE);
+    json.members(paging);
+    json.put("partitions", paging.map(queue.partitions(), it -> row(it, queue.report().wallMs())));
+    json.put("problems", problems(queue)).put("members", members(queue));
     if (permissions.shows(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, group.id())) {
-      writeSettings(json, group);
+      json.put("settings", settings(group));
     }
     Optional<String> deadLetterTopic = queue.report().deadLetterTopic();
-    deadLetterTopic.ifPresent(topic -> json.put("deadLetterTopic", topic));
     boolean mayRedrive =
         mayWrite && permissions.shows(AclOperation.READ, ResourceType.GROUP, group.id());
-    json.object(
-        "may",
-        into ->
-            into.put("readDeadLetters", deadLetterTopic.filter(this::mayRead).isPresent())
-                .array(
-                    "redrive",
-                    topics ->
-                        queue.topics().stream()
-                            .filter(it -> mayRedrive && mayRead(it))
-                            .forEach(topics::item)));
+    record May(boolean readDeadLetters, List<String> redrive) {}
+    var may =
+        new May(
+            deadLetterTopic.filter(this::mayRead).isPresent(),
+            queue.topics().stream().filter(it -> mayRedrive && mayRead(it)).toList());
+    json.put("deadLetterTopic", deadLetterTopic).put("may", may);
     return Response.json(json.end().toString());
   }
 
@@ -164,37 +128,41 @@ final class QueueApi {
     return permissions.shows(AclOperation.READ, ResourceType.TOPIC, topic);
   }
 
-  private static JsonWriter begin(JsonWriter json, Partition partition) {
-    return json.begin().put("topic", partition.topic()).put("partition", partition.index());
+  private static Record row(Partition partition, long nowMs) {
+    record Holder(String member, int records, long offset, long lockRemainingMs) {
+      Holder(ShareStatus.Holder it) {
+        this(it.memberId(), it.records(), it.firstOffset(), it.lockRemainingMs());
+      }
+    }
+    record Row(
+        String topic,
+        int partition,
+        @Inline QueueTotals totals,
+        Optional<Long> start,
+        Optional<Long> nextDueInMs,
+        Optional<List<Holder>> holders) {}
+    Optional<ShareStatus> status = partition.status();
+    return new Row(
+        partition.topic(),
+        partition.index(),
+        QueueTotals.of(partition),
+        status.map(it -> it.summary().start()),
+        status.flatMap(it -> it.summary().nextDueMs()).map(dueMs -> Math.max(0, dueMs - nowMs)),
+        status.map(it -> it.holders().stream().map(Holder::new).toList()));
   }
 
-  private static void write(JsonWriter json, Partition partition, long nowMs) {
-    begin(json, partition).members(QueueTotals.of(partition));
-    partition
-        .status()
-        .ifPresent(status -> {
-          json.put("start", status.summary().start());
-          status
-              .summary()
-              .nextDueMs()
-              .ifPresent(dueMs -> json.put("nextDueInMs", Math.max(0, dueMs - nowMs)));
-          json.array(
-              "holders",
-              into -> {
-                for (ShareStatus.Holder each : status.holders()) {
-                  into.begin()
-                      .put("member", each.memberId())
-                      .put("records", each.records())
-                      .put("offset", each.firstOffset())
-                      .put("lockRemainingMs", each.lockRemainingMs())
-                      .end();
-                }
-              });
-        });
-    json.end();
+  private static List<?> problems(Queue queue) {
+    record Row(String topic, int partition, int total, String text) {}
+    List<Row> rows = new ArrayList<>();
+    queue
+        .problems()
+        .forEach((text, all) ->
+            rows.add(new Row(all.getFirst().topic(), all.getFirst().index(), all.size(), text)));
+    return rows.stream().limit(MAX_PROBLEMS).toList();
   }
 
-  private void writeMembers(JsonWriter json, Queue queue) {
+  private List<?> members(Queue queue) {
+    record Row(String id, String client, String host, long inFlight) {}
     Map<String, Long> held =
         queue.partitions().stream()
             .flatMap(each -> each.status().stream())
@@ -203,40 +171,22 @@ final class QueueApi {
                 Collectors.groupingBy(
                     ShareStatus.Holder::memberId,
                     Collectors.summingLong(ShareStatus.Holder::records)));
-    json.array(
-        "members",
-        into -> {
-          for (GroupReader.Member member : reader.members(queue.group())) {
-            into.begin()
-                .put("id", member.id())
-                .put("client", member.client())
-                .put("host", member.host())
-                .put("inFlight", held.getOrDefault(member.id(), 0L).longValue())
-                .end();
-          }
-        });
+    return lag.reader().members(queue.group()).stream()
+        .map(it -> new Row(it.id(), it.client(), it.host(), held.getOrDefault(it.id(), 0L)))
+        .toList();
   }
 
-  private void writeSettings(JsonWriter json, Group group) {
-    json.array(
-        "settings",
-        into -> {
-          for (ClusterReader.Setting each : cluster.settings(Scope.GROUP, group.id())) {
-            if (each.name().startsWith("share.") || each.name().startsWith("errors.")) {
-              into.begin()
-                  .put("name", each.name())
-                  .put("value", each.value())
-                  .put("source", each.source())
-                  .put("description", each.description())
-                  .end();
-            }
-          }
-        });
+  private List<?> settings(Group group) {
+    record Row(String name, String value, String source, String description) {}
+    return cluster.settings(Scope.GROUP, group.id()).stream()
+        .filter(it -> it.name().startsWith("share.") || it.name().startsWith("errors."))
+        .map(it -> new Row(it.name(), it.value(), it.source(), it.description()))
+        .toList();
   }
 
   /** Delivers a record to the group again. */
   Response redrive(Query query, ClusterClient client) {
-    Group group = groups.requested(query);
+    Group group = new VisibleGroups(lag.monitor(), permissions).requested(query);
     if (!group.isShare()) {
       throw new ClusterClient.Rejected(
           "group %s is not a share group; reset its offsets instead".formatted(group.id()));
@@ -248,6 +198,6 @@ final class QueueApi {
             (int) query.requiredNumber("partition", Integer.MAX_VALUE),
             List.of(query.requiredNumber("offset", Long.MAX_VALUE)));
     boolean redriven = client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS).redriven() > 0;
-    return Response.json(new JsonWriter().begin().put("redriven", redriven).end().toString());
+    return Response.of(Map.of("redriven", redriven));
   }
 }

@@ -30,18 +30,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Serves the records of a topic from all its leaders, either as a page or as a single record. */
-final class RecordApi {
+record RecordApi(NodeView nodeView) {
   /**
    * The maximum number of partitions on one page. For a larger topic, the first partitions are
    * used.
    */
   static final int MAX_PARTITIONS = 1_000;
-
-  private final NodeView nodeView;
-
-  RecordApi(NodeView nodeView) {
-    this.nodeView = nodeView;
-  }
 
   /**
    * Returns records of all partitions, or of {@code partition}, merged by time; see {@link
@@ -103,35 +97,23 @@ final class RecordApi {
             .put("left", left)
             .put("rest", RecordParameters.at(Stream.concat(silent.stream(), rest).toList()))
             .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
-    page.reachedMs(PageOrder.of(asked.from()))
-        .ifPresent(reachedMs -> json.put("reached", reachedMs));
-    parts.stream()
-        .mapToLong(part -> part.ends().start())
-        .min()
-        .ifPresent(offset -> json.put("startOffset", offset));
-    parts.stream()
-        .mapToLong(part -> part.ends().end())
-        .max()
-        .ifPresent(offset -> json.put("endOffset", offset));
-    pages.decodeError().ifPresent(reason -> json.put("decodeError", reason));
+    json.put("reached", page.reachedMs(PageOrder.of(asked.from())));
+    json.put("startOffset", parts.stream().mapToLong(part -> part.ends().start()).min());
+    json.put("endOffset", parts.stream().mapToLong(part -> part.ends().end()).max());
+    json.put("decodeError", pages.decodeError());
     Map<Boolean, List<Integer>> led =
         silent.stream()
             .map(Part::partition)
             .collect(
                 Collectors.partitioningBy(partition ->
                     PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
-    write(json, "leaderless", led.getOrDefault(false, List.of()));
-    write(json, "silent", led.getOrDefault(true, List.of()));
-    write(
-        json,
+    json.put("leaderless", led.getOrDefault(false, List.of()));
+    json.put("silent", led.getOrDefault(true, List.of()));
+    json.put(
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
-    write(json, "unsupported", List.of()); // a published field
+    json.put("unsupported", List.of()); // a published field
     return json.raw("records", RecordJson.array(page.records())).end().toString();
-  }
-
-  private static void write(JsonWriter json, String name, List<Integer> partitions) {
-    json.array(name, into -> partitions.forEach(into::item));
   }
 
   /**

@@ -12,7 +12,6 @@ import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
-import io.dure.text.JsonWriter;
 import io.dure.wire.KeyHash;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
@@ -117,13 +116,8 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records) {
         client.send(leader, request, 12, ClusterClient.RESPONSE_TIMEOUT_MS);
     var result = response.responses().iterator().next().partitionResponses().getFirst();
     ClusterClient.check(result.errorCode(), result.errorMessage(), name);
-    return Response.json(
-        new JsonWriter()
-            .begin()
-            .put("partition", partition)
-            .put("offset", result.baseOffset())
-            .end()
-            .toString());
+    record Written(int partition, long offset) {}
+    return Response.of(new Written(partition, result.baseOffset()));
   }
 
   private static Optional<byte[]> array(Optional<ByteBuffer> field) {

@@ -64,7 +64,7 @@ final class Routes {
     get("consoles", new ConsoleLinks(node)::list);
     get("moves", DESCRIBE, cluster::moves);
     get("numbers", DESCRIBE, cluster::numbers);
-    get("findings", DESCRIBE, new Doctor(node, events)::answer);
+    get("findings", DESCRIBE, new Doctor(node, events)::list);
     get("denials", DESCRIBE, new DenialApi(node, permissions)::list);
     get("clients", DESCRIBE, new ClientApi(node)::list);
     get("mirrors", DESCRIBE, _ -> mirrors.list());
@@ -76,7 +76,7 @@ final class Routes {
     var topicActions = new TopicActions(node, reader, statistics);
     get("topics", new TopicList(node, statistics, visibleGroups)::list);
     get("topic", topics::one);
-    get("rights", topics::permissions);
+    get("rights", topics::offered);
     get("topic/rates", new TopicRateApi(node, reader)::list);
     get("topic/producers", DESCRIBE, new ProducerApi(node)::list);
     get("topic/settings", topicActions::settings);
@@ -101,8 +101,8 @@ final class Routes {
     post("messages", ofTopic(writes::write));
     post("record/resend", ofTopic(writes::resend));
 
-    var groups = new GroupApi(node, lag, visibleGroups, mayWrite);
-    var queues = new QueueApi(reader, lag.reader(), visibleGroups, mayWrite);
+    var groups = new GroupApi(node, lag, permissions, mayWrite);
+    var queues = new QueueApi(reader, lag, permissions, mayWrite);
     var groupActions = new GroupActions(node, reader, lag, visibleGroups);
     get("groups", new GroupList(node, visibleGroups, groups, queues)::list);
     get(

@@ -95,7 +95,7 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   private static Response done(String topic, short errorCode, @Nullable String message) {
     check(errorCode, message, topic);
-    return Response.field("topic", topic);
+    return Response.of(Map.of("topic", topic));
   }
 
   /** Returns the settings with their descriptions and defaults. */
@@ -219,10 +219,10 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
   }
 
   private static Response summary(List<Resolved<TopicPartition>> changes) {
+    record Summary(long stored, long deleted) {}
     long stored = changes.stream().mapToLong(each -> each.end() - each.start()).sum();
     long deleted = changes.stream().mapToLong(Resolved::preceding).sum();
-    return Response.json(
-        new JsonWriter().begin().put("stored", stored).put("deleted", deleted).end().toString());
+    return Response.of(new Summary(stored, deleted));
   }
 
   /** Moves {@code partition} to the brokers in {@code to}. */
@@ -249,6 +249,6 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     check(response.errorCode(), response.errorMessage(), name);
     var result = response.responses().getFirst().partitions().getFirst();
     check(result.errorCode(), result.errorMessage(), name);
-    return Response.field("topic", topic.name());
+    return Response.of(Map.of("topic", topic.name()));
   }
 }

@@ -25,7 +25,7 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
   Response list(Query query) {
     boolean internal = query.flag("internal");
     String filter = query.value("filter").orElse("");
-    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+
     Comparator<Row> order = order(query);
     Map<TopicId, Totals> totals = statistics.current();
     Map<String, Long> readers =
@@ -42,15 +42,9 @@ record TopicList(NodeView nodeView, TopicStatistics statistics, VisibleGroups gr
                     readers.getOrDefault(topic.name(), 0L)))
             .sorted(order)
             .toList();
-    var json =
-        new JsonWriter()
-            .begin()
-            .put("total", rows.size())
-            .put("from", from)
-            .put("page", TOPICS_PER_PAGE);
-    json.array(
-        "topics",
-        into -> rows.stream().skip(from).limit(TOPICS_PER_PAGE).forEach(row -> write(into, row)));
+    Paging paging = Paging.of(query, "from", rows, TOPICS_PER_PAGE);
+    var json = new JsonWriter().begin().members(paging);
+    json.array("topics", into -> paging.map(rows, it -> it).forEach(row -> write(into, row)));
     return Response.json(json.end().toString());
   }
 

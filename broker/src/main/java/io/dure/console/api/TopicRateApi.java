@@ -14,7 +14,7 @@ import java.util.Map;
  * Returns the write rate of a topic over time. The rate is derived from the offsets at the
  * boundaries of each interval, so no history is kept and it survives restarts.
  */
-final class TopicRateApi {
+record TopicRateApi(NodeView nodeView, ClusterReader reader) {
   private static final int INTERVALS = 30;
   private static final long MIN_RANGE_MS = 60_000;
   private static final long DEFAULT_RANGE_MS = 3_600_000;
@@ -22,14 +22,6 @@ final class TopicRateApi {
 
   /** After this time, the older intervals are omitted. */
   private static final long TIME_BUDGET_MS = 3_000;
-
-  private final NodeView nodeView;
-  private final ClusterReader reader;
-
-  TopicRateApi(NodeView nodeView, ClusterReader reader) {
-    this.nodeView = nodeView;
-    this.reader = reader;
-  }
 
   /** Lists the intervals, newest first. The list ends early if a leader does not respond. */
   Response list(Query query) {

@@ -32,9 +32,9 @@ public record Response(int status, String contentType, byte[] body, Map<String, 
     return new Response(200, JSON, body.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns a JSON object with one field. */
-  public static Response field(String name, String value) {
-    return json(new JsonWriter().begin().put(name, value).end().toString());
+  /** Returns a record or a map as a JSON object. */
+  public static Response of(Object value) {
+    return json(new JsonWriter().value(value).toString());
   }
 
   public static Response text(int status, String body) {

@@ -1,6 +1,5 @@
 package io.dure.console.node;
 
-import io.dure.text.JsonWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
  * @param facts the values for the placeholders in the event's text, which is defined in the pages
  */
 public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
-  enum Kind {
+  public enum Kind {
     BROKER_JOINED,
     BROKER_AWAY,
     BROKER_BACK,
@@ -50,12 +49,7 @@ public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
   }
 
   /** Returns the topic of a partition name such as orders-3. */
-  public static String topicOf(String partition) {
+  private static String topicOf(String partition) {
     return partition.substring(0, Math.max(0, partition.lastIndexOf('-')));
-  }
-
-  public void write(JsonWriter json) {
-    json.begin().put("id", id).put("at", atMs).put("kind", kind.name());
-    json.object("facts", into -> facts.forEach(into::put)).end();
   }
 }

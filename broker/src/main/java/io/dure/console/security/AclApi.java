@@ -15,7 +15,6 @@ import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
-import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Optional;
@@ -27,18 +26,8 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 
 /** Lists, adds and removes ACLs. The preview and the change respond with the same fields. */
-public final class AclApi {
+public record AclApi(NodeView nodeView, ConsoleUser visitor) {
   private static final int MAX_WARNINGS = 20;
-
-  private final NodeView nodeView;
-
-  private final ConsoleUser visitor;
-
-  public AclApi(NodeView nodeView, ConsoleUser visitor) {
-    this.nodeView = nodeView;
-
-    this.visitor = visitor;
-  }
 
   /** Returns the authorizer. As in Kafka, all requests for ACLs are rejected without one. */
   static Authorizer requireAuthorizer(NodeView nodeView) {
@@ -71,8 +60,7 @@ public final class AclApi {
             .value("principal")
             .map(principal -> of(principal, acls))
             .orElseGet(() -> acls.matching(AclFilter.ALL));
-    return Listing.of(
-        query, "acls", all, AclCommands::text, (json, acl) -> json.value(AclFields.of(acl)));
+    return Listing.of(query, "acls", all, AclCommands::text, AclFields::of);
   }
 
   public Response previewAdd(Query query) {
@@ -126,7 +114,7 @@ public final class AclApi {
                 .limit(MAX_WARNINGS)
                 .map(it -> new Warning(it.kind(), AclFields.of(it.acl())))
                 .toList());
-    return Response.json(new JsonWriter().value(result).toString());
+    return Response.of(result);
   }
 
   void create(ClusterClient client, List<Acl> acls) {

@@ -6,7 +6,6 @@ import io.dure.text.JsonWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Writes one page of a list, selected by the parameters {@code filter} and {@code from}. */
@@ -23,7 +22,7 @@ final class Listing {
       String name,
       Collection<T> all,
       Function<T, String> text,
-      BiConsumer<JsonWriter, T> writer) {
+      Function<T, Record> row) {
     String filter = query.value("filter").orElse("").toLowerCase(Locale.ROOT);
     List<T> matching =
         all.stream()
@@ -35,9 +34,7 @@ final class Listing {
     long from = requested < matching.size() ? requested : lastPage;
     var json =
         new JsonWriter().begin().put("total", matching.size()).put("from", from).put("page", PAGE);
-    json.array(
-        name,
-        into -> matching.stream().skip(from).limit(PAGE).forEach(it -> writer.accept(into, it)));
+    json.put(name, matching.stream().skip(from).limit(PAGE).map(row).toList());
     return Response.json(json.end().toString());
   }
 }

@@ -10,9 +10,9 @@ import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage.Quotas;
-import io.dure.text.JsonWriter;
 import java.math.BigDecimal;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.AlterClientQuotasResponseData;
  * client-id} and {@code ip}, where an empty value denotes the default entity. The broker validates
  * the combination of entity and quotas.
  */
-public final class QuotaApi {
+public record QuotaApi(NodeView nodeView) {
   private static final List<String> KEYS =
       List.of(
           "producer_byte_rate",
@@ -39,15 +39,9 @@ public final class QuotaApi {
           "connection_creation_rate");
   private static final int MAX_NAME_CHARS = 1_024;
 
-  private final NodeView nodeView;
-
-  public QuotaApi(NodeView nodeView) {
-    this.nodeView = nodeView;
-  }
-
   public Response list(Query query) {
     return Listing.of(
-        query, "quotas", nodeView.image().quotas().all(), QuotaApi::text, QuotaApi::write);
+        query, "quotas", nodeView.image().quotas().all(), QuotaApi::text, QuotaApi::row);
   }
 
   private static String text(Quotas quotas) {
@@ -56,22 +50,15 @@ public final class QuotaApi {
         .collect(Collectors.joining(" "));
   }
 
-  private static void write(JsonWriter json, Quotas quotas) {
-    json.begin()
-        .object(
-            "entity",
-            into ->
-                quotas
-                    .entity()
-                    .parts()
-                    .forEach(part -> into.put(part.kind().kafkaName(), part.name().orElse(""))));
+  private static Record row(Quotas quotas) {
+    record Row(Map<String, String> entity, Map<String, BigDecimal> limits) {}
+    var row = new Row(new LinkedHashMap<>(), new TreeMap<>());
+    for (QuotaEntity.Part part : quotas.entity().parts()) {
+      row.entity().put(part.kind().kafkaName(), part.name().orElse(""));
+    }
     // The values are not rounded, because the page sends them back when the quota is edited.
-    json.object(
-        "limits",
-        into ->
-            new TreeMap<>(quotas.values())
-                .forEach((key, value) -> into.raw(key, BigDecimal.valueOf(value).toString())));
-    json.end();
+    quotas.values().forEach((key, value) -> row.limits().put(key, BigDecimal.valueOf(value)));
+    return row;
   }
 
   public Response set(Query query, ClusterClient client) {
@@ -115,9 +102,7 @@ public final class QuotaApi {
     AlterClientQuotasResponseData response =
         client.send(nodeView.self(), request, 1, RESPONSE_TIMEOUT_MS);
     response.entries().forEach(it -> check(it.errorCode(), it.errorMessage(), ""));
-    var json = new JsonWriter().begin();
-    json.array("changed", into -> values.keySet().forEach(into::item));
-    return Response.json(json.end().toString());
+    return Response.of(Map.of("changed", values.keySet()));
   }
 
   private static QuotaEntity entity(Query query) {

@@ -7,6 +7,8 @@ import io.dure.console.node.NodeView;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** Determines what the Security view offers to a user. */
 public record SecurityApi(NodeView nodeView, UserPermissions permissions, boolean mayWrite) {
@@ -33,13 +35,10 @@ public record SecurityApi(NodeView nodeView, UserPermissions permissions, boolea
             mayWrite && permissions.showsOnCluster(AclOperation.ALTER) && !needsAuthentication())
         .put("describeQuotas", permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS))
         .put("alterQuotas", mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS));
-    json.object(
-        "operations",
-        into -> {
-          for (ResourceType type : ResourceType.values()) {
-            into.array(type.name(), all -> type.operations().forEach(it -> all.item(it.name())));
-          }
-        });
-    return Response.json(json.end().toString());
+    Map<ResourceType, Object> operations = new EnumMap<>(ResourceType.class);
+    for (ResourceType type : ResourceType.values()) {
+      operations.put(type, type.operations());
+    }
+    return Response.json(json.put("operations", operations).end().toString());
   }
 }

@@ -16,6 +16,7 @@ import io.dure.security.Acl;
 import io.dure.security.SaslText;
 import io.dure.security.ScramMechanism;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -25,38 +26,24 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
  * Lists, creates and deletes the users whose passwords are stored in the cluster, with the rules of
  * {@code dure user}. No message or response contains a password.
  */
-public final class UserApi {
+public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser visitor) {
   /** The longest name with which a user can log in to the console. */
   private static final int MAX_NAME_CHARS = 255;
 
   private static final int MAX_PASSWORD_CHARS = 1_024;
 
-  private final NodeView nodeView;
-  private final AclApi aclApi;
-  private final ConsoleUser visitor;
-
-  public UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser visitor) {
-    this.nodeView = nodeView;
-    this.aclApi = aclApi;
-    this.visitor = visitor;
-  }
-
   public Response list(Query query) {
     ClusterImage image = nodeView.image();
+    record Row(String name, int acls, List<String> mechanisms) {}
     return Listing.of(
         query,
         "users",
         image.credentials().users(),
         name -> name,
-        (json, name) -> {
-          json.begin().put("name", name).put("acls", aclsOf(name, image).size());
-          json.array(
-              "mechanisms",
-              into ->
-                  image.credentials().of(name).keySet().stream()
-                      .sorted()
-                      .forEach(mechanism -> into.item(mechanism.saslName())));
-          json.end();
+        name -> {
+          var mechanisms = image.credentials().of(name).keySet().stream().sorted();
+          return new Row(
+              name, aclsOf(name, image).size(), mechanisms.map(ScramMechanism::saslName).toList());
         });
   }
 
@@ -74,7 +61,7 @@ public final class UserApi {
       aclApi.create(client, acls);
     }
     setPassword(client, name, password);
-    return Response.field("created", name);
+    return Response.of(Map.of("created", name));
   }
 
   public Response changePassword(Query query, ClusterClient client) {
@@ -84,7 +71,7 @@ public final class UserApi {
       return unknown(name);
     }
     setPassword(client, name, password);
-    return Response.field("changed", name);
+    return Response.of(Map.of("changed", name));
   }
 
   /** Kafka rejects a request that changes a user twice, so each mechanism has its own request. */
@@ -126,7 +113,7 @@ public final class UserApi {
     if (!acls.isEmpty()) {
       aclApi.delete(client, acls);
     }
-    return Response.field("deleted", name);
+    return Response.of(Map.of("deleted", name));
   }
 
   private List<Acl> aclsOf(String name, ClusterImage image) {

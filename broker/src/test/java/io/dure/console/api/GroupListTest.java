@@ -60,7 +60,7 @@ class GroupListTest {
     assertThat(observe("90 90 90"))
         .contains("\"total\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0}]");
     assertThat(api.get("group", "group=billing"))
-        .contains("\"lag\":10,\"seconds\":30.0,\"member\":\"m-1\",\"client\":\"app\"");
+        .contains("\"seconds\":30.0,\"lag\":10,\"member\":\"m-1\",\"client\":\"app\"");
   }
 
   @Test
@@ -125,7 +125,8 @@ class GroupListTest {
     assertThat(api.get("groups", "topic=t5")).contains("{\"total\":1,", "\"id\":\"g5\"");
     assertThat(api.get("topics", "from=100")).startsWith("200");
 
-    // 20 batches of groups, their end offsets, and the start and end offsets of the topics.
-    assertThat(node.admin.reads).hasValue(23);
+    // 20 batches of groups, 10 of their end offsets, 11 each of the start and end offsets of the
+    // topics, and the offsets of the 51 groups that were shown.
+    assertThat(node.admin.reads).hasValue(20 + 10 + 2 * 11 + 51);
   }
 }

@@ -74,9 +74,21 @@ class ResponseFieldsTest {
     node.queue =
         List.of(
             new QueueReport.Partition(
-                "orders", 0, Optional.of(node.self()), Optional.of(100L), status, true),
+                "orders",
+                0,
+                Optional.of(node.self()),
+                Optional.of(100L),
+                status,
+                true,
+                Optional.empty()),
             new QueueReport.Partition(
-                "orders", 1, Optional.empty(), Optional.empty(), Optional.empty(), true));
+                "orders",
+                1,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                Optional.empty()));
     node.denials =
         List.of(
             new Denial(
