@@ -79,7 +79,7 @@ public final class Console implements AutoCloseable {
     Optional<HttpLogin> login =
         settings
             .login()
-            .map(asked -> new HttpLogin(asked.accounts(), Console::nowMs, opened.address().port()));
+            .map(it -> new HttpLogin(it.accounts(), Console::nowMs, opened.address().port()));
     Optional<Accounts> accounts = settings.login().map(ConsoleSettings.Login::accounts);
     var apis =
         new UserApis(user ->
@@ -94,20 +94,20 @@ public final class Console implements AutoCloseable {
     Page metricsOfUser =
         query -> {
           try {
-            new UserPermissions(query.visitor(), accounts).requireOnCluster(AclOperation.DESCRIBE);
+            new UserPermissions(query.user(), accounts).requireOnCluster(AclOperation.DESCRIBE);
           } catch (ClusterClient.Rejected e) {
             return e.response();
           }
-          return metrics.answer(query);
+          return metrics.handle(query);
         };
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
     boolean isOpen = login.isEmpty() && !opened.needsCertificate();
     opened.onProbe("/health/", open(new HealthPages(nodeView, isOpen)));
     opened.onAnyName("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfUser, login));
     opened.on("/api/", guarded(apis, login));
-    login.ifPresent(asked -> {
-      opened.onLogin("/api/login", asked::login);
-      opened.onLogin("/api/logout", asked::logout);
+    login.ifPresent(it -> {
+      opened.onLogin("/api/login", it::login);
+      opened.onLogin("/api/logout", it::logout);
     });
     opened.on("/", open(new StaticPages()));
     opened.start();
@@ -143,11 +143,11 @@ public final class Console implements AutoCloseable {
 
   /** Serves a page without authentication. */
   private static HttpPage open(Page page) {
-    return (_, query) -> page.answer(query);
+    return (_, query) -> page.handle(query);
   }
 
   private static HttpPage guarded(Page page, Optional<HttpLogin> login) {
-    return login.map(asked -> asked.guard(page)).orElseGet(() -> open(page));
+    return login.map(it -> it.guard(page)).orElseGet(() -> open(page));
   }
 
   /** Applies the current certificates to new connections. */

@@ -59,7 +59,7 @@ public final class DenialAdvice {
 
   private final Map<Client, List<Denial>> byClient;
   private final ClusterImage image;
-  private final UserPermissions visitor;
+  private final UserPermissions user;
 
   private final Map<String, Acl> denyRules = new HashMap<>();
   private final Map<Denial, Purpose> jobs = new HashMap<>();
@@ -68,10 +68,10 @@ public final class DenialAdvice {
    * @param denials the denials of all brokers, because a client sends requests to several brokers
    * @param image an image with only the topics that the user may describe
    */
-  public DenialAdvice(List<Denial> denials, ClusterImage image, UserPermissions visitor) {
+  public DenialAdvice(List<Denial> denials, ClusterImage image, UserPermissions user) {
     this.byClient = denials.stream().collect(Collectors.groupingBy(Client::of));
     this.image = image;
-    this.visitor = visitor;
+    this.user = user;
 
     image
         .acls()
@@ -137,7 +137,7 @@ public final class DenialAdvice {
     List<Suggestion> all = new ArrayList<>();
     if (topics.size() <= MAX_TOPICS) {
       topics.stream()
-          .filter(visitor::showsTopic)
+          .filter(user::showsTopic)
           .flatMap(topic -> grant(denial, Use.WRITE, topic))
           .forEach(all::add);
     }
@@ -151,7 +151,7 @@ public final class DenialAdvice {
 
   /** Returns the topics that the client may describe, up to one more than are suggested. */
   private List<String> describable(Denial denial) {
-    UserPermissions permissions = visitor.of(denial.principal(), denial.host());
+    UserPermissions permissions = user.of(denial.principal(), denial.host());
     return image.topics().stream()
         .filter(topic -> !topic.internal())
         .map(TopicImage::name)
@@ -183,7 +183,7 @@ public final class DenialAdvice {
   }
 
   private Purpose usualJob(Denial denial) {
-    UserPermissions permissions = visitor.of(denial.principal(), denial.host());
+    UserPermissions permissions = user.of(denial.principal(), denial.host());
     boolean produces = permissions.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
     boolean consumes =
         permissions.showsOnAny(AclOperation.READ, ResourceType.GROUP)

@@ -18,7 +18,7 @@ public record RecordAccess(NodeView nodeView, UserPermissions permissions) {
   public Page reading(Page page) {
     return query -> {
       requireRead(query.required("topic"));
-      Response response = page.answer(query);
+      Response response = page.handle(query);
       count(response.body().length);
       return response;
     };

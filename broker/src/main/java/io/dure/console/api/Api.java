@@ -42,7 +42,7 @@ public final class Api implements Page {
   }
 
   @Override
-  public Response answer(Query query) throws IOException {
+  public Response handle(Query query) throws IOException {
     Page read = routes.reads().get(query.path());
     Routes.Change change = routes.changes().get(query.path());
     try {
@@ -50,7 +50,7 @@ public final class Api implements Page {
         return change.handle(query, client);
       }
       return !query.isPost() && read != null
-          ? read.answer(query)
+          ? read.handle(query)
           : Response.rejected(404, query.method() + " " + query.path() + " is not supported");
     } catch (ClusterClient.Rejected e) {
       return e.response();

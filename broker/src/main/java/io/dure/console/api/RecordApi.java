@@ -66,22 +66,22 @@ record RecordApi(NodeView nodeView) {
                 IntStream.range(0, Math.min(partitions, MAX_PARTITIONS))
                     .mapToObj(Part::all)
                     .toList());
-    Records asked = RecordParameters.records(query, wanted);
-    if (asked.parts().size() > MAX_PARTITIONS) {
+    Records request = RecordParameters.records(query, wanted);
+    if (request.parts().size() > MAX_PARTITIONS) {
       throw new Query.InvalidQueryException(
           "the parameter at accepts at most " + MAX_PARTITIONS + " partitions");
     }
     LeaderPages pages =
-        LeaderPages.fetch(nodeView, asked, RecordParameters.conditions(query, asked));
-    return Response.json(write(topic, asked, pages));
+        LeaderPages.fetch(nodeView, request, RecordParameters.conditions(query, request));
+    return Response.json(write(topic, request, pages));
   }
 
-  private String write(TopicImage topic, Records asked, LeaderPages pages) {
-    RecordPage page = RecordPage.of(pages.parts(), PageOrder.of(asked.from()), asked.limit());
+  private String write(TopicImage topic, Records request, LeaderPages pages) {
+    RecordPage page = RecordPage.of(pages.parts(), PageOrder.of(request.from()), request.limit());
     List<PartitionPage> parts = page.parts();
     List<Part> silent =
-        asked.parts().stream()
-            .filter(part -> parts.stream().noneMatch(told -> told.partition() == part.partition()))
+        request.parts().stream()
+            .filter(part -> parts.stream().noneMatch(it -> it.partition() == part.partition()))
             .toList();
     Stream<Part> rest = parts.stream().filter(part -> part.remaining() > 0).map(Part::rest);
     Stream<Part> after = parts.stream().map(Part::after);
@@ -90,14 +90,14 @@ record RecordApi(NodeView nodeView) {
         new JsonWriter()
             .begin()
             .put("partitions", topic.partitions().size())
-            .put("asked", asked.parts().size())
+            .put("asked", request.parts().size())
             .put("stored", parts.stream().mapToLong(p -> p.ends().end() - p.ends().start()).sum())
             .put("deleted", parts.stream().mapToLong(part -> part.ends().start()).sum())
             .put("looked", parts.stream().mapToLong(PartitionPage::size).sum() - left)
             .put("left", left)
             .put("rest", RecordParameters.at(Stream.concat(silent.stream(), rest).toList()))
             .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
-    json.put("reached", page.reachedMs(PageOrder.of(asked.from())));
+    json.put("reached", page.reachedMs(PageOrder.of(request.from())));
     json.put("startOffset", parts.stream().mapToLong(part -> part.ends().start()).min());
     json.put("endOffset", parts.stream().mapToLong(part -> part.ends().end()).max());
     json.put("decodeError", pages.decodeError());

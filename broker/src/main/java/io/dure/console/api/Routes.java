@@ -155,7 +155,7 @@ final class Routes {
         path,
         query -> {
           permissions.requireOnCluster(onCluster);
-          return page.answer(query);
+          return page.handle(query);
         });
   }
 

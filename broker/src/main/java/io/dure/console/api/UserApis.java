@@ -29,11 +29,11 @@ public final class UserApis implements Page {
   }
 
   @Override
-  public Response answer(Query query) throws java.io.IOException {
-    return of(query.visitor()).answer(query);
+  public Response handle(Query query) throws java.io.IOException {
+    return of(query.user()).handle(query);
   }
 
-  private synchronized Api of(ConsoleUser visitor) {
-    return apis.computeIfAbsent(visitor, factory);
+  private synchronized Api of(ConsoleUser user) {
+    return apis.computeIfAbsent(user, factory);
   }
 }

@@ -197,7 +197,7 @@ public final class HttpGateway implements AutoCloseable {
             HttpReply.send(exchange, rejection.get());
           } else if (kind.permits().tryAcquire()) {
             try {
-              HttpReply.send(exchange, answer(exchange, page, kind.readsBody()));
+              HttpReply.send(exchange, handle(exchange, page, kind.readsBody()));
             } finally {
               kind.permits().release();
             }
@@ -212,7 +212,7 @@ public final class HttpGateway implements AutoCloseable {
         });
   }
 
-  private static Response answer(HttpExchange exchange, HttpPage page, boolean readsBody)
+  private static Response handle(HttpExchange exchange, HttpPage page, boolean readsBody)
       throws IOException {
     byte[] body =
         readsBody ? exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1) : new byte[0];
@@ -223,7 +223,7 @@ public final class HttpGateway implements AutoCloseable {
     }
     try {
       String query = exchange.getRequestURI().getRawQuery();
-      return page.answer(
+      return page.handle(
           exchange,
           Query.of(
               exchange.getRequestMethod(),

@@ -34,7 +34,7 @@ public final class HttpLogin {
 
   /** The authenticated user of a request, or the error response if authentication failed. */
   private sealed interface Admission {
-    record Known(ConsoleUser visitor) implements Admission {}
+    record Known(ConsoleUser user) implements Admission {}
 
     record Rejected(Response response) implements Admission {}
   }
@@ -55,7 +55,7 @@ public final class HttpLogin {
   public HttpPage guard(Page page) {
     return (exchange, query) ->
         switch (admit(exchange)) {
-          case Admission.Known(ConsoleUser visitor) -> page.answer(query.withUser(visitor));
+          case Admission.Known(ConsoleUser user) -> page.handle(query.withUser(user));
           case Admission.Rejected(Response response) -> response;
         };
   }
@@ -194,6 +194,6 @@ public final class HttpLogin {
 
   /** A page that needs the HTTP exchange in addition to the request parameters. */
   public interface HttpPage {
-    Response answer(HttpExchange exchange, Query query) throws IOException;
+    Response handle(HttpExchange exchange, Query query) throws IOException;
   }
 }

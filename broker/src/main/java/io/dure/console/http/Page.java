@@ -6,5 +6,5 @@ import java.io.IOException;
  * Handles the requests under one path. Each request runs on its own virtual thread and may block.
  */
 public interface Page {
-  Response answer(Query query) throws IOException;
+  Response handle(Query query) throws IOException;
 }

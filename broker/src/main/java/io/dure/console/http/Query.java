@@ -11,9 +11,9 @@ import java.util.Optional;
  * An HTTP request: its method, path, and the parameters of the query string and form-encoded body.
  * If a parameter occurs several times, the first value is used.
  *
- * @param visitor the user who sent the request
+ * @param user the user who sent the request
  */
-public record Query(String method, String path, Map<String, String> values, ConsoleUser visitor) {
+public record Query(String method, String path, Map<String, String> values, ConsoleUser user) {
   /** Thrown for an invalid request. The message explains how to correct it. */
   public static final class InvalidQueryException extends RuntimeException {
     public InvalidQueryException(String message) {

@@ -19,7 +19,7 @@ public final class StaticPages implements Page {
           "svg", "image/svg+xml");
 
   @Override
-  public Response answer(Query query) throws IOException {
+  public Response handle(Query query) throws IOException {
     if (query.isPost()) {
       return Response.rejected(405, "static pages are read-only");
     }

@@ -21,7 +21,7 @@ public final class HealthPages implements Page {
   }
 
   @Override
-  public Response answer(Query query) {
+  public Response handle(Query query) {
     return switch (query.path()) {
       case "/health/live" -> Response.text(200, "live\n");
       case "/health/ready" -> ready();

@@ -56,7 +56,7 @@ public final class MetricsPage implements Page {
   }
 
   @Override
-  public Response answer(Query query) throws IOException {
+  public Response handle(Query query) throws IOException {
     var page = new Series();
     requests(page, nodeView.metrics());
     page.throttled(

@@ -25,28 +25,28 @@ import java.util.stream.Collectors;
 public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeError) {
 
   /** Sends each leader its share of the request. Blocks. */
-  public static LeaderPages fetch(NodeView nodeView, Records asked, Conditions conditions) {
+  public static LeaderPages fetch(NodeView nodeView, Records request, Conditions conditions) {
     Map<NodeId, List<Part>> shares = new HashMap<>();
-    for (Part part : asked.parts()) {
-      PeerConsoles.leader(nodeView, asked.topic(), part.partition())
+    for (Part part : request.parts()) {
+      PeerConsoles.leader(nodeView, request.topic(), part.partition())
           .ifPresent(leader -> shares.computeIfAbsent(leader, _ -> new ArrayList<>()).add(part));
     }
     if (conditions.equals(Conditions.NONE)) {
       Collection<Records.Response> pages =
-          PeerConsoles.each(nodeView, each(shares, it -> with(asked, it))).values();
+          PeerConsoles.each(nodeView, each(shares, it -> with(request, it))).values();
       return new LeaderPages(
           pages.stream().flatMap(it -> it.parts().stream()).toList(), Optional.empty());
     }
     Collection<Search.Response> found =
-        PeerConsoles.each(nodeView, each(shares, it -> new Search(with(asked, it), conditions)))
+        PeerConsoles.each(nodeView, each(shares, it -> new Search(with(request, it), conditions)))
             .values();
     return new LeaderPages(
         found.stream().flatMap(it -> it.parts().stream()).toList(),
         found.stream().flatMap(it -> it.decodeError().stream()).findFirst());
   }
 
-  private static Records with(Records asked, List<Part> parts) {
-    return new Records(asked.topic(), asked.from(), asked.limit(), asked.find(), parts);
+  private static Records with(Records request, List<Part> parts) {
+    return new Records(request.topic(), request.from(), request.limit(), request.find(), parts);
   }
 
   private static <Q> Map<NodeId, Q> each(

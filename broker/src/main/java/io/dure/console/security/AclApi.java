@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 
 /** Lists, adds and removes ACLs. The preview and the change respond with the same fields. */
-public record AclApi(NodeView nodeView, ConsoleUser visitor) {
+public record AclApi(NodeView nodeView, ConsoleUser user) {
   private static final int MAX_WARNINGS = 20;
 
   /** Returns the authorizer. As in Kafka, all requests for ACLs are rejected without one. */
@@ -109,7 +109,7 @@ public record AclApi(NodeView nodeView, ConsoleUser visitor) {
         new Result(
             change.acls().size(),
             change.acls().stream().limit(Listing.PAGE).map(AclFields::of).toList(),
-            change.locksOut(visitor.principal(), visitor.host()),
+            change.locksOut(user.principal(), user.host()),
             change.warnings().stream()
                 .limit(MAX_WARNINGS)
                 .map(it -> new Warning(it.kind(), AclFields.of(it.acl())))

@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
  * Lists, creates and deletes the users whose passwords are stored in the cluster, with the rules of
  * {@code dure user}. No message or response contains a password.
  */
-public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser visitor) {
+public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
   /** The longest name with which a user can log in to the console. */
   private static final int MAX_NAME_CHARS = 255;
 
@@ -94,7 +94,7 @@ public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser visitor) {
     if (!query.value("confirm").orElse("").equals(name)) {
       throw new InvalidQueryException("type the name of the user to confirm the deletion");
     }
-    if (visitor.principal().equals(principal(name))) {
+    if (user.principal().equals(principal(name))) {
       return Response.rejected(
           409,
           "cannot delete %s, because you are logged in as that user; log in as another user"

@@ -63,7 +63,7 @@ public final class ApiClient {
 
   private String send(Query query) {
     try {
-      Response response = api.answer(query);
+      Response response = api.handle(query);
       String headers = response.headers().isEmpty() ? "" : " " + response.headers();
       return response.status()
           + " "

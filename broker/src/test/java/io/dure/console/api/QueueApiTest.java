@@ -59,7 +59,7 @@ class QueueApiTest {
   private String metrics() throws IOException {
     var page = new MetricsPage(node, new Events(node::wallMs), new GroupLag(node, node.admin));
     return new String(
-        page.answer(Query.of("GET", "/metrics", "", "")).body(), StandardCharsets.UTF_8);
+        page.handle(Query.of("GET", "/metrics", "", "")).body(), StandardCharsets.UTF_8);
   }
 
   @Test
