@@ -18,7 +18,7 @@ import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.History;
-import io.dure.console.node.NodeView;
+import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ConsoleRequest;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Console implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Console.class);
 
-  private final NodeView nodeView;
+  private final LocalNode nodeView;
   private final ClusterClient.Factory clients;
 
   private final Events events;
@@ -46,7 +46,7 @@ public final class Console implements AutoCloseable {
   private final ConsoleRpcHandler consoleRpcHandler;
   private Optional<HttpGateway> gateway = Optional.empty();
 
-  public Console(NodeView nodeView, ClusterClient.Factory clients, NodeRecords records) {
+  public Console(LocalNode nodeView, ClusterClient.Factory clients, NodeRecords records) {
     this.nodeView = nodeView;
     this.clients = clients;
 

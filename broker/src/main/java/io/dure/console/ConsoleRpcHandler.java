@@ -3,7 +3,7 @@ package io.dure.console;
 import io.dure.base.PartitionId;
 import io.dure.console.api.ClientApi;
 import io.dure.console.node.History;
-import io.dure.console.node.NodeView;
+import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordSearch;
@@ -34,7 +34,7 @@ import java.util.Set;
 
 /** Handles the {@link ConsoleRequest}s of all consoles, including this node's. Thread-safe. */
 final class ConsoleRpcHandler {
-  private final NodeView nodeView;
+  private final LocalNode nodeView;
   private final LocalRecordReader reader;
   private final RecordSearch search;
   private final History history;
@@ -42,7 +42,7 @@ final class ConsoleRpcHandler {
   /** Empty while this broker is not serving pages. */
   private volatile Optional<Link.Response> link = Optional.empty();
 
-  ConsoleRpcHandler(NodeView nodeView, NodeRecords records, History history) {
+  ConsoleRpcHandler(LocalNode nodeView, NodeRecords records, History history) {
     this.nodeView = nodeView;
     this.reader = records.reader();
     this.search = new RecordSearch(records);
@@ -92,7 +92,7 @@ final class ConsoleRpcHandler {
 
   private Rendered replicas(TopicImage topic, Replicas request) {
     var json = new JsonWriter().beginArray();
-    for (NodeView.LocalReplica copy : nodeView.replicas()) {
+    for (LocalNode.LocalReplica copy : nodeView.replicas()) {
       int index = copy.partition().index();
       if (copy.partition().topic().equals(topic.id())
           && index >= request.from()
@@ -130,7 +130,7 @@ final class ConsoleRpcHandler {
   private Sizes.Response sizes(List<TopicPartition> partitions) {
     Set<TopicPartition> wanted = Set.copyOf(partitions);
     Map<TopicPartition, Long> bytes = new HashMap<>();
-    for (NodeView.LocalReplica copy : nodeView.replicas()) {
+    for (LocalNode.LocalReplica copy : nodeView.replicas()) {
       nodeView
           .image()
           .topic(copy.partition().topic())

@@ -12,15 +12,14 @@ import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Member;
 import io.dure.console.node.History;
+import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
-import io.dure.console.node.NodeView;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.NodeRecords;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerFenced;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.BrokerUnfenced;
@@ -28,17 +27,18 @@ import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.metadata.MetadataRecord.LeaderAppointed;
 import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TopicCreated;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
-import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
-import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.AdminRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.Denial;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
@@ -67,7 +67,7 @@ import java.util.function.Consumer;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode
-    implements NodeView, ClusterClient.Factory, NodeRecords, LocalRecordReader {
+    implements LocalNode, ClusterClient.Factory, NodeRecords, LocalRecordReader {
   public final MemoryBudget budget = new MemoryBudget(200 << 20);
   static final NodeId SELF = new NodeId(1);
 

@@ -2,12 +2,9 @@ package io.dure.console.access;
 
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
-import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
-import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.rpc.Denial;
 import io.dure.rpc.TypedRequest;
 import java.security.Security;
 import java.util.List;
@@ -51,11 +48,6 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public boolean isWithdrawn() {
-    return node.isWithdrawn();
-  }
-
-  @Override
   public List<String> waitsFor() {
     return node.waitsFor();
   }
@@ -76,31 +68,6 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public List<MemoryUse> memory() {
-    return node.memory();
-  }
-
-  @Override
-  public NodeMetrics metrics() {
-    return node.metrics();
-  }
-
-  @Override
-  public List<LocalReplica> replicas() {
-    return node.replicas();
-  }
-
-  @Override
-  public List<Client> clients(String filter, int most) {
-    return node.clients(filter, most);
-  }
-
-  @Override
-  public List<Denial> denials() {
-    return node.denials();
-  }
-
-  @Override
   public long countConsumed(String principal, long bytes) {
     return node.countConsumed(principal, bytes);
   }
@@ -111,28 +78,8 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
-  public List<Throttled> throttled() {
-    return node.throttled();
-  }
-
-  @Override
-  public List<String> failures() {
-    return node.failures();
-  }
-
-  @Override
-  public Disk disk() {
-    return node.disk();
-  }
-
-  @Override
   public <R> Optional<R> request(NodeId other, TypedRequest<R> request) {
     return node.request(other, request);
-  }
-
-  @Override
-  public Optional<Long> certificateExpiryMs() {
-    return node.certificateExpiryMs();
   }
 
   @Override

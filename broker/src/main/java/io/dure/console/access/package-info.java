@@ -1,4 +1,4 @@
-/** The permissions and quotas of a console user, and the commands that grant a denied operation. */
+/** What a console user may see and read, and the commands that grant a denied operation. */
 @NullMarked
 package io.dure.console.access;
 

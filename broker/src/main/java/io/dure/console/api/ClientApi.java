@@ -2,6 +2,7 @@ package io.dure.console.api;
 
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
+import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Clients;
@@ -23,9 +24,9 @@ public record ClientApi(NodeView nodeView) {
   }
 
   /** Returns the clients of this broker. */
-  public static String local(NodeView nodeView, String filter) {
+  public static String local(LocalNode nodeView, String filter) {
     var json = new JsonWriter().beginArray();
-    for (NodeView.Client client : nodeView.clients(filter, MAX_CLIENTS)) {
+    for (LocalNode.Client client : nodeView.clients(filter, MAX_CLIENTS)) {
       json.begin()
           .put("client", client.clientId())
           .put("instance", client.instance())

@@ -8,6 +8,7 @@ import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader;
+import io.dure.console.node.LocalNode;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeMetrics;
 import io.dure.console.node.NodeView;
@@ -44,11 +45,11 @@ public final class MetricsPage implements Page {
 
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB$");
 
-  private final NodeView nodeView;
+  private final LocalNode nodeView;
   private final Events events;
   private final GroupLag lag;
 
-  public MetricsPage(NodeView nodeView, Events events, GroupLag lag) {
+  public MetricsPage(LocalNode nodeView, Events events, GroupLag lag) {
     this.nodeView = nodeView;
 
     this.events = events;
@@ -217,7 +218,7 @@ public final class MetricsPage implements Page {
   }
 
   private void machine(Series page) {
-    NodeView.Disk disk = nodeView.disk();
+    LocalNode.Disk disk = nodeView.disk();
     page.gauge(
         "dure_disk_total_bytes",
         "Size of the volume that contains the data directory",
@@ -244,7 +245,7 @@ public final class MetricsPage implements Page {
     page.gauge(
         "dure_logs_bytes",
         "Total size of the replicas on this broker",
-        nodeView.replicas().stream().mapToLong(NodeView.LocalReplica::sizeBytes).sum());
+        nodeView.replicas().stream().mapToLong(LocalNode.LocalReplica::sizeBytes).sum());
     Runtime jvm = Runtime.getRuntime();
     page.gauge("dure_jvm_heap_bytes", "Used JVM heap", jvm.totalMemory() - jvm.freeMemory());
     page.gauge("dure_jvm_heap_max_bytes", "Maximum JVM heap size", jvm.maxMemory());

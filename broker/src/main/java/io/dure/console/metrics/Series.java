@@ -1,7 +1,7 @@
 package io.dure.console.metrics;
 
 import io.dure.base.Latencies;
-import io.dure.console.node.NodeView;
+import io.dure.console.node.LocalNode;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -99,9 +99,9 @@ final class Series {
   }
 
   /** Adds a counter with the labels "quota" and "client". */
-  void throttled(String name, String help, List<NodeView.Throttled> clients) {
+  void throttled(String name, String help, List<LocalNode.Throttled> clients) {
     var counter = CounterSnapshot.builder().name(name).help(help);
-    for (NodeView.Throttled each : clients) {
+    for (LocalNode.Throttled each : clients) {
       counter.dataPoint(
           CounterDataPointSnapshot.builder()
               .labels(Labels.of("quota", each.quota(), "client", each.client()))

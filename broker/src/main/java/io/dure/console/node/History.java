@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class History implements AutoCloseable {
   public static final long INTERVAL_MS = 2_000;
 
-  private final NodeView nodeView;
+  private final LocalNode nodeView;
   private final SampleSeries recent =
       new SampleSeries(INTERVAL_MS, Duration.ofMinutes(15).toMillis());
   private final List<SampleSeries> coarse =
@@ -22,7 +22,7 @@ public final class History implements AutoCloseable {
           new SampleSeries(Duration.ofMinutes(10).toMillis(), Duration.ofDays(7).toMillis()));
   private Optional<Thread> sampler = Optional.empty();
 
-  public History(NodeView nodeView) {
+  public History(LocalNode nodeView) {
     this.nodeView = nodeView;
   }
 

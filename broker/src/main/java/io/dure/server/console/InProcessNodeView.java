@@ -8,8 +8,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
 import io.dure.broker.telemetry.ClientReport;
+import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
-import io.dure.console.node.NodeView;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  * Provides the state of this broker to its console. It is usable from process start, before the
  * {@link Node} exists. Thread-safe.
  */
-public final class InProcessNodeView implements NodeView {
+public final class InProcessNodeView implements LocalNode {
   private final NodeId self;
   private final Supplier<Optional<Node>> node;
   private final Supplier<Optional<ApiHandlers>> handlers;

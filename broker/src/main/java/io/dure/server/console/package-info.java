@@ -1,5 +1,5 @@
 /**
- * Implements the console's interfaces on the running node: its state, records, users and quotas.
+ * Implements the console's interfaces on the running node: its state, records, users and handlers.
  */
 @NullMarked
 package io.dure.server.console;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.node.GroupReader;
-import io.dure.console.node.NodeView;
+import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.QuotaEntity;
@@ -63,7 +63,7 @@ class ResponseFieldsTest {
         new MetadataRecord.QuotaChanged(entity, "request_percentage", Optional.of(0.0005)),
         new MetadataRecord.AclCreated(acl),
         new MetadataRecord.ScramCredentialChanged("app", ScramMechanism.values()[0], credential));
-    node.replicas = List.of(new NodeView.LocalReplica(FakeNode.partition("orders", 0), 300, 2));
+    node.replicas = List.of(new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 2));
     node.groups =
         List.of(
             node.groups.getFirst(),

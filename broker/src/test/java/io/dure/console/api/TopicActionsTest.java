@@ -3,7 +3,7 @@ package io.dure.console.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.console.FakeNode;
-import io.dure.console.node.NodeView.LocalReplica;
+import io.dure.console.node.LocalNode.LocalReplica;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
