@@ -26,12 +26,12 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,21 +163,20 @@ public record UserRequests(
   }
 
   /** Remembers the first denial, because an error code does not name the missing permission. */
-  private record RecordingAccess(Access access, AtomicReference<@Nullable Rejection> first)
-      implements Access {
+  private record RecordingAccess(Access access, List<Rejection> first) implements Access {
     RecordingAccess(Access access) {
-      this(access, new AtomicReference<>());
+      this(access, new ArrayList<>());
     }
 
     Optional<Rejection> denied() {
-      return Optional.ofNullable(first.get());
+      return first.stream().findFirst();
     }
 
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
       boolean allowed = access.allows(operation, type, name);
-      if (!allowed) {
-        first.compareAndSet(null, new Denied(operation, type, name));
+      if (!allowed && first.isEmpty()) {
+        first.add(new Denied(operation, type, name));
       }
       return allowed;
     }
