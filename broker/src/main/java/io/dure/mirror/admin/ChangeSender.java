@@ -1,8 +1,10 @@
 package io.dure.mirror.admin;
 
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
+import io.dure.broker.request.ManualPermission;
 import io.dure.broker.request.MetadataLag;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
@@ -30,7 +32,7 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
    *
    * @param actor the client as the audit log names it
    */
-  record Caller(String actor, Consumer<Changed> done, Consumer<Denial> rejected) {}
+  record Caller(String actor, Access access, Consumer<Changed> done, Consumer<Denial> rejected) {}
 
   /**
    * @param planner is called again with a newer image if the mirror's step has changed meanwhile
@@ -40,7 +42,8 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
   }
 
   private void attempt(Function<ClusterImage, ChangePlan> planner, Caller caller, int attempt) {
-    switch (planner.apply(cluster.image())) {
+    ClusterImage image = cluster.image();
+    switch (authorized(planner.apply(image), image, caller.access())) {
       case ChangePlan.Rejected(Denial denial) -> caller.rejected().accept(denial);
       case ChangePlan.Accepted plan -> {
         Optional<Runnable> retry =
@@ -58,6 +61,15 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
                         it -> onResult(plan, it, caller, retry), () -> onTimeout(plan, caller)));
       }
     }
+  }
+
+  private static ChangePlan authorized(ChangePlan plan, ClusterImage image, Access access) {
+    return plan instanceof ChangePlan.Accepted accepted
+        ? ManualPermission.denial(
+                MirrorPermissions.of(accepted, image.mirrors()), access, image.acls())
+            .<ChangePlan>map(ChangePlan.Rejected::new)
+            .orElse(plan)
+        : plan;
   }
 
   private void onResult(

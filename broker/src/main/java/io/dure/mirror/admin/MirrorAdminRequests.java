@@ -5,6 +5,7 @@ import io.dure.broker.admin.MirrorRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
+import io.dure.broker.request.ManualPermission;
 import io.dure.broker.request.MetadataLag;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
@@ -30,6 +31,7 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.Verification;
 import io.dure.runtime.loop.Loop;
+import io.dure.security.AclOperation;
 import io.dure.text.SimilarName;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -99,7 +101,10 @@ public final class MirrorAdminRequests implements MirrorRequests {
       Consumer<Verification> done,
       Consumer<Denial> rejected) {
     Loop loop = context.loop();
-    find(request.name(), loop, mirror -> verify(mirror, request, loop, done, rejected), rejected);
+    Consumer<MirrorImage> verify = mirror -> verify(mirror, request, loop, done, rejected);
+    var read = ManualPermission.onTopic(AclOperation.READ, request.topic());
+    ManualPermission.denial(List.of(read), context.access(), cluster.image().acls())
+        .ifPresentOrElse(rejected, () -> find(request.name(), loop, verify, rejected));
   }
 
   private void verify(
@@ -151,7 +156,7 @@ public final class MirrorAdminRequests implements MirrorRequests {
       RequestContext context,
       Consumer<Changed> done,
       Consumer<Denial> rejected) {
-    var caller = new ChangeSender.Caller(context.actor(), done, rejected);
+    var caller = new ChangeSender.Caller(context.actor(), context.access(), done, rejected);
     services
         .home()
         .execute(() -> {

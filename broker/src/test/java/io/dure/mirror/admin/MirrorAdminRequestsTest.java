@@ -14,6 +14,8 @@ import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
+import io.dure.broker.security.AccessLog;
+import io.dure.broker.security.Authorization;
 import io.dure.controller.api.CommandResult;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
@@ -50,11 +52,18 @@ import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.Verification;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.Authorizer;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +166,78 @@ class MirrorAdminRequestsTest {
     var request = new VerifyMirror("old", topic, partition, new UUID(1, 2), 3);
     return this.<Verification>call(
         (context, done, rejected) -> requests.verify(request, context, done, rejected));
+  }
+
+  /** Adds ACLs for Ann, who sends the following requests. A name that ends in * is a prefix. */
+  private void acl(
+      PermissionType type, AclOperation operation, ResourceType resource, String name) {
+    var pattern =
+        name.length() > 1 && name.endsWith("*")
+            ? ResourcePattern.prefixed(resource, name.substring(0, name.length() - 1))
+            : ResourcePattern.literal(resource, name);
+    cluster.write(
+        new MetadataRecord.AclCreated(new Acl(pattern, "User:ann", "*", operation, type)));
+    RealController.attach(cluster);
+    cluster.access =
+        new Authorization(
+                Optional.of(new Authorizer(Set.of(), false)),
+                cluster,
+                new AccessLog(cluster::wallMs))
+            .ofAdmin("User:ann", "127.0.0.1")
+            .orElseThrow();
+  }
+
+  private String create(String name, List<String> excluded, String... topics) {
+    var options = new MirrorOptions(List.of(topics), excluded, List.of("app"), true, 1, false);
+    return change(new CreateMirror(name, SOURCE, options));
+  }
+
+  @Test
+  void creationRequiresPermissionsOnEverythingThatThePatternsCanSelect() {
+    acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "shop*");
+    assertThat(create("a", List.of(), "shop.*")).contains("GROUP_AUTHORIZATION_FAILED", "'app'");
+    acl(PermissionType.ALLOW, AclOperation.READ, ResourceType.GROUP, "app");
+
+    for (String wider :
+        List.of("pay", "sho.*", "shop?.*", "shop{0}.*", "shop|pay", "shop(?i)", "shop\\Q\\E?")) {
+      assertThat(create("a", List.of(), wider)).as(wider).contains("TOPIC_AUTHORIZATION_FAILED");
+    }
+    assertThat(create("a", List.of())).contains("all topics");
+    assertThat(create("a", List.of(), "shop", "shop\\.eu", "shop.*", "shop-[0-9]+"))
+        .isEqualTo("[]");
+
+    acl(PermissionType.DENY, AclOperation.WRITE, ResourceType.TOPIC, "shop-payroll");
+    assertThat(create("b", List.of(), "shop.*")).contains("WRITE", "start with 'shop'");
+    assertThat(create("b", List.of("shop-payroll"), "shop.*")).isEqualTo("[]");
+  }
+
+  @Test
+  void changesThatWriteOrEraseRequirePermissionsOnTheTopics() {
+    stop("orders", CopyStop.Cause.RECORDS_DELETED);
+    acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "a*");
+    Optional<Boolean> none = Optional.empty();
+    Optional<Long> rate = Optional.empty();
+
+    assertThat(
+            List.of(
+                change(new DeleteMirror("old", true)),
+                recover(MirrorRecovery.RECOPY, "orders"),
+                recover(MirrorRecovery.SKIP_DELETED),
+                recover(MirrorRecovery.RETRY),
+                promote(),
+                change(new SwitchMirror("old", List.of("orders"), true, false)),
+                change(new AlterMirror("old", Optional.of(SOURCE), rate, none, none)),
+                change(new AlterMirror("old", Optional.empty(), rate, Optional.of(false), none)),
+                verify("orders", 0).toString()))
+        .allMatch(it -> it.startsWith("TOPIC_AUTHORIZATION_FAILED"));
+    assertThat(change(new AlterMirror("old", Optional.empty(), rate, Optional.of(true), none)))
+        .isEqualTo("[]");
+
+    acl(PermissionType.ALLOW, AclOperation.WRITE, ResourceType.TOPIC, "orders");
+    assertThat(recover(MirrorRecovery.SKIP_DELETED)).contains("DELETE", "'orders'");
+    assertThat(recover(MirrorRecovery.RECOPY, "orders")).contains("DELETE", "'orders'");
+    acl(PermissionType.ALLOW, AclOperation.DELETE, ResourceType.TOPIC, "orders");
+    assertThat(change(new DeleteMirror("old", true))).isEqualTo("[a-b, a.b, orders]");
   }
 
   @Test
