@@ -32,7 +32,7 @@ record DeadLetterAuthor(Delegation delegation, ClusterImage image, Optional<Auth
   }
 
   /**
-   * Returns why the author could not write the dead letters manually, with the remedy.
+   * Returns why the author could not write the dead letters manually now.
    *
    * @param copied the topic from which records are copied, if they are
    */
@@ -53,7 +53,17 @@ record DeadLetterAuthor(Delegation delegation, ClusterImage image, Optional<Auth
     return ManualPermission.denial(required, access.get(), image.acls())
         .map(denial ->
             "They were configured by %s. %s Grant it, or set %s again as another user."
-                .formatted(author.get(), denial.text(), ShareGroupKeys.DEAD_LETTER_TOPIC.key()));
+                .formatted(author.get(), denial.text(), ShareGroupKeys.DEAD_LETTER_TOPIC.key()))
+        .or(this::throttling);
+  }
+
+  /** Is evaluated for each attempt, so that a changed quota applies at once. */
+  private Optional<String> throttling() {
+    Allowance allowance = allowance(0);
+    allowance.countProduce();
+    return author
+        .filter(_ -> allowance.waitMs() > 0)
+        .map(it -> "They were configured by %s, whose produce quota is exceeded.".formatted(it));
   }
 
   /** Returns the author's quotas for a write of so many bytes. */

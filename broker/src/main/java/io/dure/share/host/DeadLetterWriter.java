@@ -56,9 +56,6 @@ final class DeadLetterWriter {
   private Optional<String> problem = Optional.empty();
   private boolean isWriting;
 
-  /** The monotonic time until which the author's quota is exhausted. */
-  private long throttledUntilMs = Long.MIN_VALUE;
-
   DeadLetterWriter(
       ShareServices services,
       ShareKey key,
@@ -81,7 +78,6 @@ final class DeadLetterWriter {
   void writeNext() {
     if (isWriting
         || !core.hasDeadLetters()
-        || services.clock().nowMs() < throttledUntilMs
         || failure.filter(it -> services.clock().nowMs() < it.retryMs()).isPresent()) {
       return;
     }
@@ -134,9 +130,7 @@ final class DeadLetterWriter {
       fail("The records cannot be read: " + e.getMessage());
       return;
     }
-    Allowance allowance = author.allowance(bytes.remaining());
-    allowance.countProduce();
-    throttledUntilMs = services.clock().nowMs() + allowance.waitMs();
+    author.allowance(bytes.remaining()).countProduce();
     append(target.get(), bytes, batch.letters());
   }
 
