@@ -294,9 +294,12 @@ class ConsoleRoutesTest {
     assertThat(scene.console.broker.handlers.accessLog().denials()).isEmpty();
   }
 
-  @ParameterizedTest
-  @MethodSource("samples")
-  void eachListedPermissionIsRequired(Sample sample) {
+  @Test
+  void eachListedPermissionIsRequired() {
+    assertThat(samples()).allSatisfy(ConsoleRoutesTest::assertEachIsRequired);
+  }
+
+  private static void assertEachIsRequired(Sample sample) {
     for (ResourcePermission missing : sample.needs()) {
       Set<ResourcePermission> others = new HashSet<>(sample.needs());
       others.remove(missing);
@@ -318,9 +321,12 @@ class ConsoleRoutesTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("samples")
-  void getAndHeadChangeNothingWithTheParametersOfAnyRoute(Sample sample) {
+  @Test
+  void getAndHeadChangeNothingWithTheParametersOfAnyRoute() {
+    assertThat(samples()).allSatisfy(ConsoleRoutesTest::assertGetAndHeadChangeNothing);
+  }
+
+  private static void assertGetAndHeadChangeNothing(Sample sample) {
     var scene = Scene.of(sample, sample.needs());
     List<Object> before = scene.state();
 

@@ -113,9 +113,12 @@ class UserRequestsTest {
     return console.nodes.sendAs(ANN, OTHER, version, request, 1_000);
   }
 
-  @ParameterizedTest
-  @MethodSource("remoteRules")
-  void earlierReleaseReceivesNoRequestThatLacksPermission(PermissionsRule rule) {
+  @Test
+  void earlierReleaseReceivesNoRequestThatLacksPermission() {
+    assertThat(remoteRules()).hasSize(6).allSatisfy(UserRequestsTest::assertEachIsRequired);
+  }
+
+  private static void assertEachIsRequired(PermissionsRule rule) {
     for (ResourcePermission missing : rule.needs().keySet()) {
       var each = new ConsoleFixture(false);
       rule.needs().keySet().stream()

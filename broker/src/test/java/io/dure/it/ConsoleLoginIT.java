@@ -46,11 +46,14 @@ class ConsoleLoginIT {
   }
 
   private HttpResponse<String> get(BrokerFork broker, String path, String user) throws Exception {
+    return send(request(broker, path, user));
+  }
+
+  private static HttpRequest.Builder request(BrokerFork broker, String path, String user) {
     String login =
         Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
-    return send(
-        HttpRequest.newBuilder(URI.create(broker.console() + path))
-            .header("Authorization", "Basic " + login));
+    return HttpRequest.newBuilder(URI.create(broker.console() + path))
+        .header("Authorization", "Basic " + login);
   }
 
   @Test
@@ -118,6 +121,8 @@ class ConsoleLoginIT {
       assertThat(get(one, "/api/denials", "admin").body())
           .contains("\"principal\":\"User:ann\"", "./dure acl add ann describe cluster");
 
+      assertActsAsUser(admin, other);
+
       HttpResponse<String> login =
           send(
               HttpRequest.newBuilder(URI.create(one.console() + "/api/login"))
@@ -134,6 +139,32 @@ class ConsoleLoginIT {
           .get();
       await().atMost(TIMEOUT).until(() -> pulse(one, cookie) == 401);
     }
+  }
+
+  /** Writes to both partitions of {@code orders}, one of which the other broker leads. */
+  private void assertActsAsUser(Admin admin, BrokerFork broker) throws Exception {
+    for (int partition = 0; partition < 2; partition++) {
+      HttpResponse<String> denied = write(broker, partition);
+      assertThat(denied.statusCode()).isEqualTo(403);
+      assertThat(denied.body()).contains("./dure acl add ann write topic orders");
+    }
+    var entry =
+        new AccessControlEntry(
+            "User:ann", "127.0.0.1", AclOperation.WRITE, AclPermissionType.ALLOW);
+    var orders = new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL);
+    admin.createAcls(List.of(new AclBinding(orders, entry))).all().get();
+    await().atMost(TIMEOUT).until(() -> write(broker, 0).statusCode() == 200);
+    await().atMost(TIMEOUT).until(() -> write(broker, 1).statusCode() == 200);
+    assertThat(get(broker, "/api/topic/producers?topic=orders", "admin").body())
+        .contains(
+            "[{\"clientId\":\"dure-console\",\"principal\":\"User:ann\",\"host\":\"127.0.0.1\",\"records\":2");
+  }
+
+  private HttpResponse<String> write(BrokerFork broker, int partition) throws Exception {
+    return send(
+        request(broker, "/api/messages", "ann")
+            .header("X-Dure-Console", "1")
+            .POST(BodyPublishers.ofString("topic=orders&value=1&partition=" + partition)));
   }
 
   private int pulse(BrokerFork broker, String cookie) throws Exception {
