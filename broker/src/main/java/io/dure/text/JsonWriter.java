@@ -53,9 +53,7 @@ public final class JsonWriter {
     this(false);
   }
 
-  /**
-   * @param exact whether to write every member, with {@code null} for no value, and every digit
-   */
+  /** An exact writer writes every member, with {@code null} for no value, and every digit. */
   JsonWriter(boolean exact) {
     this.exact = exact;
   }
@@ -95,7 +93,11 @@ public final class JsonWriter {
     for (Component each : COMPONENTS.get(source.getClass()).orElseThrow()) {
       try {
         Object member = each.accessor().invoke(source);
-        var _ = each.isInline() ? members(member) : put(each.name(), member);
+        if (each.isInline()) {
+          members(member);
+        } else {
+          put(each.name(), member);
+        }
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot read " + each.accessor(), e);
       }
