@@ -51,7 +51,7 @@ public enum FeatureLevel {
 
   /**
    * A controller of e10bb8d3 would reject every change to the broker settings while one that it
-   * does not know is stored.
+   * does not know is stored. It would also drop the wide ACLs option of a mirror.
    */
   RELEASE_0_2(Feature.DURE_VERSION, 1, WireError.INVALID_CONFIG, "the features of release 0.2.0");
 

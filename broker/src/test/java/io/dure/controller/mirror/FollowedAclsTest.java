@@ -14,6 +14,7 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,16 @@ class FollowedAclsTest {
             "mirror old: increased topic a to 3 partitions",
             "mirror old: removed ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
             "mirror old: erased topic a");
+  }
+
+  @Test
+  void wideAclsRequireAFinalizedUpgrade() {
+    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
+
+    mirror.assertRejected(
+        new MirrorChange.Alter(
+            TestMirror.ID, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)),
+        "dure.version=1");
   }
 
   @Test
