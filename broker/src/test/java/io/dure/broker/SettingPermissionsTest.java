@@ -31,7 +31,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,8 +47,7 @@ class SettingPermissionsTest {
   private final AuthorizationFixture fixture = new AuthorizationFixture();
   private final FakeCluster cluster = fixture.cluster;
 
-  @BeforeEach
-  void allowAlterConfigs() {
+  SettingPermissionsTest() {
     cluster.topic("orders", 1);
     cluster.topic("dlq.payroll", 1);
     allow(ALTER_CONFIGS, TOPIC, "*");

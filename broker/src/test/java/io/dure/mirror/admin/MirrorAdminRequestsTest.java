@@ -66,7 +66,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the admin requests for the mirror {@code old} against the real controller. */
@@ -105,8 +104,7 @@ class MirrorAdminRequestsTest {
             (_, _, done) -> runningChecks.add(done), (_, done) -> done.accept(identity)));
   }
 
-  @BeforeEach
-  void createMirror() {
+  MirrorAdminRequestsTest() {
     RealController.attach(cluster);
     assertThat(change(new CreateMirror("old", SOURCE, MirrorOptions.DEFAULTS))).isEqualTo("[]");
     for (String name : List.of("a.b", "a-b", "orders")) {

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,8 +42,7 @@ class AclCopyTest {
         ResourcePattern.literal(type, name), "User:" + user, "*", AclOperation.ALL, permission);
   }
 
-  @BeforeEach
-  void createTopics() {
+  AclCopyTest() {
     node.controller.create("payroll", 1, 1);
     source.create("orders", 10);
     source.commit("app", "orders", 7);
