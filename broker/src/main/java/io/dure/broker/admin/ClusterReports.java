@@ -75,7 +75,6 @@ public final class ClusterReports {
         ListTopicProducers.class,
         (request, respond) ->
             blocking.execute(() -> respond.accept(Optional.of(producersOf(request.topic())))));
-    handlers.register(DescribeBalance.class, (_, respond) -> balance(home, respond));
     handlers.register(Relay.class, (relay, respond) -> relay(relay.request(), respond));
   }
 
