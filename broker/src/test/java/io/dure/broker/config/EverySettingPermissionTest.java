@@ -62,7 +62,7 @@ class EverySettingPermissionTest {
                 + " SettingPermissions; otherwise list it here")
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(AS_IN_KAFKA, PASSIVE)
-                .flatMap(it -> Stream.of(it.strip().split("\\s+")))
+                .flatMap(it -> Stream.of(it.strip().split("\\s+", -1)))
                 .toList());
   }
 }
