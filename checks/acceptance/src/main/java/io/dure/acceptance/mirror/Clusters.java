@@ -109,8 +109,8 @@ public record Clusters(ScenarioContext context, Kafka kafka, Brokers dure, Side 
   }
 
   /** Checks that {@code dure mirror verify} finds no difference. */
-  public void checkVerified(Mirror mirror) throws Exception {
-    Mirror.Output output = mirror.attempt("verify");
+  public void checkVerified(Mirror mirror, String... options) throws Exception {
+    Mirror.Output output = mirror.attempt("verify", options);
     checks()
         .check(
             output.status() == 0 && output.json().path("records").asLong() > 0,

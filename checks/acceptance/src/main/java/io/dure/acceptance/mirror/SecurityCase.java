@@ -124,7 +124,8 @@ final class SecurityCase {
         TopicAuthorizationException.class,
         this::readNear);
     LossCases.checkKept(c, "secure-far", "0", "1");
-    c.checkVerified(mirror);
+    // Verification requires READ, which is denied on the other topic.
+    c.checkVerified(mirror, "--topics", "secure-far");
     promoteBehindFence(mirror, revoked);
     checkPasswordIsSecret();
   }
