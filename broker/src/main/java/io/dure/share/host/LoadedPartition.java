@@ -90,7 +90,7 @@ final class LoadedPartition {
   }
 
   /** Does the work that a change has made possible: scanning, waking fetches, dead letters. */
-  private void proceed() {
+  void proceed() {
     if (isClosed) {
       return;
     }
@@ -237,6 +237,18 @@ final class LoadedPartition {
     services.partitions().leaderLog(key.partition()).ifPresent(log -> feed.onTick(log, nowMs));
     writer.onTick(nowMs);
     return isClosed || feed.reserve(0);
+  }
+
+  /** Returns whether a fetch would find a record now, or could look for one in the log. */
+  boolean hasWork(LeaderLog log) {
+    return core.canDeliver() || (feed.needsScan(1) && feed.hasUnscannedRecords(log));
+  }
+
+  /** Returns the time for which there is nothing to deliver unless the log grows. */
+  long quietMs(LeaderLog log) {
+    return core.canDeliver() || feed.hasUnscannedRecords(log)
+        ? 0
+        : core.summary().nextDueMs().map(it -> it - services.now().wallMs()).orElse(Long.MAX_VALUE);
   }
 
   /** Returns the time of the last delivery or scan step. */

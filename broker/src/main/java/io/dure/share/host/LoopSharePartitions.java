@@ -23,9 +23,6 @@ import java.util.function.Consumer;
 final class LoopSharePartitions {
   private static final int TICK_MS = 50;
 
-  /** The time without a delivery or scan after which a share-partition yields its memory. */
-  private static final int EVICTABLE_AFTER_MS = 2_000;
-
   private static final String WAITING =
       "The leader has no memory to load this partition for the group, so fetches wait. "
           + Budget.QUEUES.advice();
@@ -109,14 +106,11 @@ final class LoopSharePartitions {
   private void evictIdle(long nowMs) {
     List<SharePartitionHost> idle =
         hosts.values().stream()
-            .filter(host ->
-                host.loaded()
-                    .filter(it -> nowMs - it.lastActiveMs() >= EVICTABLE_AFTER_MS && it.isAtRest())
-                    .isPresent())
+            .filter(host -> host.isEvictable(nowMs))
             .sorted(Comparator.comparingLong(host -> host.loaded().orElseThrow().lastActiveMs()))
             .toList();
     for (int i = 0; i < idle.size() && services.memory().isShort(); i++) {
-      idle.get(i).unload();
+      idle.get(i).evict(nowMs);
       services.memory().budget().countEvictions(1);
     }
   }

@@ -3,6 +3,7 @@ package io.dure.share.host;
 import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.ShareError;
 import io.dure.share.core.SharePartition;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  *   Unloaded ── used ─▶ Waiting ── reserved ─▶ Loading ─▶ Loaded ── fenced or evicted ─▶ Unloaded
  *      ▲                   ▲─── too large ───────┤
  *      └────────────────────── failed ───────────┘
+ *   Loaded ── evicted with nothing to deliver ─▶ Parked ── new or due records ─▶ Unloaded
  *   any ── idle, or another leader ─▶ Closed
  * </pre>
  */
@@ -30,6 +32,9 @@ final class SharePartitionHost implements StateLoader.Listener {
   /** The time for which clients receive the error of a failed load before it is repeated. */
   private static final int ERROR_MS = 200;
 
+  /** The time without a delivery or scan after which a share-partition yields its memory. */
+  private static final int EVICTABLE_AFTER_MS = 2_000;
+
   private static final int LOAD_TIMEOUT_MS = 8_000;
 
   private sealed interface State {
@@ -37,6 +42,11 @@ final class SharePartitionHost implements StateLoader.Listener {
      * @param error why the last load failed, if that is not temporary
      */
     record Unloaded(long retryMs, Optional<ShareError> error) implements State {}
+
+    /**
+     * Evicted with nothing to deliver before {@code untilMs}, unless the log exceeds the offset.
+     */
+    record Parked(long highWatermark, long untilMs) implements State {}
 
     record Waiting(long neededBytes) implements State {}
 
@@ -79,7 +89,7 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   Acquisition acquire(Demand demand, Loop caller) {
     boolean isNew = fetchers.onFetch(demand.memberId(), services.clock().nowMs());
-    use();
+    use(isNew);
     if (state instanceof State.Loaded(LoadedPartition partition, _)) {
       if (isNew) {
         // Offsets can be reset only while the group is empty, so that may just have happened.
@@ -101,17 +111,25 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   /** Loads the share-partition if necessary. Exactly one of the callbacks runs. */
   void whenLoaded(Consumer<LoadedPartition> run, Consumer<ShareError> fail) {
-    use();
+    use(true);
     loaded()
         .ifPresentOrElse(run, () -> tasks.add(new Task(lastUseMs + LOAD_TIMEOUT_MS, run, fail)));
   }
 
-  private void use() {
+  private void use(boolean unparks) {
+    if (unparks && state instanceof State.Parked) {
+      state = UNLOADED;
+    }
     lastUseMs = services.clock().nowMs();
     loadIfDue();
   }
 
   private void loadIfDue() {
+    if (state instanceof State.Parked(long highWatermark, long untilMs)
+        && (services.clock().nowMs() >= untilMs
+            || log().filter(it -> it.highWatermark() == highWatermark).isEmpty())) {
+      state = UNLOADED;
+    }
     if (state instanceof State.Unloaded unloaded
         && services.clock().nowMs() >= unloaded.retryMs()
         && leadership().isPresent()) {
@@ -119,11 +137,12 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
   }
 
+  private Optional<LeaderLog> log() {
+    return services.partitions().leaderLog(key.partition());
+  }
+
   private Optional<Leadership> leadership() {
-    return services
-        .partitions()
-        .leaderLog(key.partition())
-        .flatMap(_ -> services.cluster().leaderForClients(key.partition()));
+    return log().flatMap(_ -> services.cluster().leaderForClients(key.partition()));
   }
 
   private void awaitMemory(long bytes) {
@@ -175,7 +194,7 @@ final class SharePartitionHost implements StateLoader.Listener {
       while (!tasks.isEmpty()) {
         tasks.removeFirst().run().accept(partition);
       }
-      fetchers.wakeAll();
+      partition.proceed();
     }
   }
 
@@ -198,11 +217,37 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
   }
 
-  void unload() {
+  /** Records that members have yet to fetch keep the memory longer, or turns would be wasted. */
+  boolean isEvictable(long nowMs) {
+    if (!(state instanceof State.Loaded(LoadedPartition partition, _))
+        || nowMs - partition.lastActiveMs() < EVICTABLE_AFTER_MS) {
+      return false;
+    }
+    boolean isNeeded = fetchers.count() > 0 && log().filter(partition::hasWork).isPresent();
+    return (!isNeeded || nowMs - partition.lastActiveMs() >= IDLE_MS) && partition.isAtRest();
+  }
+
+  /** Unloads an evictable share-partition. Its fetches continue to wait. */
+  void evict(long nowMs) {
+    LoadedPartition partition = loaded().orElseThrow();
+    free(
+        log()
+            .<State>map(it ->
+                new State.Parked(
+                    it.highWatermark(), nowMs + Math.min(IDLE_MS, partition.quietMs(it))))
+            .orElse(UNLOADED));
+  }
+
+  private void unload() {
     unload(UNLOADED);
   }
 
   private void unload(State next) {
+    free(next);
+    fetchers.wakeAll();
+  }
+
+  private void free(State next) {
     State last = state;
     state = next;
     if (last instanceof State.Loading(Reservation memory)) {
@@ -211,7 +256,6 @@ final class SharePartitionHost implements StateLoader.Listener {
       memory.close();
       partition.close();
     }
-    fetchers.wakeAll();
   }
 
   /** Returns false if the host has closed. */

@@ -125,7 +125,7 @@ final class WindowFeed {
         - core.pendingRecords();
   }
 
-  private boolean hasUnscannedRecords(LeaderLog log) {
+  boolean hasUnscannedRecords(LeaderLog log) {
     return core.window().scanOffset() < log.visibleEnd(LogScanner.isolationOf(core));
   }
 
