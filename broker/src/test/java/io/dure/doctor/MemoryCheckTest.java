@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the findings about heap shares. */
+/** Tests the findings about memory budgets. */
 class MemoryCheckTest {
   private static List<Finding> findings(Budget share, long usedMib) {
     var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5);

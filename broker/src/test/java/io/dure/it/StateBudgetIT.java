@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends a broker with a 256 MB heap ten times as much state as each of its heap shares allows. The
- * broker must reject the excess, keep serving another client, and restart after SIGKILL.
+ * Sends a broker with a 256 MB heap ten times as much state as each of its memory budgets allows.
+ * The broker must reject the excess, keep serving another client, and restart after SIGKILL.
  */
 @Tag("soak")
 class StateBudgetIT {
