@@ -137,6 +137,7 @@ class ArchitectureTest {
           List.of(
               "request",
               "audit",
+              "operation",
               "quota",
               "forward",
               "admin",
@@ -188,7 +189,8 @@ class ArchitectureTest {
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
-    allowedDependencies.put("broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime", "doctor")));
+    allowedDependencies.put(
+        "broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime", "doctor", "pki")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
     BiConsumer<String, String> feature =
         (name, uses) ->
@@ -201,7 +203,7 @@ class ArchitectureTest {
     feature.accept("share.host", "share.core broker.coordinator broker.forward broker.topic");
     feature.accept(
         "share.api",
-        "share.core share.host group broker.admin broker.audit broker.coordinator broker.fetch broker.group");
+        "share.core share.host group broker.operation broker.audit broker.coordinator broker.fetch broker.group");
     allowedDependencies.put("mirror.link", union(DATA, Set.of("client")));
     String source = "mirror.core mirror.link mirror.source ";
     feature.accept("mirror.source", source);
@@ -210,8 +212,7 @@ class ArchitectureTest {
     feature.accept("mirror.copy", source + "mirror.verify");
     feature.accept("mirror.coordinator", source + "broker.coordinator broker.forward broker.topic");
     feature.accept(
-        "mirror.admin",
-        source + "mirror.check mirror.copy mirror.coordinator broker.admin broker.audit");
+        "mirror.admin", source + "mirror.check mirror.copy mirror.coordinator broker.operation");
     allowedDependencies.put("doctor", Set.of("base", "text", "model"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));

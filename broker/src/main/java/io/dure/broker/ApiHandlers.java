@@ -1,10 +1,29 @@
 package io.dure.broker;
 
+import static io.dure.broker.operation.Permission.cluster;
+import static io.dure.broker.operation.Permission.group;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.broker.operation.Permission.transaction;
+import static io.dure.security.AclOperation.ALTER;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
+import static io.dure.security.AclOperation.CLUSTER_ACTION;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.DESCRIBE_CONFIGS;
+import static io.dure.security.AclOperation.IDEMPOTENT_WRITE;
+import static io.dure.security.AclOperation.READ;
+import static io.dure.security.AclOperation.WRITE;
+
 import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
 import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.audit.ConfigChanges;
+import io.dure.broker.audit.GroupChanges;
+import io.dure.broker.audit.OffsetResets;
+import io.dure.broker.audit.TopicChanges;
 import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
 import io.dure.broker.config.DescribeConfigsHandler;
@@ -35,6 +54,8 @@ import io.dure.broker.group.OffsetDeleteHandler;
 import io.dure.broker.group.OffsetFetchHandler;
 import io.dure.broker.group.SyncGroupHandler;
 import io.dure.broker.group.TxnOffsetCommitHandler;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
 import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.replica.AlterPartitionReassignmentsApi;
@@ -44,24 +65,13 @@ import io.dure.broker.replica.DescribeQuorumHandler;
 import io.dure.broker.replica.ElectLeadersHandler;
 import io.dure.broker.replica.ListPartitionReassignmentsHandler;
 import io.dure.broker.replica.UnregisterBrokerApi;
-import io.dure.broker.request.BrokerAudit;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.security.AccessLog;
-import io.dure.broker.security.AlterCredentialsApi;
-import io.dure.broker.security.AlterQuotasApi;
 import io.dure.broker.security.Authorization;
-import io.dure.broker.security.CreateAclsApi;
-import io.dure.broker.security.DelegationTokenApis;
-import io.dure.broker.security.DeleteAclsApi;
-import io.dure.broker.security.DescribeAclsHandler;
-import io.dure.broker.security.DescribeCredentialsHandler;
-import io.dure.broker.security.DescribeQuotasHandler;
-import io.dure.broker.security.SaslApis;
-import io.dure.broker.security.WithAuthentication;
-import io.dure.broker.security.WithAuthorizer;
+import io.dure.broker.security.SecurityApis;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteRecordsHandler;
@@ -88,6 +98,7 @@ import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Sources;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.security.AclOperation;
 import io.dure.share.api.DescribeShareGroupOffsetsHandler;
 import io.dure.share.api.QueueAdminRequests;
 import io.dure.share.api.QueueProblems;
@@ -100,9 +111,9 @@ import io.dure.wire.ConnectionSignals;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The table of all APIs that a broker serves and their handlers.
+ * Creates the handlers of a broker, and adds them to the table of operations.
  *
- * @param dispatcher dispatches requests to the handlers
+ * @param dispatcher passes the requests of clients and nodes to the table
  * @param reports the state that this node reports to other nodes
  * @param telemetry the metrics pushed by clients
  * @param authorization determines the permissions of clients
@@ -110,6 +121,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param quotas the client quotas and throttle times
  */
 public record ApiHandlers(
+    Operations operations,
     Dispatcher dispatcher,
     ClusterReports reports,
     ClientTelemetry telemetry,
@@ -142,6 +154,8 @@ public record ApiHandlers(
     Partitions partitions = broker.partitions();
     BrokerSettings settings = broker.settings();
     Rng rng = broker.rng();
+    var audit = new AuditTrail(broker.audit(), broker.blocking());
+    var table = new Operations(cluster, audit, broker.joinTokens().isPresent());
     var accessLog = new AccessLog(cluster::wallMs);
     var authorization = new Authorization(broker.authorizer(), cluster, accessLog);
     var quotas = new ClientQuotas(cluster, broker.quotaWindow(), broker.clock(), broker.home());
@@ -150,8 +164,8 @@ public record ApiHandlers(
             it -> authorization.of(ApiKeys.PRODUCE, it.principal(), it.host()),
             (it, bytes) ->
                 quotas.of(it.principal(), Delegation.CLIENT_ID, bytes, ConnectionSignals.NONE),
-            new BrokerAudit(broker.audit(), broker.blocking())::write);
-    var creation = new TopicCreation(cluster, settings, rng);
+            audit::writeOwn);
+    var creation = new TopicCreation(cluster, settings, rng, audit);
     var groups = new GroupShards(cluster, broker.groupSettings(), broker.memory(), broker.clock());
     partitions.listen(InternalTopics.OFFSETS, groups);
     var shareGroups = new ShareGroupApis(cluster, groups, broker.home());
@@ -175,152 +189,246 @@ public record ApiHandlers(
 
     var reports =
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
-    var audit = new AuditTrail(broker.audit(), broker.blocking(), cluster::nowMs);
-    var deletedTopics = new DeletedTopicRequests(cluster, settings, audit);
     var queueReports = new QueueReports(cluster, shareDefaults);
-    var queues = new QueueAdminRequests(cluster, queueReports, audit);
+    var queues = new QueueAdminRequests(cluster, queueReports);
     Mirrors mirrors = Mirrors.of(mirrorServices(broker));
-    var admin =
-        new AdminApi(
-            reports,
-            deletedTopics,
-            queues,
-            new MirrorAdminRequests(mirrors.services(), audit),
-            broker.joinTokens(),
-            broker.authorities(),
-            broker.blocking());
-    Dispatcher.Builder table = Dispatcher.builder(broker.blocking()).admin(admin);
+    new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking())
+        .addTo(table);
+    new DeletedTopicRequests(cluster, settings).addTo(table);
+    queues.addTo(table);
+    new MirrorAdminRequests(mirrors.services()).addTo(table);
     // Records
     table
-        .on(
+        .traffic(
             ApiKeys.PRODUCE,
+            topic(WRITE).and(transaction(WRITE).when("if transactional")),
             new ProduceHandler(cluster, partitions, settings, verifier, reports.producers()))
-        .on(ApiKeys.FETCH, new FetchHandler(cluster, partitions, settings, broker.memory(), rng))
-        .on(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(cluster, partitions))
-        .on(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(cluster, partitions))
-        .on(
+        .read(
+            ApiKeys.FETCH,
+            topic(READ),
+            new FetchHandler(cluster, partitions, settings, broker.memory(), rng))
+        .read(ApiKeys.LIST_OFFSETS, topic(DESCRIBE), new ListOffsetsHandler(cluster, partitions))
+        .read(
+            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+            topic(DESCRIBE).or(cluster(CLUSTER_ACTION)),
+            new OffsetForLeaderEpochHandler(cluster, partitions))
+        .change(
             ApiKeys.DELETE_RECORDS,
+            topic(DELETE),
+            TopicChanges::recordsDeleted,
             new DeleteRecordsHandler(cluster, partitions, settings.staticDefaults()));
     // Topics and the cluster
+    Permission createTopic = topic(CREATE).or(cluster(CREATE));
     table
-        .on(ApiKeys.METADATA, new MetadataHandler(cluster, creation, settings, broker.blocking()))
-        .on(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster))
-        .on(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(cluster))
-        .on(ApiKeys.CREATE_TOPICS, ForwardingHandler.of(new CreateTopicsApi(rng), cluster))
-        .on(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(cluster, settings))
-        .on(ApiKeys.CREATE_PARTITIONS, ForwardingHandler.of(new CreatePartitionsApi(), cluster));
+        .change(
+            ApiKeys.METADATA,
+            topic(DESCRIBE).and(createTopic.when("to create it automatically")),
+            (_, _, _) -> {} /* TopicCreation records the topics that it creates */,
+            new MetadataHandler(cluster, creation, settings, broker.blocking()))
+        .read(
+            ApiKeys.DESCRIBE_CLUSTER,
+            cluster(DESCRIBE)
+                .when("for the authorized operations")
+                .and(cluster(ALTER).when("for controller endpoints")),
+            new DescribeClusterHandler(cluster))
+        .read(
+            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+            topic(DESCRIBE),
+            new DescribeTopicPartitionsHandler(cluster))
+        .change(
+            ApiKeys.CREATE_TOPICS,
+            createTopic.when("the settings in the response require DESCRIBE_CONFIGS"),
+            TopicChanges::created,
+            ForwardingHandler.of(new CreateTopicsApi(rng), cluster))
+        .change(
+            ApiKeys.DELETE_TOPICS,
+            cluster(DELETE).or(topic(DELETE, DESCRIBE)),
+            TopicChanges::deleted,
+            new DeleteTopicsHandler(cluster, settings))
+        .change(
+            ApiKeys.CREATE_PARTITIONS,
+            topic(ALTER),
+            TopicChanges::partitionsAdded,
+            ForwardingHandler.of(new CreatePartitionsApi(), cluster));
     // Consumer groups
     table
-        .on(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(cluster, creation))
-        .on(ApiKeys.JOIN_GROUP, new JoinGroupHandler(groups, rng))
-        .on(ApiKeys.SYNC_GROUP, new SyncGroupHandler(groups))
-        .on(ApiKeys.HEARTBEAT, new HeartbeatHandler(groups))
-        .on(ApiKeys.LEAVE_GROUP, LeaveForwarding.of(cluster, new LeaveGroupHandler(groups)))
-        .on(
+        .traffic(
+            ApiKeys.FIND_COORDINATOR,
+            group(DESCRIBE).or(transaction(DESCRIBE)),
+            new FindCoordinatorHandler(cluster, creation))
+        .traffic(ApiKeys.JOIN_GROUP, group(READ), new JoinGroupHandler(groups, rng))
+        .traffic(ApiKeys.SYNC_GROUP, group(READ), new SyncGroupHandler(groups))
+        .traffic(ApiKeys.HEARTBEAT, group(READ), new HeartbeatHandler(groups))
+        .traffic(
+            ApiKeys.LEAVE_GROUP,
+            group(READ),
+            LeaveForwarding.of(cluster, new LeaveGroupHandler(groups)))
+        .traffic(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            group(READ).and(topic(DESCRIBE)),
             LeaveForwarding.of(cluster, new ConsumerGroupHeartbeatHandler(cluster, groups, rng)))
-        .on(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(cluster, groups))
-        .on(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
-        .on(ApiKeys.LIST_GROUPS, new ListGroupsHandler(groups))
-        .on(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(groups))
-        .on(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(cluster, groups))
-        .on(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(cluster, groups, verifier))
-        .on(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(cluster, groups))
-        .on(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(cluster, groups));
+        .read(
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            group(DESCRIBE).and(topic(DESCRIBE)),
+            new ConsumerGroupDescribeHandler(cluster, groups))
+        .read(ApiKeys.DESCRIBE_GROUPS, group(DESCRIBE), new DescribeGroupsHandler(groups))
+        .read(
+            ApiKeys.LIST_GROUPS,
+            group(DESCRIBE).or(cluster(DESCRIBE)),
+            new ListGroupsHandler(groups))
+        .change(
+            ApiKeys.DELETE_GROUPS,
+            group(DELETE),
+            GroupChanges::deleted,
+            new DeleteGroupsHandler(groups))
+        .change(
+            ApiKeys.OFFSET_COMMIT,
+            group(READ).and(topic(READ)),
+            new OffsetResets(cluster::nowMs),
+            new OffsetCommitHandler(cluster, groups))
+        .traffic(
+            ApiKeys.TXN_OFFSET_COMMIT,
+            transaction(WRITE).and(group(READ)).and(topic(READ)),
+            new TxnOffsetCommitHandler(cluster, groups, verifier))
+        .read(
+            ApiKeys.OFFSET_FETCH,
+            group(DESCRIBE).and(topic(DESCRIBE)),
+            new OffsetFetchHandler(cluster, groups))
+        .change(
+            ApiKeys.OFFSET_DELETE,
+            group(DELETE).and(topic(READ)),
+            GroupChanges::offsetsDeleted,
+            new OffsetDeleteHandler(cluster, groups));
     // Share groups
-    shareGroups.handlers().forEach(table::on);
+    shareGroups.addTo(table);
     new ShareFetchApis(
             cluster, sharePartitions, shareDefaults, settings, broker.memory(), broker.home())
-        .handlers()
-        .forEach(table::on);
-    table.on(
+        .addTo(table);
+    table.read(
         ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        group(DESCRIBE).and(topic(DESCRIBE)),
         new DescribeShareGroupOffsetsHandler(cluster, queueReports));
     // Transactions
     table
-        .on(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(transactions, ids))
-        .on(ApiKeys.ADD_PARTITIONS_TO_TXN, new AddPartitionsToTxnHandler(cluster, transactions))
-        .on(ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnHandler(cluster, transactions, creation))
-        .on(ApiKeys.END_TXN, new EndTxnHandler(transactions))
-        .on(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(cluster, partitions))
-        .on(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsHandler(cluster, transactions))
-        .on(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(transactions, cluster))
-        .on(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, partitions));
+        .traffic(
+            ApiKeys.INIT_PRODUCER_ID,
+            transaction(WRITE)
+                .when("if transactional")
+                .and(cluster(IDEMPOTENT_WRITE).or(topic(WRITE)).when("otherwise; any topic")),
+            new InitProducerIdHandler(transactions, ids))
+        .traffic(
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            transaction(WRITE)
+                .and(topic(WRITE))
+                .and(cluster(CLUSTER_ACTION).when("instead, from version 4")),
+            new AddPartitionsToTxnHandler(cluster, transactions))
+        .traffic(
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            transaction(WRITE).and(group(READ)),
+            new AddOffsetsToTxnHandler(cluster, transactions, creation))
+        .traffic(ApiKeys.END_TXN, transaction(WRITE), new EndTxnHandler(transactions))
+        .change(
+            ApiKeys.WRITE_TXN_MARKERS,
+            cluster(ALTER).or(cluster(CLUSTER_ACTION)),
+            TopicChanges::transactionsEnded,
+            new WriteTxnMarkersHandler(cluster, partitions))
+        .read(
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            transaction(DESCRIBE).and(topic(DESCRIBE)),
+            new DescribeTransactionsHandler(cluster, transactions))
+        .read(
+            ApiKeys.LIST_TRANSACTIONS,
+            transaction(DESCRIBE),
+            new ListTransactionsHandler(transactions, cluster))
+        .read(
+            ApiKeys.DESCRIBE_PRODUCERS,
+            topic(READ),
+            new DescribeProducersHandler(cluster, partitions));
     // Settings
     var configs =
         new DescribeConfigsHandler(
             cluster, settings.staticDefaults(), broker.configs(), broker.loggers());
     var replace = new AlterConfigsApi(settings.staticDefaults());
     var alter = new IncrementalAlterConfigsApi(settings.staticDefaults());
+    Permission manual = cluster(ALTER).or(topic(WRITE, CREATE, DELETE));
+    Permission alterSettings =
+        onSettings(ALTER_CONFIGS)
+            .and(manual.when("[some settings](acls.md#settings-that-make-the-broker-act)"));
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
-        .on(ApiKeys.DESCRIBE_CONFIGS, new AdminResourceHandler(configs, admin, cluster))
-        .on(ApiKeys.ALTER_CONFIGS, reloads.wrap(replace, ForwardingHandler.of(replace, cluster)))
-        .on(
+        .read(
+            ApiKeys.DESCRIBE_CONFIGS,
+            onSettings(DESCRIBE_CONFIGS),
+            new AdminResourceHandler(configs, table, cluster))
+        .change(
+            ApiKeys.ALTER_CONFIGS,
+            alterSettings,
+            ConfigChanges::replaced,
+            reloads.wrap(replace, ForwardingHandler.of(replace, cluster)))
+        .change(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            alterSettings,
+            ConfigChanges::altered,
             reloads.wrap(
                 alter, new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers())))
-        .on(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster))
-        .on(ApiKeys.UPDATE_FEATURES, ForwardingHandler.of(new UpdateFeaturesApi(), cluster));
+        .read(
+            ApiKeys.LIST_CONFIG_RESOURCES,
+            cluster(DESCRIBE_CONFIGS),
+            new ListConfigResourcesHandler(cluster))
+        .change(
+            ApiKeys.UPDATE_FEATURES,
+            cluster(ALTER),
+            ConfigChanges::featuresUpdated,
+            ForwardingHandler.of(new UpdateFeaturesApi(), cluster));
     // Replicas and brokers
     table
-        .on(
+        .change(
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+            cluster(ALTER),
+            TopicChanges::reassigned,
             ForwardingHandler.of(new AlterPartitionReassignmentsApi(), cluster))
-        .on(ApiKeys.LIST_PARTITION_REASSIGNMENTS, new ListPartitionReassignmentsHandler(cluster))
-        .on(
+        .read(
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+            cluster(DESCRIBE),
+            new ListPartitionReassignmentsHandler(cluster))
+        .change(
             ApiKeys.ELECT_LEADERS,
+            cluster(ALTER),
+            ElectLeadersHandler::describe,
             new ElectLeadersHandler(cluster, broker.audit(), broker.blocking()))
-        .on(
+        .read(
             ApiKeys.DESCRIBE_LOG_DIRS,
+            cluster(DESCRIBE),
             new DescribeLogDirsHandler(cluster, partitions, broker.volume()))
-        .on(
+        .read(
             ApiKeys.ALTER_REPLICA_LOG_DIRS,
+            cluster(ALTER),
             new AlterReplicaLogDirsHandler(cluster, partitions, broker.volume()))
-        .on(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(cluster, broker.metadata()))
-        .on(ApiKeys.UNREGISTER_BROKER, ForwardingHandler.of(new UnregisterBrokerApi(), cluster));
+        .read(
+            ApiKeys.DESCRIBE_QUORUM,
+            cluster(DESCRIBE),
+            new DescribeQuorumHandler(cluster, broker.metadata()))
+        .change(
+            ApiKeys.UNREGISTER_BROKER,
+            cluster(ALTER),
+            ConfigChanges::brokerUnregistered,
+            ForwardingHandler.of(new UnregisterBrokerApi(), cluster));
     // Client metrics
     table
-        .on(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, telemetry::getSubscriptions)
-        .on(ApiKeys.PUSH_TELEMETRY, telemetry.push(broker.blocking()));
-    // Authentication, ACLs and quotas
-    boolean hasAuthorizer = broker.authorizer().isPresent();
-    boolean isSecure = broker.joinTokens().isPresent();
-    var createAcls = new CreateAclsApi();
-    var deleteAcls = new DeleteAclsApi();
-    var credentials = new AlterCredentialsApi();
-    table
-        .on(ApiKeys.SASL_HANDSHAKE, SaslApis::handshake)
-        .on(ApiKeys.SASL_AUTHENTICATE, SaslApis::authenticate)
-        .blocking(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler(cluster, hasAuthorizer))
-        .on(
-            ApiKeys.CREATE_ACLS,
-            WithAuthentication.of(
-                createAcls, isSecure, WithAuthorizer.of(createAcls, cluster, hasAuthorizer)))
-        .on(
-            ApiKeys.DELETE_ACLS,
-            WithAuthentication.of(
-                deleteAcls, isSecure, WithAuthorizer.of(deleteAcls, cluster, hasAuthorizer)))
-        .on(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeCredentialsHandler(cluster))
-        .on(
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            WithAuthentication.of(
-                credentials, isSecure, ForwardingHandler.of(credentials, cluster)))
-        .on(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeQuotasHandler(cluster))
-        .on(ApiKeys.ALTER_CLIENT_QUOTAS, ForwardingHandler.of(new AlterQuotasApi(), cluster))
-        .on(ApiKeys.CREATE_DELEGATION_TOKEN, DelegationTokenApis::create)
-        .on(ApiKeys.RENEW_DELEGATION_TOKEN, DelegationTokenApis::renew)
-        .on(ApiKeys.EXPIRE_DELEGATION_TOKEN, DelegationTokenApis::expire)
-        .on(ApiKeys.DESCRIBE_DELEGATION_TOKEN, DelegationTokenApis::describe);
-    Dispatcher dispatcher = table.wrap(audit::around).build(cluster, authorization, quotas);
+        .traffic(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, Permission.NONE, telemetry::getSubscriptions)
+        .traffic(ApiKeys.PUSH_TELEMETRY, Permission.NONE, telemetry.push(broker.blocking()));
+    SecurityApis.addTo(table, cluster, broker.authorizer().isPresent(), broker.blocking());
+    table.read(
+        ApiKeys.API_VERSIONS, Permission.NONE, new ApiVersionsHandler(cluster, table.served()));
     return new ApiHandlers(
-        dispatcher,
+        table,
+        new Dispatcher(table, authorization, quotas),
         reports,
         telemetry,
         authorization,
         accessLog,
         quotas,
-        new UserRequests(dispatcher, admin, authorization, quotas, broker.home()),
+        new UserRequests(table, authorization, quotas, broker.home()),
         shareGroups,
         sharePartitions,
         new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()),
@@ -339,5 +447,12 @@ public record ApiHandlers(
         MirrorTiming.DEFAULTS,
         broker.rng(),
         broker.home());
+  }
+
+  /**
+   * Returns the permission for the settings of a resource. Other settings belong to the cluster.
+   */
+  private static Permission onSettings(AclOperation operation) {
+    return topic(operation).or(group(operation)).or(cluster(operation).when("other resources"));
   }
 }

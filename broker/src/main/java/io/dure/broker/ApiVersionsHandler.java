@@ -29,11 +29,11 @@ public final class ApiVersionsHandler
   private final Set<ApiKeys> served;
 
   /**
-   * @param served the APIs that have a handler, including ApiVersions
+   * @param served a view of the APIs that have a handler, including ApiVersions
    */
   public ApiVersionsHandler(Cluster cluster, Set<ApiKeys> served) {
     this.cluster = cluster;
-    this.served = Set.copyOf(served);
+    this.served = served;
   }
 
   @Override

@@ -1,15 +1,13 @@
 package io.dure.broker;
 
 import io.dure.base.Check;
-import io.dure.broker.admin.AdminApi;
+import io.dure.broker.operation.AdminFrames;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
-import io.dure.broker.request.BlockingHandler;
-import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
-import io.dure.broker.request.OffloadedHandler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.Authorization;
@@ -23,14 +21,8 @@ import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes each request to the handler of its API. Immutable once built. Each request is dispatched
- * on the event loop of its connection.
+ * Routes each request to its handler in the table of operations. Each request is dispatched on the
+ * event loop of its connection.
  *
  * <p>A request is delayed until the sender's permissions are known (see {@link Authorization#of}).
  * If a handler throws an exception, the exception is logged and only that request's connection is
@@ -58,32 +50,19 @@ public final class Dispatcher implements RequestSink {
 
   private static final int CHECK_INTERVAL_MS = 20;
 
-  private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers;
-  private final Optional<AdminApi> admin;
+  private final Operations table;
   private final Authorization authorization;
   private final ClientQuotas quotas;
 
-  private Dispatcher(
-      Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers,
-      Optional<AdminApi> admin,
-      Authorization authorization,
-      ClientQuotas quotas) {
-    this.handlers = Collections.unmodifiableMap(new EnumMap<>(handlers));
-    this.admin = admin;
+  Dispatcher(Operations table, Authorization authorization, ClientQuotas quotas) {
+    this.table = table;
     this.authorization = authorization;
     this.quotas = quotas;
   }
 
-  /**
-   * @param blocking runs handlers that may block, each request on a separate thread
-   */
-  public static Builder builder(Executor blocking) {
-    return new Builder(blocking);
-  }
-
   @Override
   public Set<ApiKeys> served() {
-    return handlers.keySet();
+    return table.served();
   }
 
   @Override
@@ -91,14 +70,9 @@ public final class Dispatcher implements RequestSink {
     return quotas.connectionWaitMs(from);
   }
 
-  /** Returns the handler for an API, or empty if the API is not served. */
-  Optional<Handler<ApiMessage, ApiMessage>> handlerOf(ApiKeys api) {
-    return Optional.ofNullable(handlers.get(api));
-  }
-
   @Override
   public void dispatch(Request request, Responder responder) {
-    Handler<ApiMessage, ApiMessage> handler = handlers.get(request.api());
+    Handler<ApiMessage, ApiMessage> handler = table.handlerOf(request.api()).orElse(null);
     if (handler == null) {
       responder.closeConnection("no handler for " + request.api());
       return;
@@ -115,17 +89,13 @@ public final class Dispatcher implements RequestSink {
 
   @Override
   public void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
-    if (admin.isEmpty()) {
-      RequestSink.super.dispatchAdmin(request, responder);
-      return;
-    }
     serve(
         request,
         AdminFrame.NAME,
         (short) 0,
         responder,
         0,
-        context -> admin.get().handleEncoded(request.body(), context, responder::respond));
+        context -> new AdminFrames(table).handle(request.body(), context, responder::respond));
   }
 
   private void serve(
@@ -202,7 +172,7 @@ public final class Dispatcher implements RequestSink {
       response.accept(Optional.empty());
       return;
     }
-    Handler<ApiMessage, ApiMessage> handler = handlers.get(decoded.api());
+    Handler<ApiMessage, ApiMessage> handler = table.handlerOf(decoded.api()).orElse(null);
     var reply = new NodeReply(decoded, response);
     if (handler == null) {
       reply.closeConnection("no handler for " + decoded.api());
@@ -252,56 +222,6 @@ public final class Dispatcher implements RequestSink {
     @Override
     public void closeConnection(String reason) {
       responder.closeConnection(reason);
-    }
-  }
-
-  /** Builds the handler table. Each API can be added only once. */
-  public static final class Builder {
-    private final Executor blocking;
-    private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers =
-        new EnumMap<>(ApiKeys.class);
-
-    private Optional<AdminApi> admin = Optional.empty();
-
-    private Builder(Executor blocking) {
-      this.blocking = blocking;
-    }
-
-    /** Adds Dure's admin API, which is not advertised in ApiVersions. */
-    public Builder admin(AdminApi api) {
-      admin = Optional.of(api);
-      return this;
-    }
-
-    /** Adds a handler that never blocks. */
-    @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
-    public <Q extends ApiMessage, R extends ApiMessage> Builder on(
-        ApiKeys api, Handler<Q, R> handler) {
-      Check.that(!handlers.containsKey(api), "%s already has a handler", api);
-      handlers.put(api, (Handler<ApiMessage, ApiMessage>) handler);
-      return this;
-    }
-
-    /** Adds a handler that may block; it runs on the executor for blocking tasks. */
-    public <Q extends ApiMessage, R extends ApiMessage> Builder blocking(
-        ApiKeys api, BlockingHandler<Q, R> handler) {
-      return on(api, new OffloadedHandler<>(api, blocking, handler));
-    }
-
-    /** Replaces each handler that has been added with one that wraps it. */
-    Builder wrap(
-        BiFunction<ApiKeys, Handler<ApiMessage, ApiMessage>, Handler<ApiMessage, ApiMessage>>
-            wrapper) {
-      handlers.replaceAll(wrapper);
-      return this;
-    }
-
-    /** Adds ApiVersions, which advertises all APIs in the table, and builds the dispatcher. */
-    public Dispatcher build(Cluster cluster, Authorization authorization, ClientQuotas quotas) {
-      Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
-      served.addAll(handlers.keySet());
-      on(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, served));
-      return new Dispatcher(handlers, admin, authorization, quotas);
     }
   }
 }

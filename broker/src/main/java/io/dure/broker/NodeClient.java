@@ -1,7 +1,7 @@
 package io.dure.broker;
 
 import io.dure.base.NodeId;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.RequestContext;
@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -44,13 +45,13 @@ public final class NodeClient {
   private static final long GRACE_MS = 1_000;
 
   private final Cluster cluster;
-  private final AuditTrail audit;
+  private final Supplier<Operations> operations;
 
   /**
-   * @param audit records the changes that the requests make
+   * @param operations records the changes that the requests make
    */
-  public NodeClient(Cluster cluster, AuditTrail audit) {
-    this.audit = audit;
+  public NodeClient(Cluster cluster, Supplier<Operations> operations) {
+    this.operations = operations;
     this.cluster = cluster;
   }
 
@@ -92,7 +93,9 @@ public final class NodeClient {
             .map(PeerRequest.Kafka.Response::body);
     ApiKeys api = ApiKeys.forId(body.apiKey());
     response.ifPresent(it ->
-        audit.record(actor, body, ForwardedRequestCodec.response(api, version, it.duplicate())));
+        operations
+            .get()
+            .record(actor, body, ForwardedRequestCodec.response(api, version, it.duplicate())));
     return response;
   }
 

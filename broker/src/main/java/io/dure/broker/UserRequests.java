@@ -2,7 +2,7 @@ package io.dure.broker;
 
 import static io.dure.broker.request.RequestContext.CONSOLE_CLIENT_ID;
 
-import io.dure.broker.admin.AdminApi;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.quota.QuotaKind;
 import io.dure.broker.request.Access;
@@ -42,11 +42,7 @@ import org.slf4j.LoggerFactory;
  * @param home the event loop that calls the handlers
  */
 public record UserRequests(
-    Dispatcher dispatcher,
-    AdminApi admin,
-    Authorization authorization,
-    ClientQuotas quotas,
-    Loop home) {
+    Operations table, Authorization authorization, ClientQuotas quotas, Loop home) {
   private static final Logger LOG = LoggerFactory.getLogger(UserRequests.class);
 
   /**
@@ -103,7 +99,7 @@ public record UserRequests(
                         .<UserKafka.Response>map(it -> it)
                         .or(() -> body.map(Handled::new))
                         .orElse(FAILED)));
-    dispatcher.handlerOf(decoded.api()).orElseThrow().handle(decoded.body(), context, reply);
+    table.handlerOf(decoded.api()).orElseThrow().handle(decoded.body(), context, reply);
     if (quota == QuotaKind.PARTITIONS) {
       context.allowance().throttlePartitions(); // reports the time for which requests are rejected
     }
@@ -130,7 +126,7 @@ public record UserRequests(
             return;
           }
           var access = new RecordingAccess(known.get());
-          admin.handle(
+          table.handle(
               request,
               user.map(it -> context((short) 0, it, access, 0))
                   .orElseGet(() -> RequestContext.ofNode((short) 0, home)),

@@ -6,7 +6,6 @@ import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.audit.AuditTrail;
-import io.dure.broker.request.BrokerAudit;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
@@ -340,10 +339,10 @@ final class Server {
     Loop home = threads.first();
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
     var audit = new AuditFile(disk, clock);
-    fresh.setAudit(new BrokerAudit(audit, Thread::startVirtualThread)::write);
-    var nodes = new NodeClient(cluster, new AuditTrail(audit, Runnable::run, clock::nowMs));
+    fresh.setAudit(new AuditTrail(audit, Thread::startVirtualThread)::writeOwn);
+    var nodes = new NodeClient(cluster, () -> handlers.orElseThrow().operations());
     client = Optional.of(nodes);
-    security.connect(cluster);
+    security.connect(cluster, audit);
     var status =
         new NodeStatusReader(
             fresh,
@@ -368,12 +367,12 @@ final class Server {
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.certificateAuthorities(nodes, cluster),
                 new SourceLinks(memory.of(Budget.MIRROR_BUFFERS), maxSourceResponseBytes())));
+    handlers = Optional.of(apis);
     apis.registerWith(fresh.brokerHandlers());
     new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
     security.registerWith(fresh.brokerHandlers(), certificates::reloadNow);
-    handlers = Optional.of(apis);
     fresh.setStorageUpgradeGate(upgrade ->
         post(() -> {
           storeIdentity(identity.meta().upgraded());

@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
+import io.dure.broker.request.Audit;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
@@ -47,6 +48,7 @@ public final class ServerSecurity {
   private final Config config;
   private final Optional<NodeSecurity> security;
   private volatile Optional<Cluster> cluster = Optional.empty();
+  private volatile Optional<NodeJoinTokens> tokens = Optional.empty();
   private boolean introduced;
 
   private ServerSecurity(Config config, Optional<NodeSecurity> security) {
@@ -100,11 +102,12 @@ public final class ServerSecurity {
    * {@link #connect}.
    */
   Optional<JoinTokens> joinTokens() {
-    return security.map(here -> new NodeJoinTokens(here, cluster.orElseThrow()));
+    return tokens.map(it -> it);
   }
 
   /** Called when the node has opened its metadata. */
-  void connect(Cluster opened) {
+  void connect(Cluster opened, Audit audit) {
+    tokens = security.map(here -> new NodeJoinTokens(here, opened, audit));
     cluster = Optional.of(opened);
   }
 
@@ -146,7 +149,7 @@ public final class ServerSecurity {
         security.get(),
         this::ownHosts,
         new AdminAccount(client, cluster.orElseThrow(), bootstrap),
-        new NodeJoinTokens(security.get(), cluster.orElseThrow()),
+        tokens.orElseThrow(),
         onAdminReady);
   }
 

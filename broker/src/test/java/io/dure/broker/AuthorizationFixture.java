@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.admin.AdminFixture;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerSettings;
@@ -21,9 +22,11 @@ import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.txn.TxnSettings;
+import io.dure.wire.Request;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,6 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -69,11 +75,17 @@ final class AuthorizationFixture {
   /** The lines of the audit log. */
   final List<String> audited = new ArrayList<>();
 
+  /** The changes that other brokers have made at this broker's request. */
+  final List<Object> remoteChanges = new ArrayList<>();
+
   final FakeLoggers loggers = new FakeLoggers();
 
   private final Map<String, FakePartitions.LeadershipListener> listeners = new HashMap<>();
   private final Map<String, PartitionId> coordinators = new HashMap<>();
+  private final List<FakeOffsetsLog> coordinatorLogs = new ArrayList<>();
+  private final AdminFixture security = new AdminFixture();
   private final Dispatcher dispatcher;
+  final Operations table;
 
   final ApiHandlers handlers;
 
@@ -81,7 +93,9 @@ final class AuthorizationFixture {
     this(false);
   }
 
+  /** A secure broker has join tokens and CAs, and its clients are the user ann. */
   AuthorizationFixture(boolean isSecure) {
+    cluster.principal = isSecure ? "User:ann" : Request.ANONYMOUS;
     topic = cluster.topic(TOPIC, 2);
     partitions.loop = cluster.loop;
     partitions.lead(new PartitionId(topic, 0), 5);
@@ -96,10 +110,12 @@ final class AuthorizationFixture {
     handlers = ApiHandlers.of(services(isSecure));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
+    table = handlers.operations();
     for (String name : List.of(InternalTopics.OFFSETS, InternalTopics.TRANSACTIONS)) {
       var partition = new PartitionId(cluster.topic(name, 1), 0);
       coordinators.put(name, partition);
-      listeners.get(name).opened(partition, 5, new FakeOffsetsLog(cluster.loop));
+      coordinatorLogs.add(new FakeOffsetsLog(cluster.loop));
+      listeners.get(name).opened(partition, 5, coordinatorLogs.getLast());
     }
     cluster.loop.turn();
   }
@@ -140,13 +156,11 @@ final class AuthorizationFixture {
         this::audit,
         Optional.of(new Authorizer(Set.of(), false)),
         () -> AdminFixture.STATUS,
-        isSecure ? Optional.of(new AdminFixture().tokens()) : Optional.empty(),
-        CertificateAuthorities.NONE,
+        isSecure ? Optional.of(security.tokens()) : Optional.empty(),
+        isSecure ? security.authorities() : CertificateAuthorities.NONE,
         TlsStores.NONE,
         QuotaWindow.DEFAULT,
-        (_, _) -> {
-          throw new AssertionError("unexpected connection to a source");
-        },
+        (_, _) -> new EmptySource(),
         MemoryBudgets.ofHeap(1L << 30),
         clock,
         new FakeRng(),
@@ -196,15 +210,51 @@ final class AuthorizationFixture {
       ApiKeys api, int version, ApiMessage request, Access access) {
     cluster.access = access;
     var reply = new FakeReply<R>(api, version);
-    Handler<ApiMessage, ApiMessage> handler = dispatcher.handlerOf(api).orElseThrow();
+    Handler<ApiMessage, ApiMessage> handler = table.handlerOf(api).orElseThrow();
     handler.handle(request, cluster.request(version), (FakeReply<ApiMessage>) reply);
+    awaitWhile(reply::isOpen);
+    return reply;
+  }
+
+  /** Returns the response to an admin request, or its {@link Denial}. */
+  Object call(AdminRequest<?> request, Access access) {
+    cluster.access = access;
+    List<Object> outcomes = new ArrayList<>();
+    table.handle(request, cluster.request(0), outcomes::add, outcomes::add);
+    awaitWhile(outcomes::isEmpty);
+    return outcomes.getFirst();
+  }
+
+  /** Returns the metadata, except for the producer IDs that have been allocated. */
+  List<MetadataRecord> metadata() {
+    return cluster.image().toRecords().stream()
+        .filter(it -> !(it instanceof MetadataRecord.ProducerIdsAllocated))
+        .toList();
+  }
+
+  /** Returns a text that differs after any change of the metadata, the logs or the coordinators. */
+  String state() {
+    return List.of(
+            cluster.image().endOffset(),
+            partitions.appended,
+            partitions.markers,
+            partitions.deletions,
+            coordinatorLogs.stream().map(FakeOffsetsLog::endOffset).toList(),
+            call(ApiKeys.LIST_GROUPS, 5, new ListGroupsRequestData()),
+            call(ApiKeys.LIST_TRANSACTIONS, 2, new ListTransactionsRequestData()),
+            loggers.levels,
+            remoteChanges,
+            security.executed.stream().filter(it -> !Set.of("list", "SHOW").contains(it)).toList())
+        .toString();
+  }
+
+  private void awaitWhile(BooleanSupplier isPending) {
     cluster.loop.turn();
-    for (long waited = 0; reply.isOpen() && waited < TIMEOUT_MS; waited += TICK_MS) {
+    for (long waited = 0; isPending.getAsBoolean() && waited < TIMEOUT_MS; waited += TICK_MS) {
       cluster.loop.advance(TICK_MS);
       coordinators.forEach(
           (name, partition) -> listeners.get(name).tick(partition, cluster.nowMs()));
       cluster.loop.turn();
     }
-    return reply;
   }
 }

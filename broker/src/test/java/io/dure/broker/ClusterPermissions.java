@@ -2,12 +2,19 @@ package io.dure.broker;
 
 import static io.dure.broker.AuthorizationFixture.TOPIC;
 
+import io.dure.base.Incarnation;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.MetadataRecord;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
@@ -15,6 +22,7 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,6 +34,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 final class ClusterPermissions {
   private static final byte CONTROLLERS = 2;
   private static final byte UNCLEAN = 1;
+
+  private static final Map<ResourcePermission, WireError> ALTER =
+      Map.of(
+          ResourcePermission.onCluster(AclOperation.ALTER), WireError.CLUSTER_AUTHORIZATION_FAILED);
 
   private ClusterPermissions() {}
 
@@ -52,18 +64,15 @@ final class ClusterPermissions {
         describing(ApiKeys.DESCRIBE_LOG_DIRS, 4, new DescribeLogDirsRequestData().setTopics(null)),
         describing(
             ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, new ListPartitionReassignmentsRequestData()),
-        altering(
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            1,
-            "",
-            new AlterPartitionReassignmentsRequestData()),
-        altering(ApiKeys.ELECT_LEADERS, 2, "", new ElectLeadersRequestData()),
+        altering(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 1, "", reassignment()),
+        PermissionsRule.of(ApiKeys.ELECT_LEADERS, 2, "", ClusterPermissions::election, ALTER),
         altering(
             ApiKeys.ELECT_LEADERS,
             2,
             "unclean election",
-            new ElectLeadersRequestData().setElectionType(UNCLEAN)),
-        altering(ApiKeys.UNREGISTER_BROKER, 0, "", new UnregisterBrokerRequestData()),
+            new ElectLeadersRequestData().setElectionType(UNCLEAN).setTopicPartitions(null)),
+        PermissionsRule.of(
+            ApiKeys.UNREGISTER_BROKER, 0, "", ClusterPermissions::unregistration, ALTER),
         altering(ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, "", moveToAnotherDirectory()));
   }
 
@@ -84,6 +93,34 @@ final class ClusterPermissions {
         what,
         _ -> request,
         Map.of(ResourcePermission.onCluster(operation), WireError.CLUSTER_AUTHORIZATION_FAILED));
+  }
+
+  private static ApiMessage reassignment() {
+    var partition = new ReassignablePartition().setReplicas(List.of(1, 2));
+    return new AlterPartitionReassignmentsRequestData()
+        .setTopics(
+            List.of(new ReassignableTopic().setName(TOPIC).setPartitions(List.of(partition))));
+  }
+
+  private static ApiMessage election(AuthorizationFixture fixture) {
+    var partition = new PartitionId(fixture.topic, 1);
+    fixture.cluster.write(
+        new MetadataRecord.LeaderAppointed(partition, 6, NodeId.of(3), new Incarnation(3)),
+        new MetadataRecord.InSyncChanged(
+            partition, 6, Set.of(NodeId.of(1), NodeId.of(2), NodeId.of(3))));
+    // The handover completes while the broker waits for it.
+    var handover =
+        new MetadataRecord.LeaderAppointed(partition, 7, NodeId.of(2), new Incarnation(2));
+    fixture.cluster.loop.schedule(20, () -> fixture.cluster.write(handover));
+    var request = new ElectLeadersRequestData();
+    request.topicPartitions().add(new TopicPartitions().setTopic(TOPIC).setPartitions(List.of(1)));
+    return request;
+  }
+
+  private static ApiMessage unregistration(AuthorizationFixture fixture) {
+    fixture.cluster.register(4);
+    fixture.cluster.fence(4);
+    return new UnregisterBrokerRequestData().setBrokerId(4);
   }
 
   private static AlterReplicaLogDirsRequestData moveToAnotherDirectory() {

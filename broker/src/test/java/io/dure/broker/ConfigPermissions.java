@@ -8,6 +8,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -27,13 +28,27 @@ final class ConfigPermissions {
    * A configuration resource.
    *
    * @param what a description of the resource, for the test report
-   * @param type Kafka's resource type code, or 0 for Dure's pseudo-resources
+   * @param type Kafka's resource type code
    * @param guard the type of the resource whose ACLs protect the configuration
    */
   private record Resource(
       String what, int type, String name, ResourceType guard, WireError rejection) {
     static Resource ofCluster(String what, int type, String name) {
       return new Resource(what, type, name, ResourceType.CLUSTER, CLUSTER_DENIED);
+    }
+
+    String key() {
+      return switch (type) {
+        case 2 -> "retention.ms";
+        case 32 -> "consumer.session.timeout.ms";
+        case 4 -> "log.retention.ms";
+        case LOGGER -> "io.dure";
+        default -> "interval.ms";
+      };
+    }
+
+    String value() {
+      return type == LOGGER ? "DEBUG" : "50000";
     }
 
     Map<ResourcePermission, WireError> needs(AclOperation operation) {
@@ -64,7 +79,7 @@ final class ConfigPermissions {
               ApiKeys.INCREMENTAL_ALTER_CONFIGS,
               1,
               resource.what(),
-              _ -> change(resource),
+              _ -> change(resource, resource.key(), resource.value()),
               resource.needs(AclOperation.ALTER_CONFIGS)));
       if (resource.type() != LOGGER) {
         rules.add(
@@ -72,17 +87,26 @@ final class ConfigPermissions {
                 ApiKeys.ALTER_CONFIGS,
                 2,
                 resource.what(),
-                _ -> replace(resource),
+                _ -> replace(resource, resource.key(), resource.value()),
                 resource.needs(AclOperation.ALTER_CONFIGS)));
       }
     }
-    for (Resource ours :
-        List.of(
-            Resource.ofCluster("balancer state", 0, "balance.state"),
-            Resource.ofCluster("broker links", 0, "links.1"),
-            Resource.ofCluster("replica state", 0, "copy.1." + TOPIC + "-0"))) {
-      rules.add(describe(ours, AclOperation.DESCRIBE));
-    }
+    var anyBroker = Resource.ofCluster("all brokers", 4, "");
+    addActing(
+        rules, RESOURCES.get(0), "restore.window.ms", "1", onTopic(AclOperation.DELETE, TOPIC));
+    addActing(
+        rules,
+        RESOURCES.get(1),
+        "errors.deadletterqueue.topic.name",
+        "dlq.a",
+        onTopic(AclOperation.WRITE, "dlq.a"),
+        onTopic(AclOperation.CREATE, "dlq.a"));
+    addActing(
+        rules,
+        anyBroker,
+        "balance.enable",
+        "false",
+        ResourcePermission.onCluster(AclOperation.ALTER));
     rules.add(
         PermissionsRule.of(
             ApiKeys.LIST_CONFIG_RESOURCES,
@@ -95,9 +119,36 @@ final class ConfigPermissions {
             ApiKeys.UPDATE_FEATURES,
             2,
             "",
-            _ -> new UpdateFeaturesRequestData(),
+            _ -> updateFeature(),
             Map.of(ResourcePermission.onCluster(AclOperation.ALTER), CLUSTER_DENIED)));
     return rules;
+  }
+
+  /** Adds the rules for a setting that makes the broker act, which requires more permissions. */
+  private static void addActing(
+      List<PermissionsRule> rules,
+      Resource resource,
+      String key,
+      String value,
+      ResourcePermission... more) {
+    var needs = new HashMap<>(resource.needs(AclOperation.ALTER_CONFIGS));
+    for (ResourcePermission each : more) {
+      needs.put(
+          each,
+          each.type() == ResourceType.TOPIC
+              ? WireError.TOPIC_AUTHORIZATION_FAILED
+              : CLUSTER_DENIED);
+    }
+    rules.add(
+        PermissionsRule.of(
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, key, _ -> change(resource, key, value), needs));
+    rules.add(
+        PermissionsRule.of(
+            ApiKeys.ALTER_CONFIGS, 2, key, _ -> replace(resource, key, value), needs));
+  }
+
+  private static ResourcePermission onTopic(AclOperation operation, String topic) {
+    return new ResourcePermission(operation, ResourceType.TOPIC, topic);
   }
 
   private static PermissionsRule describe(Resource resource, AclOperation operation) {
@@ -115,25 +166,41 @@ final class ConfigPermissions {
         resource.needs(operation));
   }
 
-  private static IncrementalAlterConfigsRequestData change(Resource resource) {
+  private static IncrementalAlterConfigsRequestData change(
+      Resource resource, String key, String value) {
+    var altered =
+        new AlterConfigsResource()
+            .setResourceType((byte) resource.type())
+            .setResourceName(resource.name());
+    altered
+        .configs()
+        .add(new IncrementalAlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));
     var request = new IncrementalAlterConfigsRequestData();
-    request
-        .resources()
-        .add(
-            new AlterConfigsResource()
-                .setResourceType((byte) resource.type())
-                .setResourceName(resource.name()));
+    request.resources().add(altered);
     return request;
   }
 
-  private static AlterConfigsRequestData replace(Resource resource) {
+  private static AlterConfigsRequestData replace(Resource resource, String key, String value) {
+    var altered =
+        new AlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType((byte) resource.type())
+            .setResourceName(resource.name());
+    altered
+        .configs()
+        .add(new AlterConfigsRequestData.AlterableConfig().setName(key).setValue(value));
     var request = new AlterConfigsRequestData();
+    request.resources().add(altered);
+    return request;
+  }
+
+  private static UpdateFeaturesRequestData updateFeature() {
+    var request = new UpdateFeaturesRequestData();
     request
-        .resources()
+        .featureUpdates()
         .add(
-            new AlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType((byte) resource.type())
-                .setResourceName(resource.name()));
+            new UpdateFeaturesRequestData.FeatureUpdateKey()
+                .setFeature("group.version")
+                .setMaxVersionLevel((short) 1));
     return request;
   }
 }

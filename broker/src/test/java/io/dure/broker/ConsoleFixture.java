@@ -1,6 +1,5 @@
 package io.dure.broker;
 
-import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
@@ -43,14 +42,10 @@ public final class ConsoleFixture {
     ApiHandlers handlers = broker.handlers;
     requests =
         new UserRequests(
-            handlers.dispatcher(),
-            handlers.userRequests().admin(),
-            handlers.authorization(),
-            handlers.quotas(),
-            new SettlingLoop());
+            handlers.operations(), handlers.authorization(), handlers.quotas(), new SettlingLoop());
     requests.registerWith(cluster.handlersOf(cluster.self()));
     cluster.nodes.put(cluster.self(), handlers.dispatcher().forNodes(requests.home()));
-    nodes = new NodeClient(cluster, new AuditTrail(broker::audit, Runnable::run, cluster::nowMs));
+    nodes = new NodeClient(cluster, () -> broker.table);
     accounts =
         new FakeAccounts() {
           @Override

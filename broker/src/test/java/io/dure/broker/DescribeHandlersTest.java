@@ -6,23 +6,18 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.config.ConfigTypes;
 import io.dure.broker.config.DescribeConfigsHandler;
-import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.fetch.OffsetForLeaderEpochHandler;
-import io.dure.broker.produce.ProduceHandler;
 import io.dure.broker.request.BrokerConfig;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
-import io.dure.broker.security.AccessLog;
-import io.dure.broker.security.Authorization;
 import io.dure.broker.topic.DescribeClusterHandler;
 import io.dure.broker.topic.DescribeTopicPartitionsHandler;
 import io.dure.metadata.MetadataRecord;
-import io.dure.runtime.host.ProducerActivity;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -327,23 +322,9 @@ class DescribeHandlersTest {
   }
 
   private ApiVersionsResponseData versions(ApiVersionsRequestData request, int version) {
-    Dispatcher dispatcher =
-        Dispatcher.builder(Runnable::run)
-            .on(
-                ApiKeys.PRODUCE,
-                new ProduceHandler(
-                    cluster,
-                    new FakePartitions(),
-                    BrokerSettings.DEFAULT,
-                    TransactionVerifier.closed(),
-                    new ProducerActivity()))
-            .build(
-                cluster,
-                new Authorization(Optional.empty(), cluster, new AccessLog(cluster::wallMs)),
-                cluster.quotas());
     return send(
         ApiKeys.API_VERSIONS,
-        new ApiVersionsHandler(cluster, dispatcher.served()),
+        new ApiVersionsHandler(cluster, EnumSet.of(ApiKeys.PRODUCE, ApiKeys.API_VERSIONS)),
         request,
         version);
   }

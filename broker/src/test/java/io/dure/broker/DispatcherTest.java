@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.admin.AdminFixture;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Access;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
@@ -53,21 +55,25 @@ class DispatcherTest {
 
   private Dispatcher dispatcher(Optional<Authorizer> authorizer) {
     log = new AccessLog(cluster::wallMs);
-    return Dispatcher.builder(Runnable::run)
-        .<DescribeClusterRequestData, DescribeClusterResponseData>on(
+    Operations table = new AdminFixture().secureApi();
+    table
+        .read(
+            ApiKeys.API_VERSIONS, Permission.NONE, new ApiVersionsHandler(cluster, table.served()))
+        .<DescribeClusterRequestData, DescribeClusterResponseData>read(
             ApiKeys.DESCRIBE_CLUSTER,
+            Permission.NONE,
             (_, context, reply) -> {
               seen.add(context.access());
               reply.send(new DescribeClusterResponseData());
             })
-        .<ProduceRequestData, ProduceResponseData>on(
+        .<ProduceRequestData, ProduceResponseData>traffic(
             ApiKeys.PRODUCE,
+            Permission.NONE,
             (_, context, reply) -> {
               seen.add(context.access());
               reply.send(new ProduceResponseData());
-            })
-        .admin(new AdminFixture().secureApi())
-        .build(cluster, new Authorization(authorizer, cluster, log), cluster.quotas());
+            });
+    return new Dispatcher(table, new Authorization(authorizer, cluster, log), cluster.quotas());
   }
 
   private final class RecordingResponder implements Responder.Admin {

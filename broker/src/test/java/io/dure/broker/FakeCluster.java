@@ -6,6 +6,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.quota.QuotaKind;
 import io.dure.broker.quota.QuotaWindow;
@@ -75,6 +76,12 @@ public final class FakeCluster implements Cluster {
   public String principal = Request.ANONYMOUS;
   ClientSoftware software = ClientSoftware.UNKNOWN;
 
+  /** The entries of the audit log, without their clients. */
+  public final List<String> audited = new ArrayList<>();
+
+  public final AuditTrail audit =
+      new AuditTrail((_, entries) -> audited.addAll(entries), Runnable::run);
+
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
@@ -90,17 +97,21 @@ public final class FakeCluster implements Cluster {
   public FakeCluster() {
     write(new MetadataRecord.ClusterFormed(CLUSTER_ID));
     for (int id = 1; id <= 3; id++) {
-      write(
-          new MetadataRecord.BrokerRegistered(
-              new NodeId(id),
-              new UUID(1, id),
-              new Incarnation(id),
-              new Endpoint("host" + id, 9090 + id),
-              id == 3 ? Optional.of("r3") : Optional.empty(),
-              Feature.supported(),
-              false,
-              false));
+      register(id);
     }
+  }
+
+  void register(int id) {
+    write(
+        new MetadataRecord.BrokerRegistered(
+            new NodeId(id),
+            new UUID(1, id),
+            new Incarnation(id),
+            new Endpoint("host" + id, 9090 + id),
+            id == 3 ? Optional.of("r3") : Optional.empty(),
+            Feature.supported(),
+            false,
+            false));
   }
 
   public void write(MetadataRecord... records) {
@@ -191,7 +202,7 @@ public final class FakeCluster implements Cluster {
     return request(version, "test");
   }
 
-  RequestContext request(int version, String clientId) {
+  public RequestContext request(int version, String clientId) {
     var signals = new Signals();
     return new RequestContext(
         RequestContext.Origin.CLIENT,
@@ -216,6 +227,11 @@ public final class FakeCluster implements Cluster {
   @Override
   public ClusterImage image() {
     return image.forClients();
+  }
+
+  /** Returns the image as the controller sees it, including the deleted topics. */
+  ClusterImage fullImage() {
+    return image;
   }
 
   @Override

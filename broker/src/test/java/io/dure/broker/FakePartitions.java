@@ -51,6 +51,7 @@ public class FakePartitions implements Partitions {
   final Map<PartitionId, Long> ends = new HashMap<>();
   final List<PartitionId> reads = new ArrayList<>();
   final List<PartitionId> appended = new ArrayList<>();
+  final List<PartitionId> deletions = new ArrayList<>();
   final List<Locate> located = new ArrayList<>();
   final List<TxnMarker> markers = new ArrayList<>();
   final List<VerificationGuard> guards = new ArrayList<>();
@@ -223,6 +224,7 @@ public class FakePartitions implements Partitions {
       Consumer<DeleteOutcome> done) {
     long end = ends.getOrDefault(partition, -1L);
     long to = offset == -1 ? end : offset;
+    deletions.add(partition);
     caller.execute(() ->
         done.accept(
             end < 0

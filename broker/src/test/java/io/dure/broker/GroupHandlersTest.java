@@ -84,7 +84,8 @@ class GroupHandlersTest {
       new GroupShards(cluster, GroupSettings.DEFAULTS, MemoryBudgets.ofHeap(1L << 30), clock());
   private final FindCoordinatorHandler find =
       new FindCoordinatorHandler(
-          cluster, new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));
+          cluster,
+          new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
   private final JoinGroupHandler join = new JoinGroupHandler(groups, new FakeRng());
   private TopicId read = TopicId.ZERO;
   private PartitionId partition = PartitionId.METADATA;
@@ -278,7 +279,7 @@ class GroupHandlersTest {
     var fresh = new FakeCluster();
     var handler =
         new FindCoordinatorHandler(
-            fresh, new TopicCreation(fresh, BrokerSettings.DEFAULT, new FakeRng()));
+            fresh, new TopicCreation(fresh, BrokerSettings.DEFAULT, new FakeRng(), fresh.audit));
     var reply = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 3);
     handler.handle(new FindCoordinatorRequestData().setKey(GROUP), fresh.request(3), reply);
     fresh.loop.advance(2_000);

@@ -128,7 +128,10 @@ final class GroupPermissions {
             ApiKeys.DELETE_GROUPS,
             3,
             "",
-            _ -> new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)),
+            fixture -> {
+              fixture.call(ApiKeys.OFFSET_COMMIT, 10, commit(fixture));
+              return new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP));
+            },
             Map.of(DELETE, GROUP_DENIED)),
         PermissionsRule.of(
             ApiKeys.OFFSET_COMMIT,

@@ -227,7 +227,8 @@ class PartialAuthorizationTest {
     cluster.access = FakeAccess.of(GroupPermissions.group(AclOperation.DESCRIBE));
     var handler =
         new FindCoordinatorHandler(
-            cluster, new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));
+            cluster,
+            new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
     var denied = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 6);
     var partly = new FakeReply<FindCoordinatorResponseData>(ApiKeys.FIND_COORDINATOR, 6);
 

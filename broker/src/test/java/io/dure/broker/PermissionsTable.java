@@ -1,17 +1,18 @@
 package io.dure.broker;
 
-import io.dure.broker.request.ResourcePermission;
-import io.dure.security.ResourceType;
-import io.dure.wire.WireError;
+import io.dure.broker.operation.Operation;
+import io.dure.wire.Apis;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The permissions required by the requests of each API, grouped by API family. {@link
- * PermissionsTableTest} tests every row, and {@code docs/protocol.md} lists them.
+ * The example requests of each Kafka API, with the permissions that they require. {@link
+ * OperationsTest} verifies the broker's table of operations with them, and {@link
+ * PermissionsTableTest} their error codes.
  */
 public final class PermissionsTable {
   private PermissionsTable() {}
@@ -31,39 +32,21 @@ public final class PermissionsTable {
   }
 
   /**
-   * Returns the rows of a Markdown table, sorted by API key. The columns are the API, the request,
-   * the required permissions and the result if one is missing.
+   * Returns the rows of a Markdown table of the Kafka APIs or the admin requests, sorted by name.
    */
-  public static List<String> rows() {
-    return rules().stream()
-        .sorted(Comparator.comparing(PermissionsRule::api))
-        .map(rule ->
-            "| %s | %s | %s | %s |"
-                .formatted(rule.api().name, rule.what(), needs(rule), without(rule)))
-        .toList();
-  }
-
-  private static String needs(PermissionsRule rule) {
-    return rule.needs().isEmpty()
-        ? "none"
-        : list(rule.needs().keySet().stream().map(PermissionsTable::text));
-  }
-
-  private static String text(ResourcePermission right) {
-    return right.operation()
-        + " on the "
-        + (right.type() == ResourceType.TRANSACTIONAL_ID
-            ? "transactional ID"
-            : right.type().name().toLowerCase(Locale.ROOT));
-  }
-
-  private static String without(PermissionsRule rule) {
-    return list(
-        rule.needs().values().stream()
-            .map(error -> error == WireError.NONE ? "omitted from the response" : error.name()));
-  }
-
-  private static String list(Stream<String> texts) {
-    return texts.distinct().sorted().collect(Collectors.joining(", "));
+  public static List<String> rows(boolean ofKafka) {
+    Set<String> apis =
+        Apis.table().keySet().stream().map(it -> it.name).collect(Collectors.toSet());
+    return new AuthorizationFixture()
+        .table.rows().stream()
+            .filter(it -> apis.contains(it.name()) == ofKafka)
+            .sorted(Comparator.comparing(Operation::name))
+            .map(it ->
+                "| %s | %s | %s |"
+                    .formatted(
+                        it.name(),
+                        it.permission().text(),
+                        it.effect().name().toLowerCase(Locale.ROOT)))
+            .toList();
   }
 }

@@ -61,7 +61,7 @@ class PermissionsTableTest {
     return bytes.flip();
   }
 
-  private static Set<WireError> denials(PermissionsRule rule, ApiMessage response) {
+  static Set<WireError> denials(PermissionsRule rule, ApiMessage response) {
     int version = rule.version();
     return Fields.of(
             rule.api().messageType.responseSchemas()[version], serialize(response, version))
@@ -149,7 +149,7 @@ class PermissionsTableTest {
 
       FakeReply<ApiMessage> reply = fixture.send(rule.api(), version, request, FakeAccess.of());
 
-      assertThat(reply.isOpen()).as("version " + version).isFalse();
+      assertThat(reply.get()).as("version " + version).isNotNull();
     }
   }
 

@@ -212,7 +212,7 @@ class QuotaHandlersTest {
     RealController.attach(cluster);
     cluster.limit(QuotaKind.PARTITIONS, 2);
     create(7, false, "a");
-    var creation = new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng());
+    var creation = new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit);
 
     creation.create(
         Set.of("b", "__consumer_offsets"), cluster.nowMs() + 100, cluster.request(9), () -> {});

@@ -26,7 +26,11 @@ public final class RealController {
     controller = new Controller(cluster.self(), ControllerSettings.DEFAULTS);
     step(
         new ControllerEvent.Activated(
-            1, cluster.image(), Set.of(cluster.self()), FakeCluster.CLUSTER_ID, cluster.nowMs()));
+            1,
+            cluster.fullImage(),
+            Set.of(cluster.self()),
+            FakeCluster.CLUSTER_ID,
+            cluster.nowMs()));
   }
 
   public static void attach(FakeCluster cluster) {

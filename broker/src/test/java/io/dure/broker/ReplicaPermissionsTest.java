@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
+import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -58,6 +60,17 @@ class ReplicaPermissionsTest {
 
     elect(2, UNCLEAN, FakeAccess.of(ResourcePermission.onCluster(AclOperation.ALTER)));
     assertThat(fixture.audited).first().asString().startsWith("User:ANONYMOUS, test at 127.0.0.1:");
+  }
+
+  @Test
+  void unauthorizedRequestThatKafkaCannotParseClosesConnection() {
+    var request =
+        new CreateAclsRequestData().setCreations(List.of(new CreateAclsRequestData.AclCreation()));
+
+    FakeReply<?> reply = fixture.send(ApiKeys.CREATE_ACLS, 3, request, FakeAccess.of());
+
+    assertThat(reply.isOpen()).isFalse();
+    assertThat(fixture.commands).isEmpty();
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
@@ -56,44 +56,75 @@ final class SecurityPermissions {
                 .setOperation((byte) 1)
                 .setPermissionType((byte) 1),
             DESCRIBE),
-        rule(
-            ApiKeys.CREATE_ACLS,
-            3,
-            "",
-            new CreateAclsRequestData().setCreations(List.of(new AclCreation())),
-            ALTER),
-        rule(
+        rule(ApiKeys.CREATE_ACLS, 3, "", createAcl(), ALTER),
+        PermissionsRule.of(
             ApiKeys.DELETE_ACLS,
             3,
             "",
-            new DeleteAclsRequestData().setFilters(List.of(new DeleteAclsFilter())),
-            ALTER),
+            SecurityPermissions::deleteAcls,
+            Map.of(ResourcePermission.onCluster(ALTER), CLUSTER_AUTHORIZATION_FAILED)),
         rule(
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
             0,
             "",
-            new DescribeUserScramCredentialsRequestData(),
+            new DescribeUserScramCredentialsRequestData().setUsers(null),
             DESCRIBE),
-        rule(
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            0,
-            "",
-            new AlterUserScramCredentialsRequestData()
-                .setDeletions(List.of(new ScramCredentialDeletion().setName("ann"))),
-            ALTER),
+        rule(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, "", setPassword(), ALTER),
         rule(
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             1,
             "",
             new DescribeClientQuotasRequestData(),
             DESCRIBE_CONFIGS),
-        rule(
-            ApiKeys.ALTER_CLIENT_QUOTAS,
-            1,
-            "",
-            new AlterClientQuotasRequestData()
-                .setEntries(List.of(new AlterClientQuotasRequestData.EntryData())),
-            ALTER_CONFIGS));
+        rule(ApiKeys.ALTER_CLIENT_QUOTAS, 1, "", setQuota(), ALTER_CONFIGS));
+  }
+
+  private static ApiMessage createAcl() {
+    var bobMayReadTopic =
+        new AclCreation()
+            .setResourceType((byte) 2)
+            .setResourceName("t")
+            .setResourcePatternType((byte) 3)
+            .setPrincipal("User:bob")
+            .setHost("*")
+            .setOperation((byte) 3)
+            .setPermissionType((byte) 3);
+    return new CreateAclsRequestData().setCreations(List.of(bobMayReadTopic));
+  }
+
+  private static ApiMessage deleteAcls(AuthorizationFixture fixture) {
+    fixture.call(ApiKeys.CREATE_ACLS, 3, createAcl());
+    var ofBob =
+        new DeleteAclsFilter()
+            .setResourceTypeFilter((byte) 1)
+            .setResourceNameFilter(null)
+            .setPatternTypeFilter((byte) 3)
+            .setPrincipalFilter("User:bob")
+            .setHostFilter(null)
+            .setOperation((byte) 1)
+            .setPermissionType((byte) 1);
+    return new DeleteAclsRequestData().setFilters(List.of(ofBob));
+  }
+
+  private static ApiMessage setPassword() {
+    var credential =
+        new ScramCredentialUpsertion()
+            .setName("bob")
+            .setMechanism((byte) 1)
+            .setIterations(4_096)
+            .setSalt(new byte[16])
+            .setSaltedPassword(new byte[32]);
+    return new AlterUserScramCredentialsRequestData().setUpsertions(List.of(credential));
+  }
+
+  private static ApiMessage setQuota() {
+    var user =
+        new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName("bob");
+    var rate =
+        new AlterClientQuotasRequestData.OpData().setKey("producer_byte_rate").setValue(1_000);
+    var entry =
+        new AlterClientQuotasRequestData.EntryData().setEntity(List.of(user)).setOps(List.of(rate));
+    return new AlterClientQuotasRequestData().setEntries(List.of(entry));
   }
 
   private static PermissionsRule rule(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
 import io.dure.broker.group.GroupShards;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.FakeReply;
-import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupSettings;
@@ -137,12 +137,12 @@ class ShareHostingTest {
     assertThat(log.endOffset()).isEqualTo(end);
   }
 
-  @SuppressWarnings("unchecked")
   private ApiMessage exchange(ApiMessage request) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     var reply = new FakeReply<ApiMessage>(api, api.latestVersion());
-    var handler = (Handler<ApiMessage, ApiMessage>) apis.handlers().get(api);
-    handler.handle(request, cluster.request(api.latestVersion()), reply);
+    var table = new Operations(cluster, cluster.audit, false);
+    apis.addTo(table);
+    table.handlerOf(api).orElseThrow().handle(request, cluster.request(api.latestVersion()), reply);
     loop.turn();
     return reply.get();
   }

@@ -98,7 +98,14 @@ final class SharePermissions {
             ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
             0,
             "",
-            _ -> alterOffsets(),
+            fixture -> {
+              // As in Kafka, READ on the group suffices to create it.
+              fixture.call(
+                  ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                  0,
+                  alterOffsets().setTopics(new AlterShareGroupOffsetsRequestData().topics()));
+              return alterOffsets();
+            },
             Map.of(READ, GROUP_DENIED, READ_TOPIC, TOPIC_DENIED)),
         PermissionsRule.of(
             ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
@@ -166,7 +173,7 @@ final class SharePermissions {
                 new DescribeShareGroupOffsetsRequestGroup().setGroupId(GROUP).setTopics(topics)));
   }
 
-  private static AlterShareGroupOffsetsRequestData alterOffsets() {
+  static AlterShareGroupOffsetsRequestData alterOffsets() {
     var request = new AlterShareGroupOffsetsRequestData().setGroupId(GROUP);
     request
         .topics()

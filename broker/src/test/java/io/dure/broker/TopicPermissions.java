@@ -124,7 +124,13 @@ final class TopicPermissions {
 
   private static CreateTopicsRequestData create() {
     var request = new CreateTopicsRequestData();
-    request.topics().add(new CreatableTopic().setName(MISSING));
+    request
+        .topics()
+        .add(
+            new CreatableTopic()
+                .setName(MISSING)
+                .setNumPartitions(1)
+                .setReplicationFactor((short) 1));
     return request;
   }
 

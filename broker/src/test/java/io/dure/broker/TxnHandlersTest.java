@@ -127,7 +127,7 @@ class TxnHandlersTest {
         new AddOffsetsToTxnHandler(
             cluster,
             transactions,
-            new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));
+            new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng(), cluster.audit));
     AddOffsetsToTxnResponseData response =
         send(
             ApiKeys.ADD_OFFSETS_TO_TXN,

@@ -53,6 +53,7 @@ class AuditLogIT {
     assertThat(Files.readAllLines(directory.resolve("node1/audit.log")))
         .map(line -> line.replaceFirst("^\\S+ User:ANONYMOUS, ops at 127.0.0.1:\\d+: ", ""))
         .containsExactly(
+            "created topic t",
             "configured topic t: set retention.ms=60000",
             "increased topic t to 2 partitions",
             "deleted the records of t-0 before offset 0",

@@ -59,7 +59,7 @@ class RecoverIT {
                         + " surviving replica\\)");
           });
       int best = wouldLead(bootstrap);
-      assertThat(audit()).isEmpty();
+      assertThat(audit()).doesNotContain("unclean");
 
       await()
           .atMost(Duration.ofSeconds(120))

@@ -1,7 +1,15 @@
 package io.dure.broker.admin;
 
-import io.dure.broker.audit.AuditTrail;
+import static io.dure.broker.operation.Permission.cluster;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+
+import io.dure.base.TopicId;
 import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
@@ -23,30 +31,53 @@ import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Lists, restores and erases deleted topics. Permissions are checked on the name that a topic had
- * when it was deleted. The actor is the client as the audit log names it. Stateless.
+ * when it was deleted. Stateless.
  */
 public final class DeletedTopicRequests {
   private final Cluster cluster;
   private final BrokerSettings settings;
-  private final AuditTrail audit;
 
-  public DeletedTopicRequests(Cluster cluster, BrokerSettings settings, AuditTrail audit) {
-    this.audit = audit;
+  public DeletedTopicRequests(Cluster cluster, BrokerSettings settings) {
     this.cluster = cluster;
     this.settings = settings;
   }
 
+  public void addTo(Operations table) {
+    table
+        .read(
+            ListDeletedTopics.class,
+            topic(DESCRIBE),
+            (request, context, done, _) -> done.accept(list(request, context.access())))
+        .change(
+            RestoreTopic.class,
+            topic(READ, DELETE).and(topic(CREATE).when("new name").or(cluster(CREATE))),
+            (it, _, image) ->
+                nameOf(it.topic(), image).map(old -> "restored topic " + old + " as " + it.name()),
+            this::restore)
+        .change(
+            PurgeTopic.class,
+            topic(DELETE),
+            (it, _, image) ->
+                nameOf(it.topic(), image).map(name -> "erased the deleted topic " + name),
+            this::purge);
+  }
+
+  /** Returns the name of a topic whose deletion may not have reached this broker yet. */
+  private static Optional<String> nameOf(TopicId id, ClusterImage image) {
+    return image.deletedTopic(id).or(() -> image.topic(id)).map(TopicImage::name);
+  }
+
   /** Lists the topics on which the client has DESCRIBE. */
-  public ListDeletedTopics.Response list(ListDeletedTopics request, Access access) {
+  private ListDeletedTopics.Response list(ListDeletedTopics request, Access access) {
     ClusterImage image = cluster.image();
     return new ListDeletedTopics.Response(
         image.deletedTopics().reversed().stream()
             .filter(topic -> request.name().map(topic.name()::equals).orElse(true))
-            .filter(
-                it -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, it.name()))
+            .filter(it -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, it.name()))
             .limit(ListDeletedTopics.MAX_TOPICS)
             .map(topic -> describe(topic, image))
             .toList(),
@@ -66,10 +97,9 @@ public final class DeletedTopicRequests {
    * Restores a topic. This requires READ and DELETE on the old name, because the records become
    * readable under the new name, and CREATE on the new name or on the cluster.
    */
-  public void restore(
+  private void restore(
       RestoreTopic request,
       RequestContext context,
-      String actor,
       Consumer<RestoreTopic.Response> done,
       Consumer<Denial> rejected) {
     Optional<TopicImage> topic = cluster.image().deletedTopic(request.topic());
@@ -82,12 +112,12 @@ public final class DeletedTopicRequests {
     }
     Access access = context.access();
     Optional<Denial> denial =
-        denial(access, AclOperation.READ, topic.get().name())
-            .or(() -> denial(access, AclOperation.DELETE, topic.get().name()))
+        denial(access, READ, topic.get().name())
+            .or(() -> denial(access, DELETE, topic.get().name()))
             .or(() ->
-                access.allowsQuietlyOnCluster(AclOperation.CREATE)
+                access.allowsQuietlyOnCluster(CREATE)
                     ? Optional.empty()
-                    : denial(access, AclOperation.CREATE, request.name()));
+                    : denial(access, CREATE, request.name()));
     if (denial.isPresent()) {
       rejected.accept(denial.get());
       return;
@@ -96,38 +126,30 @@ public final class DeletedTopicRequests {
         new PeerRequest.RestoreTopic(deletion(topic.get()), request.name()),
         topic.get(),
         context,
-        () ->
-            audit.writeThen(
-                actor,
-                "restored topic %s as %s".formatted(topic.get().name(), request.name()),
-                () -> done.accept(new RestoreTopic.Response())),
+        () -> done.accept(new RestoreTopic.Response()),
         rejected);
   }
 
   /**
    * Erases a topic, which requires DELETE. It may just have been deleted through another broker.
    */
-  public void purge(
+  private void purge(
       PurgeTopic request,
       RequestContext context,
-      String actor,
       Consumer<PurgeTopic.Response> done,
       Consumer<Denial> rejected) {
-    MetadataLag.await(
-        cluster,
-        context.loop(),
-        image -> image.topic(request.topic()).isEmpty(),
-        () ->
-            purgeNow(
-                request, context, actor, () -> done.accept(new PurgeTopic.Response()), rejected));
+    Runnable purge =
+        () -> purgeNow(request, context, () -> done.accept(new PurgeTopic.Response()), rejected);
+    Predicate<ClusterImage> isDeleted = image -> image.topic(request.topic()).isEmpty();
+    // An unauthorized client must not cause a timeout, which is audited.
+    nameOf(request.topic(), cluster.image())
+        .flatMap(name -> denial(context.access(), DELETE, name))
+        .ifPresentOrElse(
+            rejected, () -> MetadataLag.await(cluster, context.loop(), isDeleted, purge));
   }
 
   private void purgeNow(
-      PurgeTopic request,
-      RequestContext context,
-      String actor,
-      Runnable done,
-      Consumer<Denial> rejected) {
+      PurgeTopic request, RequestContext context, Runnable done, Consumer<Denial> rejected) {
     ClusterImage image = cluster.image();
     Optional<TopicImage> topic = image.deletedTopic(request.topic());
     if (!settings.deleteTopics()) {
@@ -144,10 +166,8 @@ public final class DeletedTopicRequests {
       done.run();
     } else {
       var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())), Optional.empty());
-      Runnable erased =
-          () -> audit.writeThen(actor, "erased the deleted topic " + topic.get().name(), done);
-      denial(context.access(), AclOperation.DELETE, topic.get().name())
-          .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, erased, rejected));
+      denial(context.access(), DELETE, topic.get().name())
+          .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, done, rejected));
     }
   }
 

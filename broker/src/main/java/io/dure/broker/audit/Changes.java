@@ -1,48 +1,18 @@
 package io.dure.broker.audit;
 
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import io.dure.broker.request.RequestContext;
 
 /**
- * Describes the changes that a request has made, one sentence for each resource. Rejected entries
- * are omitted. Passwords and the values of broker settings, which may be secrets, never appear.
+ * Describes the changes that a request of one Kafka API has made, one sentence for each resource.
+ * Passwords and the values of broker settings, which may be secrets, never appear. Called on any
+ * thread, and must not block.
  */
-final class Changes {
-  private static final Set<ApiKeys> AUDITED =
-      EnumSet.of(
-          ApiKeys.DELETE_TOPICS,
-          ApiKeys.DELETE_RECORDS,
-          ApiKeys.CREATE_PARTITIONS,
-          ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-          ApiKeys.DELETE_GROUPS,
-          ApiKeys.OFFSET_DELETE,
-          ApiKeys.OFFSET_COMMIT,
-          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-          ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-          ApiKeys.ALTER_CONFIGS,
-          ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-          ApiKeys.UPDATE_FEATURES,
-          ApiKeys.UNREGISTER_BROKER,
-          ApiKeys.CREATE_ACLS,
-          ApiKeys.DELETE_ACLS,
-          ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-          ApiKeys.ALTER_CLIENT_QUOTAS);
+@FunctionalInterface
+public interface Changes<Q, R> {
+  void describe(Entries entries, Q request, R response);
 
-  private Changes() {}
-
-  static boolean isAudited(ApiKeys api) {
-    return AUDITED.contains(api);
-  }
-
-  static List<String> of(ApiMessage request, ApiMessage response) {
-    var entries = new Entries();
-    TopicChanges.add(entries, request, response);
-    GroupChanges.add(entries, request, response);
-    ConfigChanges.add(entries, request, response);
-    SecurityChanges.add(entries, request, response);
-    return entries.list();
+  /** Like {@link #describe}, for an API whose entries also depend on the client. */
+  default void describeFor(RequestContext client, Entries entries, Q request, R response) {
+    describe(entries, request, response);
   }
 }

@@ -11,11 +11,10 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Describes changes of settings, feature levels and broker registrations. */
-final class ConfigChanges {
+/** Describes changes of settings, feature levels and broker registrations; see {@link Changes}. */
+public final class ConfigChanges {
   private static final int TOPIC = 2;
   private static final int GROUP = 32;
 
@@ -48,34 +47,28 @@ final class ConfigChanges {
 
   private ConfigChanges() {}
 
-  static void add(Entries entries, ApiMessage request, ApiMessage response) {
-    switch (request) {
-      case IncrementalAlterConfigsRequestData alter when !alter.validateOnly() ->
-          incremental(entries, alter, (IncrementalAlterConfigsResponseData) response);
-      case AlterConfigsRequestData alter when !alter.validateOnly() ->
-          replacing(entries, alter, (AlterConfigsResponseData) response);
-      case UpdateFeaturesRequestData update when !update.validateOnly() -> {
-        for (var each : update.featureUpdates()) {
-          entries.add(
-              ((UpdateFeaturesResponseData) response).errorCode(),
-              "set feature %s to level %d".formatted(each.feature(), each.maxVersionLevel()));
-        }
+  public static void featuresUpdated(
+      Entries entries, UpdateFeaturesRequestData request, UpdateFeaturesResponseData response) {
+    String format = "set feature %s to level %d";
+    for (var each : request.featureUpdates()) {
+      if (!request.validateOnly()) {
+        entries.add(response.errorCode(), format, each.feature(), each.maxVersionLevel());
       }
-      case UnregisterBrokerRequestData unregister ->
-          entries.add(
-              ((UnregisterBrokerResponseData) response).errorCode(),
-              "unregistered broker " + unregister.brokerId());
-      default -> {}
     }
   }
 
-  private static void incremental(
+  public static void brokerUnregistered(
+      Entries entries, UnregisterBrokerRequestData request, UnregisterBrokerResponseData response) {
+    entries.add(response.errorCode(), "unregistered broker %d", request.brokerId());
+  }
+
+  public static void altered(
       Entries entries,
       IncrementalAlterConfigsRequestData request,
       IncrementalAlterConfigsResponseData response) {
     for (var result : response.responses()) {
       var altered = request.resources().find(result.resourceType(), result.resourceName());
-      if (altered == null) {
+      if (altered == null || request.validateOnly()) {
         continue;
       }
       var resource = new Resource(result.resourceType(), result.resourceName());
@@ -90,24 +83,21 @@ final class ConfigChanges {
               default -> "subtract " + assignment;
             });
       }
-      entries.add(
-          result.errorCode(), "configured %s: %s".formatted(resource, String.join(", ", changes)));
+      entries.add(result.errorCode(), "configured %s: %s", resource, String.join(", ", changes));
     }
   }
 
-  private static void replacing(
+  public static void replaced(
       Entries entries, AlterConfigsRequestData request, AlterConfigsResponseData response) {
     for (var result : response.responses()) {
       var altered = request.resources().find(result.resourceType(), result.resourceName());
-      if (altered != null) {
+      if (altered != null && !request.validateOnly()) {
         var resource = new Resource(result.resourceType(), result.resourceName());
         List<String> settings =
             altered.configs().stream()
                 .map(it -> resource.assignment(it.name(), it.value()))
                 .toList();
-        entries.add(
-            result.errorCode(),
-            "replaced the settings of %s with %s".formatted(resource, settings));
+        entries.add(result.errorCode(), "replaced the settings of %s with %s", resource, settings);
       }
     }
   }

@@ -18,40 +18,28 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Describes changes of ACLs, credentials and quotas. */
-final class SecurityChanges {
+/** Describes changes of ACLs, credentials and quotas; see {@link Changes}. */
+public final class SecurityChanges {
   private SecurityChanges() {}
 
-  static void add(Entries entries, ApiMessage request, ApiMessage response) {
-    switch (response) {
-      case CreateAclsResponseData created ->
-          aclsCreated(entries, (CreateAclsRequestData) request, created);
-      case DeleteAclsResponseData deleted -> aclsDeleted(entries, deleted);
-      case AlterUserScramCredentialsResponseData altered ->
-          credentials(entries, (AlterUserScramCredentialsRequestData) request, altered);
-      case AlterClientQuotasResponseData altered ->
-          quotas(entries, (AlterClientQuotasRequestData) request, altered);
-      default -> {}
-    }
-  }
-
-  private static void aclsCreated(
+  public static void aclsCreated(
       Entries entries, CreateAclsRequestData request, CreateAclsResponseData response) {
     for (int i = 0; i < Math.min(request.creations().size(), response.results().size()); i++) {
       var it = request.creations().get(i);
       entries.add(
           response.results().get(i).errorCode(),
-          "added ACL: "
-              + grant(it.permissionType(), it.principal(), it.host(), it.operation())
-              + resource(it.resourcePatternType(), it.resourceType(), it.resourceName()));
+          "added ACL: %s on %s",
+          grant(it.permissionType(), it.principal(), it.host(), it.operation()),
+          resource(it.resourcePatternType(), it.resourceType(), it.resourceName()));
     }
   }
 
-  private static void aclsDeleted(Entries entries, DeleteAclsResponseData response) {
+  public static void aclsDeleted(
+      Entries entries, DeleteAclsRequestData request, DeleteAclsResponseData response) {
     for (var filter : response.filterResults()) {
       if (filter.errorCode() != 0) {
         entries.add(filter.errorCode(), "removed ACLs");
@@ -59,9 +47,9 @@ final class SecurityChanges {
       for (var it : filter.matchingAcls()) {
         entries.add(
             it.errorCode(),
-            "removed ACL: "
-                + grant(it.permissionType(), it.principal(), it.host(), it.operation())
-                + resource(it.patternType(), it.resourceType(), it.resourceName()));
+            "removed ACL: %s on %s",
+            grant(it.permissionType(), it.principal(), it.host(), it.operation()),
+            resource(it.patternType(), it.resourceType(), it.resourceName()));
       }
     }
   }
@@ -71,20 +59,15 @@ final class SecurityChanges {
   }
 
   private static String grant(byte permission, String principal, String host, byte operation) {
-    return "%s %s from %s to %s"
-        .formatted(
-            name(PermissionType.find(permission)),
-            principal,
-            host,
-            name(AclOperation.find(operation)));
+    String type = name(PermissionType.find(permission));
+    return type + " " + principal + " from " + host + " to " + name(AclOperation.find(operation));
   }
 
   private static String resource(byte pattern, byte type, String name) {
-    return " on %s %s %s"
-        .formatted(name(PatternType.find(pattern)), name(ResourceType.find(type)), name);
+    return name(PatternType.find(pattern)) + " " + name(ResourceType.find(type)) + " " + name;
   }
 
-  private static void credentials(
+  public static void credentialsAltered(
       Entries entries,
       AlterUserScramCredentialsRequestData request,
       AlterUserScramCredentialsResponseData response) {
@@ -92,11 +75,11 @@ final class SecurityChanges {
     request.upsertions().forEach(it -> upserted.add(it.name()));
     for (var result : response.results()) {
       String verb = upserted.contains(result.user()) ? "set" : "deleted";
-      entries.add(result.errorCode(), verb + " credentials of user " + result.user());
+      entries.add(result.errorCode(), "%s credentials of user %s", verb, result.user());
     }
   }
 
-  private static void quotas(
+  public static void quotasAltered(
       Entries entries,
       AlterClientQuotasRequestData request,
       AlterClientQuotasResponseData response) {
@@ -119,7 +102,9 @@ final class SecurityChanges {
               .collect(Collectors.joining(", "));
       entries.add(
           errors.getOrDefault(entity, WireError.INVALID_REQUEST.code()),
-          "changed the quotas of %s: %s".formatted(entity, changes));
+          "changed the quotas of %s: %s",
+          entity,
+          changes);
     }
   }
 

@@ -1,76 +1,97 @@
 package io.dure.broker.audit;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 
-/** Describes deletions of topics and records, new partitions and reassignments. */
-final class TopicChanges {
+/** Describes changes of topics, their records and their replicas; see {@link Changes}. */
+public final class TopicChanges {
   private TopicChanges() {}
 
-  static void add(Entries entries, ApiMessage request, ApiMessage response) {
-    switch (response) {
-      case DeleteTopicsResponseData deleted -> {
-        for (var topic : deleted.responses()) {
-          Object name = topic.name() == null ? topic.topicId() : topic.name();
-          entries.add(topic.errorCode(), "deleted topic " + name);
-        }
+  public static void created(
+      Entries entries, CreateTopicsRequestData request, CreateTopicsResponseData response) {
+    for (var topic : response.topics()) {
+      if (!request.validateOnly()) {
+        entries.add(topic.errorCode(), "created topic %s", topic.name());
       }
-      case DeleteRecordsResponseData deleted -> {
-        for (var topic : deleted.topics()) {
-          for (var each : topic.partitions()) {
-            entries.add(
-                each.errorCode(),
-                "deleted the records of %s-%d before offset %d"
-                    .formatted(topic.name(), each.partitionIndex(), each.lowWatermark()));
-          }
-        }
-      }
-      case CreatePartitionsResponseData created ->
-          partitions(entries, (CreatePartitionsRequestData) request, created);
-      case AlterPartitionReassignmentsResponseData altered ->
-          reassignments(entries, (AlterPartitionReassignmentsRequestData) request, altered);
-      default -> {}
     }
   }
 
-  private static void partitions(
+  public static void deleted(
+      Entries entries, DeleteTopicsRequestData request, DeleteTopicsResponseData response) {
+    for (var topic : response.responses()) {
+      Object name = topic.name() == null ? topic.topicId() : topic.name();
+      entries.add(topic.errorCode(), "deleted topic %s", name);
+    }
+  }
+
+  public static void recordsDeleted(
+      Entries entries, DeleteRecordsRequestData request, DeleteRecordsResponseData response) {
+    String format = "deleted the records of %s-%d before offset %d";
+    for (var topic : response.topics()) {
+      for (var it : topic.partitions()) {
+        entries.add(it.errorCode(), format, topic.name(), it.partitionIndex(), it.lowWatermark());
+      }
+    }
+  }
+
+  public static void partitionsAdded(
       Entries entries, CreatePartitionsRequestData request, CreatePartitionsResponseData response) {
-    for (var result : response.results()) {
-      var topic = request.topics().find(result.name());
+    for (var it : response.results()) {
+      var topic = request.topics().find(it.name());
       if (topic != null && !request.validateOnly()) {
         entries.add(
-            result.errorCode(),
-            "increased topic %s to %d partitions".formatted(topic.name(), topic.count()));
+            it.errorCode(), "increased topic %s to %d partitions", it.name(), topic.count());
       }
     }
   }
 
-  private static void reassignments(
+  public static void reassigned(
       Entries entries,
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData response) {
-    Map<String, String> changes = new HashMap<>();
+    Map<String, List<Integer>> replicas = new HashMap<>();
     for (var topic : request.topics()) {
       for (var each : topic.partitions()) {
-        String name = topic.name() + "-" + each.partitionIndex();
-        changes.put(
-            name,
-            each.replicas() == null
-                ? "canceled the reassignment of " + name
-                : "reassigned %s to brokers %s".formatted(name, each.replicas()));
+        replicas.put(topic.name() + "-" + each.partitionIndex(), each.replicas());
       }
     }
     for (var topic : response.responses()) {
       for (var each : topic.partitions()) {
         String name = topic.name() + "-" + each.partitionIndex();
-        entries.add(each.errorCode(), changes.getOrDefault(name, "reassigned " + name));
+        if (replicas.get(name) == null) {
+          entries.add(each.errorCode(), "canceled the reassignment of %s", name);
+        } else {
+          entries.add(each.errorCode(), "reassigned %s to brokers %s", name, replicas.get(name));
+        }
+      }
+    }
+  }
+
+  /**
+   * Describes the markers that a client has written, for example to abort a hanging transaction.
+   */
+  public static void transactionsEnded(
+      Entries entries, WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData response) {
+    String format = "ended the transaction of producer %d in %s-%d";
+    for (var marker : response.markers()) {
+      for (var topic : marker.topics()) {
+        for (var it : topic.partitions()) {
+          entries.add(
+              it.errorCode(), format, marker.producerId(), topic.name(), it.partitionIndex());
+        }
       }
     }
   }

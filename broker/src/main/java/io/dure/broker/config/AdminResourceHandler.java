@@ -1,7 +1,7 @@
 package io.dure.broker.config;
 
 import io.dure.base.NodeId;
-import io.dure.broker.admin.AdminApi;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
  */
 public record AdminResourceHandler(
     Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> next,
-    AdminApi admin,
+    Operations admin,
     Cluster cluster)
     implements Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
   private static final Pattern NODE_RESOURCE =
@@ -73,7 +73,7 @@ public record AdminResourceHandler(
 
   /** A single DescribeConfigs request. Confined to its event loop. */
   private record Call(
-      AdminApi admin, Cluster cluster, RequestContext context, CompletionCounter pending) {
+      Operations admin, Cluster cluster, RequestContext context, CompletionCounter pending) {
     /**
      * Describes the resources, sending one admin request for all resources that the request covers.
      */

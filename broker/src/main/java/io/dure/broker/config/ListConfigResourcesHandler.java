@@ -8,7 +8,6 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.TreeSet;
@@ -41,10 +40,6 @@ public final class ListConfigResourcesHandler
       RequestContext context,
       Reply<ListConfigResourcesResponseData> reply) {
     var response = new ListConfigResourcesResponseData();
-    if (!context.access().allowsOnCluster(AclOperation.DESCRIBE_CONFIGS)) {
-      reply.send(response.setErrorCode(WireError.CLUSTER_AUTHORIZATION_FAILED.code()));
-      return;
-    }
     List<Byte> wanted =
         context.version() == 0
             ? List.of(ConfigTypes.CLIENT_METRICS)

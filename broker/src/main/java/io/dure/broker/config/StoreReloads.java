@@ -2,7 +2,6 @@ package io.dure.broker.config;
 
 import io.dure.base.NodeId;
 import io.dure.broker.request.Handler;
-import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TlsStores;
 import io.dure.controller.api.CommandResult;
@@ -53,7 +52,12 @@ public final class StoreReloads {
             var invalid = CommandResult.Result.rejected(WireError.INVALID_CONFIG, failure);
             X error = api.result(ConfigTypes.BROKER, self, invalid);
             next.handle(
-                request, context, new Amended<>(reply, sent -> api.results(sent).add(error)));
+                request,
+                context,
+                reply.onSend(sent -> {
+                  api.results(sent).add(error);
+                  reply.send(sent);
+                }));
           });
     };
   }
@@ -88,24 +92,5 @@ public final class StoreReloads {
         context.loop().execute(() -> onFailure.accept(failure));
       }
     });
-  }
-
-  private record Amended<R extends ApiMessage>(Reply<R> reply, Consumer<R> amendment)
-      implements Reply<R> {
-    @Override
-    public void send(R response) {
-      amendment.accept(response);
-      reply.send(response);
-    }
-
-    @Override
-    public void completeWithoutResponse() {
-      reply.completeWithoutResponse();
-    }
-
-    @Override
-    public void closeConnection(String reason) {
-      reply.closeConnection(reason);
-    }
   }
 }

@@ -1,16 +1,14 @@
 package io.dure.broker.forward;
 
 import io.dure.broker.request.Access;
-import io.dure.broker.request.Denial;
 import io.dure.metadata.ClusterImage;
-import io.dure.security.AclOperation;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The permissions required by the requests of a forwarded API. The broker that receives a request
- * checks them, because the controller trusts the nodes of its cluster.
+ * The permissions required by the entries of a forwarded request. The broker that receives a
+ * request checks them, because the controller trusts the nodes of its cluster.
  */
 @FunctionalInterface
 public interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
@@ -33,15 +31,4 @@ public interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
   }
 
   Permitted<Q, R> check(Q request, Access access, ClusterImage image);
-
-  /** Returns the rule for an API that requires a single operation on the cluster. */
-  static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> onCluster(
-      AclOperation operation, ForwardedApi<Q, R> api) {
-    return (request, access, image) ->
-        Denial.onCluster(access, operation)
-            .map(denial ->
-                new Permitted<Q, R>(
-                    Optional.empty(), _ -> api.rejected(request, denial.error(), denial.text())))
-            .orElseGet(() -> Permitted.whole(request));
-  }
 }

@@ -4,7 +4,6 @@ import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -31,9 +30,9 @@ public interface ForwardedApi<Q extends ApiMessage, R extends ApiMessage> {
 
   int timeoutMs(Q request);
 
-  /** Returns the permissions that these requests require. The default is ALTER on the cluster. */
+  /** Returns the permissions on resources. The table of operations checks those on the cluster. */
   default AccessRule<Q, R> accessRule() {
-    return AccessRule.onCluster(AclOperation.ALTER, this);
+    return (request, _, _) -> AccessRule.Permitted.whole(request);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.LocalReplica;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,37 +45,25 @@ public final class AlterReplicaLogDirsHandler
       AlterReplicaLogDirsRequestData request,
       RequestContext context,
       Reply<AlterReplicaLogDirsResponseData> reply) {
-    if (!context.access().allowsOnCluster(AclOperation.ALTER)) {
-      reply.send(response(request, (_, _, _) -> WireError.CLUSTER_AUTHORIZATION_FAILED));
-      return;
-    }
     partitions.listReplicas(
         context.loop(),
         replicas -> {
-          ClusterImage image = cluster.image();
           Set<PartitionId> localPartitions =
               replicas.stream()
                   .map(LocalReplica::partition)
                   .collect(Collectors.toUnmodifiableSet());
-          reply.send(
-              response(
-                  request,
-                  (path, topic, index) ->
-                      error(image, topic, index, path.equals(volume.path()), localPartitions)));
+          reply.send(response(request, cluster.image(), localPartitions));
         });
   }
 
-  private interface Errors {
-    WireError of(String path, String topic, int partition);
-  }
-
-  private static AlterReplicaLogDirsResponseData response(
-      AlterReplicaLogDirsRequestData request, Errors errors) {
+  private AlterReplicaLogDirsResponseData response(
+      AlterReplicaLogDirsRequestData request, ClusterImage image, Set<PartitionId> local) {
     Map<String, AlterReplicaLogDirTopicResult> results = new LinkedHashMap<>();
     for (AlterReplicaLogDir dir : request.dirs()) {
       for (AlterReplicaLogDirTopic topic : dir.topics()) {
         for (int index : topic.partitions()) {
-          WireError error = errors.of(dir.path(), topic.name(), index);
+          WireError error =
+              error(image, topic.name(), index, dir.path().equals(volume.path()), local);
           results
               .computeIfAbsent(
                   topic.name(), name -> new AlterReplicaLogDirTopicResult().setTopicName(name))

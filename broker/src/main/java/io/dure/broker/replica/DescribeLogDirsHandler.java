@@ -10,7 +10,6 @@ import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Failure;
 import io.dure.runtime.partition.api.Partitions.LocalReplica;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +45,6 @@ public final class DescribeLogDirsHandler
       DescribeLogDirsRequestData request,
       RequestContext context,
       Reply<DescribeLogDirsResponseData> reply) {
-    if (!context.access().allowsOnCluster(AclOperation.DESCRIBE)) {
-      reply.send(
-          new DescribeLogDirsResponseData()
-              .setErrorCode(WireError.CLUSTER_AUTHORIZATION_FAILED.code()));
-      return;
-    }
     partitions.listReplicas(
         context.loop(),
         replicas ->

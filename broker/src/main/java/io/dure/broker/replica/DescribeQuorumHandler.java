@@ -2,7 +2,6 @@ package io.dure.broker.replica;
 
 import io.dure.base.NodeId;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
@@ -10,7 +9,6 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.metadata.MetadataStatus;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,11 +57,6 @@ public final class DescribeQuorumHandler
       DescribeQuorumRequestData request,
       RequestContext context,
       Reply<DescribeQuorumResponseData> reply) {
-    Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
-    if (denial.isPresent()) {
-      reply.send(rejected(denial.get().error(), denial.get().text()));
-      return;
-    }
     MetadataStatus now = status.get();
     Optional<NodeId> leader = now.leader();
     boolean fromClient = !context.isFromNode();

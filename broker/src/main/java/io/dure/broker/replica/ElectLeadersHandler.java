@@ -1,32 +1,26 @@
 package io.dure.broker.replica;
 
 import io.dure.base.DiskException;
+import io.dure.broker.audit.Entries;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.Audit;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * ElectLeaders (API key 43). An unclean election may lose records, so the request is written to the
- * audit log before it is executed, and the outcome is written afterward.
+ * audit log before it is executed.
  */
 public final class ElectLeadersHandler
     implements Handler<ElectLeadersRequestData, ElectLeadersResponseData> {
-  private static final Logger LOG = LoggerFactory.getLogger(ElectLeadersHandler.class);
-
   private final ElectLeadersApi api = new ElectLeadersApi();
   private final ControllerForwarder forwarder;
   private final Audit audit;
@@ -46,11 +40,6 @@ public final class ElectLeadersHandler
       ElectLeadersRequestData request,
       RequestContext context,
       Reply<ElectLeadersResponseData> reply) {
-    Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.ALTER);
-    if (denial.isPresent()) {
-      send(api.rejected(request, denial.get().error(), denial.get().text()), context, reply);
-      return;
-    }
     if (ElectLeadersApi.hasUnknownType(request)) {
       reply.send(
           api.rejected(
@@ -66,26 +55,19 @@ public final class ElectLeadersHandler
           context.version(),
           context.clientId(),
           context.loop(),
-          response -> send(response, context, reply));
+          response -> reply.send(ElectLeadersApi.of(context.version(), response)));
       return;
     }
     blocking.execute(() -> auditAndForward(request, context, reply));
-  }
-
-  private static void send(
-      ElectLeadersResponseData response,
-      RequestContext context,
-      Reply<ElectLeadersResponseData> reply) {
-    reply.send(ElectLeadersApi.of(context.version(), response));
   }
 
   private void auditAndForward(
       ElectLeadersRequestData request,
       RequestContext context,
       Reply<ElectLeadersResponseData> reply) {
-    String client = context.actor();
     try {
-      audit.write(client, "requested unclean elections for " + requestedPartitions(request));
+      audit.write(
+          context.actor(), "requested unclean elections for " + requestedPartitions(request));
     } catch (DiskException e) {
       reply.send(
           api.rejected(
@@ -96,28 +78,21 @@ public final class ElectLeadersHandler
       return;
     }
     forwarder.forward(
-        api,
-        request,
-        context.version(),
-        context.clientId(),
-        context.loop(),
-        response -> {
-          String outcome = outcome(response);
-          blocking.execute(() -> auditOutcome(client, outcome));
-          reply.send(response);
-        });
+        api, request, context.version(), context.clientId(), context.loop(), reply::send);
   }
 
-  /**
-   * Writes the outcome to the audit log. If that fails, the outcome appears only in the broker's
-   * log. The election has already happened, and the audit log contains the request.
-   */
-  private void auditOutcome(String client, String outcome) {
-    try {
-      audit.write(client, "unclean elections: " + outcome);
-    } catch (DiskException e) {
-      LOG.error(
-          "failed to write the outcome of unclean elections to the audit log: {}", outcome, e);
+  /** Describes the elections for the audit log. The entry of unclean ones includes the failures. */
+  public static void describe(
+      Entries entries, ElectLeadersRequestData request, ElectLeadersResponseData response) {
+    if (ElectLeadersApi.isUnclean(request)) {
+      entries.add("unclean elections: " + outcome(response));
+      return;
+    }
+    String format = "elected the preferred leader of %s-%d";
+    for (var topic : response.replicaElectionResults()) {
+      for (var each : topic.partitionResult()) {
+        entries.add(each.errorCode(), format, topic.topic(), each.partitionId());
+      }
     }
   }
 

@@ -2,14 +2,12 @@ package io.dure.broker.replica;
 
 import io.dure.base.NodeId;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,14 +35,6 @@ public final class ListPartitionReassignmentsHandler
       ListPartitionReassignmentsRequestData request,
       RequestContext context,
       Reply<ListPartitionReassignmentsResponseData> reply) {
-    Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
-    if (denial.isPresent()) {
-      reply.send(
-          new ListPartitionReassignmentsResponseData()
-              .setErrorCode(denial.get().error().code())
-              .setErrorMessage(denial.get().text()));
-      return;
-    }
     ClusterImage image = cluster.image();
     var response = new ListPartitionReassignmentsResponseData().setErrorMessage(null);
     Optional<List<ListPartitionReassignmentsTopics>> requested =

@@ -6,11 +6,15 @@ import io.dure.wire.WireError;
 public final class AdminRejection extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final WireError error;
+  private final transient Denial denial;
+
+  public AdminRejection(Denial denial) {
+    super(denial.text());
+    this.denial = denial;
+  }
 
   public AdminRejection(WireError error, String message) {
-    super(message);
-    this.error = error;
+    this(new Denial(error, message));
   }
 
   public AdminRejection(String message) {
@@ -18,6 +22,6 @@ public final class AdminRejection extends Exception {
   }
 
   public Denial denial() {
-    return new Denial(error, String.valueOf(getMessage()));
+    return denial;
   }
 }

@@ -7,11 +7,16 @@ import io.dure.wire.WireError;
 import java.util.Optional;
 
 /**
- * The error returned to a client that lacks a permission.
+ * The error returned to a client that lacks a permission, or whose admin request has failed.
  *
  * @param text Kafka's error message, followed by the operation that an ACL must allow
+ * @param isPartial whether the request failed after it may have changed something
  */
-public record Denial(WireError error, String text) {
+public record Denial(WireError error, String text, boolean isPartial) {
+  public Denial(WireError error, String text) {
+    this(error, text, false);
+  }
+
   /** Returns the denial, or empty if the client may perform the operation. */
   public static Optional<Denial> of(
       Access access, AclOperation operation, ResourceType type, String name) {

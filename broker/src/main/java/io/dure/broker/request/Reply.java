@@ -1,5 +1,6 @@
 package io.dure.broker.request;
 
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Completes a request. Exactly one of the methods must be called, once, from any thread. */
@@ -14,4 +15,25 @@ public interface Reply<R extends ApiMessage> {
    * response.
    */
   void closeConnection(String reason);
+
+  /** Returns a reply that passes the response to {@code sender}, which must complete this one. */
+  default Reply<R> onSend(Consumer<R> sender) {
+    Reply<R> outer = this;
+    return new Reply<>() {
+      @Override
+      public void send(R response) {
+        sender.accept(response);
+      }
+
+      @Override
+      public void completeWithoutResponse() {
+        outer.completeWithoutResponse();
+      }
+
+      @Override
+      public void closeConnection(String reason) {
+        outer.closeConnection(reason);
+      }
+    };
+  }
 }

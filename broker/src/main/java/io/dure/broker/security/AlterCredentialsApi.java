@@ -8,7 +8,7 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.CredentialsImage;
-import io.dure.security.AclOperation;
+import io.dure.metadata.FeatureLevel;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
@@ -107,7 +107,7 @@ public final class AlterCredentialsApi
   @Override
   public AccessRule<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData>
       accessRule() {
-    return SecurityRule.of(AclOperation.ALTER, this);
+    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

@@ -7,8 +7,8 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.QuotasImage;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -97,7 +97,7 @@ public final class AlterQuotasApi
 
   @Override
   public AccessRule<AlterClientQuotasRequestData, AlterClientQuotasResponseData> accessRule() {
-    return SecurityRule.of(AclOperation.ALTER_CONFIGS, this);
+    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
-import io.dure.security.AclOperation;
 import io.dure.security.IpNetwork;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -74,7 +73,6 @@ public final class CreateAclsApi
   @Override
   public AccessRule<CreateAclsRequestData, CreateAclsResponseData> accessRule() {
     return SecurityRule.of(
-        AclOperation.ALTER,
         this,
         request ->
             request.creations().stream().anyMatch(each -> IpNetwork.isCidr(each.host()))

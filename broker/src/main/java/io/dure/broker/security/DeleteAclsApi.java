@@ -7,6 +7,7 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -118,7 +119,7 @@ public final class DeleteAclsApi
 
   @Override
   public AccessRule<DeleteAclsRequestData, DeleteAclsResponseData> accessRule() {
-    return SecurityRule.of(AclOperation.ALTER, this);
+    return SecurityRule.of(this, _ -> FeatureLevel.SECURITY);
   }
 
   @Override

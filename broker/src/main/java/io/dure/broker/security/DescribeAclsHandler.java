@@ -2,15 +2,12 @@ package io.dure.broker.security;
 
 import io.dure.broker.request.BlockingHandler;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.security.Acl;
-import io.dure.security.AclOperation;
 import io.dure.security.ResourcePattern;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -33,10 +30,6 @@ public final class DescribeAclsHandler
 
   @Override
   public DescribeAclsResponseData handle(DescribeAclsRequestData request, RequestContext context) {
-    Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
-    if (denial.isPresent()) {
-      return rejected(denial.get().error(), denial.get().text());
-    }
     if (!hasAuthorizer) {
       return rejected(WireError.SECURITY_DISABLED, "No Authorizer is configured on the broker");
     }

@@ -1,12 +1,10 @@
 package io.dure.broker.security;
 
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.CredentialsImage;
-import io.dure.security.AclOperation;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
@@ -14,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -41,26 +38,7 @@ public final class DescribeCredentialsHandler
       DescribeUserScramCredentialsRequestData request,
       RequestContext context,
       Reply<DescribeUserScramCredentialsResponseData> reply) {
-    Optional<Denial> denial = Denial.onCluster(context.access(), AclOperation.DESCRIBE);
-    reply.send(
-        denial.isPresent()
-            ? denied(request, denial.get())
-            : described(requestedUsers(request), cluster.image().credentials()));
-  }
-
-  /**
-   * Builds the response for an unauthorized request. As in Kafka, it also has an unnamed result for
-   * each requested user.
-   */
-  private static DescribeUserScramCredentialsResponseData denied(
-      DescribeUserScramCredentialsRequestData request, Denial denial) {
-    var response =
-        new DescribeUserScramCredentialsResponseData()
-            .setErrorCode(denial.error().code())
-            .setErrorMessage(denial.text());
-    requestedUsers(request)
-        .forEach(_ -> response.results().add(rejected("", denial.error(), denial.text())));
-    return response;
+    reply.send(described(requestedUsers(request), cluster.image().credentials()));
   }
 
   private static List<String> requestedUsers(DescribeUserScramCredentialsRequestData request) {

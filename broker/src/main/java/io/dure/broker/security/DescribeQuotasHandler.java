@@ -1,13 +1,11 @@
 package io.dure.broker.security;
 
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.QuotasImage;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,11 +39,7 @@ public final class DescribeQuotasHandler
       DescribeClientQuotasRequestData request,
       RequestContext context,
       Reply<DescribeClientQuotasResponseData> reply) {
-    reply.send(
-        Denial.onCluster(context.access(), AclOperation.DESCRIBE_CONFIGS)
-            .map(denial -> rejected(denial.error(), denial.text()))
-            .or(() -> rejection(request))
-            .orElseGet(() -> described(request, cluster.image().quotas())));
+    reply.send(rejection(request).orElseGet(() -> described(request, cluster.image().quotas())));
   }
 
   private static Optional<DescribeClientQuotasResponseData> rejection(

@@ -1,6 +1,8 @@
 package io.dure.broker.topic;
 
 import io.dure.base.Rng;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.audit.Entries;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
@@ -29,8 +31,10 @@ public final class TopicCreation {
   private final BrokerSettings settings;
   private final ControllerForwarder forwarder;
   private final CreateTopicsApi api;
+  private final AuditTrail audit;
 
-  public TopicCreation(Cluster cluster, BrokerSettings settings, Rng rng) {
+  public TopicCreation(Cluster cluster, BrokerSettings settings, Rng rng, AuditTrail audit) {
+    this.audit = audit;
     this.cluster = cluster;
     this.settings = settings;
     this.forwarder = new ControllerForwarder(cluster);
@@ -63,7 +67,13 @@ public final class TopicCreation {
           response.topics().stream()
               .filter(topic -> topic.numPartitions() > 1 && !TopicNames.isInternal(topic.name()))
               .forEach(topic -> context.allowance().countPartitions(topic.numPartitions() - 1));
-          awaitTopics(names, existing(response), deadlineMs, context, once);
+          var entries = new Entries();
+          response.topics().stream()
+              .filter(topic -> !TopicNames.isInternal(topic.name()))
+              .forEach(
+                  it -> entries.add(it.errorCode(), "created topic %s automatically", it.name()));
+          Runnable next = () -> awaitTopics(names, existing(response), deadlineMs, context, once);
+          audit.writeThen(context.actor(), entries, () -> context.loop().run(next));
         });
   }
 

@@ -1,7 +1,6 @@
 package io.dure.broker.txn;
 
 import io.dure.base.PartitionId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
@@ -12,7 +11,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
-import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,7 +54,6 @@ public final class WriteTxnMarkersHandler
       RequestContext context,
       Reply<WriteTxnMarkersResponseData> reply) {
     ClusterImage image = cluster.image();
-    boolean allowed = allowed(context.access());
     var response = new WriteTxnMarkersResponseData();
     var completionCounter = new CompletionCounter(() -> reply.send(response));
     // Several markers of one producer share one result, as in Kafka.
@@ -73,42 +70,16 @@ public final class WriteTxnMarkersHandler
               requested.transactionResult(),
               requested.transactionVersion());
       for (WritableTxnMarkerTopic topic : requested.topics()) {
-        if (allowed) {
-          // Coordinators identify a topic by its storage name, and operators by its name.
-          Optional<TopicImage> known =
-              context.isFromNode()
-                  ? image.topicByStorageName(topic.name())
-                  : image.topic(topic.name());
-          write(marker, topic, known, context, of, completionCounter);
-        } else {
-          of.topics().add(denied(topic));
-        }
+        // Coordinators identify a topic by its storage name, and operators by its name.
+        Optional<TopicImage> known =
+            context.isFromNode()
+                ? image.topicByStorageName(topic.name())
+                : image.topic(topic.name());
+        write(marker, topic, known, context, of, completionCounter);
       }
     }
     response.setMarkers(byProducer.values().stream().toList());
     completionCounter.close();
-  }
-
-  /**
-   * Returns true if the client has ALTER (for operators) or CLUSTER_ACTION (for other programs), as
-   * in Kafka.
-   */
-  private static boolean allowed(Access access) {
-    return access.allowsQuietlyOnCluster(AclOperation.ALTER)
-        || access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
-  }
-
-  private static WritableTxnMarkerTopicResult denied(WritableTxnMarkerTopic requested) {
-    var result = new WritableTxnMarkerTopicResult().setName(requested.name());
-    for (int index : requested.partitionIndexes()) {
-      result
-          .partitions()
-          .add(
-              new WritableTxnMarkerPartitionResult()
-                  .setPartitionIndex(index)
-                  .setErrorCode(WireError.CLUSTER_AUTHORIZATION_FAILED.code()));
-    }
-    return result;
   }
 
   private void write(

@@ -12,14 +12,9 @@ sealed interface ChangePlan {
    * A change to send to the controller.
    *
    * @param topics the names of the topics that it affects
-   * @param auditEntry contains no setting of the source
    * @param isApplied tests whether an image reflects the change
    */
-  record Accepted(
-      MirrorChange change,
-      List<String> topics,
-      String auditEntry,
-      Predicate<MirrorsImage> isApplied)
+  record Accepted(MirrorChange change, List<String> topics, Predicate<MirrorsImage> isApplied)
       implements ChangePlan {}
 
   record Rejected(Denial denial) implements ChangePlan {}

@@ -18,7 +18,6 @@ import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.TopicSelection;
 import io.dure.wire.WireError;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,15 +39,6 @@ record ChangePlans(boolean mayEraseTopics) {
     return new ChangePlan.Accepted(
         new MirrorChange.Create(id, request.name(), sourceClusterId, request.source(), options),
         List.of(),
-        "created mirror %s of %s for %s%s%s"
-            .formatted(
-                request.name(),
-                request.source().bootstrap(),
-                options.topics().isEmpty() ? "all topics" : "topics " + list(options.topics()),
-                options.excludedTopics().isEmpty()
-                    ? ""
-                    : " except " + list(options.excludedTopics()),
-                options.wideAcls() ? ", with wide ACLs" : ""),
         mirrors -> mirrors.mirror(id).isPresent());
   }
 
@@ -62,17 +52,7 @@ record ChangePlans(boolean mayEraseTopics) {
           "Mirror '%s' copies cluster %s, but the new address belongs to cluster %s. To copy that cluster, create another mirror."
               .formatted(mirror.name(), mirror.sourceClusterId(), sourceClusterId.get()));
     }
-    var changes = new ArrayList<String>();
-    request
-        .source()
-        .ifPresent(it ->
-            changes.add("set the source to " + it.bootstrap() + " and replaced its settings"));
-    request
-        .bytesPerSecond()
-        .ifPresent(it -> changes.add("set the rate limit to " + it + " bytes/s"));
-    request.paused().ifPresent(it -> changes.add(it ? "paused" : "resumed"));
-    request.wideAcls().ifPresent(it -> changes.add((it ? "enabled" : "disabled") + " wide ACLs"));
-    if (changes.isEmpty()) {
+    if (MirrorEntries.of(request).isEmpty()) {
       return invalid("The request contains no change.");
     }
     return new ChangePlan.Accepted(
@@ -83,7 +63,6 @@ record ChangePlans(boolean mayEraseTopics) {
             request.paused(),
             request.wideAcls()),
         List.of(),
-        "altered mirror %s: %s".formatted(mirror.name(), String.join(", ", changes)),
         mirrors ->
             mirrors.mirror(mirror.id()).stream()
                 .allMatch(now ->
@@ -120,16 +99,9 @@ record ChangePlans(boolean mayEraseTopics) {
                             : "The selection of topics",
                         recopy ? " To copy a topic again, name it with --topics." : ""));
           }
-          String action =
-              switch (request.recovery()) {
-                case RETRY -> "resumed";
-                case SKIP_DELETED -> "skipped the deleted records of";
-                case RECOPY -> "erased and began to recopy";
-              };
           return new ChangePlan.Accepted(
               new MirrorChange.Recover(mirror.id(), ids(topics), request.recovery()),
               names(topics),
-              "%s topics %s of mirror %s".formatted(action, list(names(topics)), mirror.name()),
               mirrors ->
                   recopy
                       ? topics.stream().noneMatch(it -> mirrors.isReadOnly(it.id()))
@@ -149,9 +121,6 @@ record ChangePlans(boolean mayEraseTopics) {
     return new ChangePlan.Accepted(
         new MirrorChange.Delete(mirror.id(), request.eraseTopics() && mayEraseTopics),
         erased,
-        "deleted mirror "
-            + mirror.name()
-            + (erased.isEmpty() ? "" : " and erased topics " + list(erased)),
         mirrors -> mirrors.mirror(mirror.id()).isEmpty());
   }
 
@@ -170,12 +139,6 @@ record ChangePlans(boolean mayEraseTopics) {
                     whole ? Optional.empty() : Optional.of(ids(topics)),
                     request.allowActiveGroups()),
                 names(topics),
-                "started the %s of %smirror %s%s"
-                    .formatted(
-                        request.failover() ? "failover" : "promotion",
-                        whole ? "" : "topics " + list(names(topics)) + " of ",
-                        mirror.name(),
-                        request.allowActiveGroups() ? ", allowing active groups" : ""),
                 mirrors -> isPast(mirror, mirrors)));
   }
 
@@ -186,7 +149,6 @@ record ChangePlans(boolean mayEraseTopics) {
             image.mirrors().topicsOf(mirror).stream()
                 .filter(it -> it.phase().isSwitching())
                 .toList()),
-        "canceled the promotion of mirror " + mirror.name(),
         mirrors -> isPast(mirror, mirrors));
   }
 
@@ -233,7 +195,7 @@ record ChangePlans(boolean mayEraseTopics) {
     return topics.stream().map(MirroredTopic::name).sorted().toList();
   }
 
-  /** Joins the first names, for a message or an audit entry. */
+  /** Joins the first names for a message. */
   static String list(List<String> names) {
     int listed = Math.min(names.size(), MAX_LISTED_NAMES);
     return String.join(", ", names.subList(0, listed))

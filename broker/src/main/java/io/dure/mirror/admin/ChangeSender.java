@@ -1,6 +1,5 @@
 package io.dure.mirror.admin;
 
-import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
@@ -19,20 +18,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends an operator's change to the controller, records it in the audit log, and responds once this
- * broker's image reflects it. Confined to the home event loop.
+ * Sends an operator's change to the controller and responds once this broker's image reflects it.
+ * Confined to the home event loop.
  */
-record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
+record ChangeSender(Cluster cluster, Loop home) {
   private static final int MAX_ATTEMPTS = 5;
   private static final long CONTROLLER_TIMEOUT_MS = 10_000;
   private static final long VISIBILITY_TIMEOUT_MS = 3_000;
 
-  /**
-   * The client that requested a change.
-   *
-   * @param actor the client as the audit log names it
-   */
-  record Caller(String actor, Access access, Consumer<Changed> done, Consumer<Denial> rejected) {}
+  /** The client that requested a change. */
+  record Caller(Access access, Consumer<Changed> done, Consumer<Denial> rejected) {}
 
   /**
    * @param planner is called again with a newer image if the mirror's step has changed meanwhile
@@ -58,7 +53,7 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
                 home,
                 result ->
                     result.ifPresentOrElse(
-                        it -> onResult(plan, it, caller, retry), () -> onTimeout(plan, caller)));
+                        it -> onResult(plan, it, caller, retry), () -> onTimeout(caller)));
       }
     }
   }
@@ -83,7 +78,7 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
     } else if (error == WireError.INVALID_UPDATE_VERSION && retry.isPresent()) {
       awaitImage(plan, retry.get()); // the image then has a later step
     } else if (error == WireError.REQUEST_TIMED_OUT) {
-      onTimeout(plan, caller);
+      onTimeout(caller);
     } else {
       caller
           .rejected()
@@ -95,8 +90,7 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
   private void onSuccess(
       ChangePlan.Accepted plan, List<MirrorChange.Problem> problems, Caller caller) {
     if (problems.isEmpty()) {
-      Runnable respond = () -> caller.done().accept(new Changed(plan.topics()));
-      awaitImage(plan, () -> audit.writeThen(caller.actor(), plan.auditEntry(), respond));
+      awaitImage(plan, () -> caller.done().accept(new Changed(plan.topics())));
       return;
     }
     List<String> topics = problems.stream().map(MirrorChange.Problem::topic).distinct().toList();
@@ -105,11 +99,9 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
         new Denial(
             WireError.INVALID_REQUEST,
             "The change was made, except for %s. %s"
-                .formatted(except, problems.getFirst().message()));
-    audit.writeThen(
-        caller.actor(),
-        plan.auditEntry() + " (except for " + except + ")",
-        () -> caller.rejected().accept(denial));
+                .formatted(except, problems.getFirst().message()),
+            true);
+    caller.rejected().accept(denial);
   }
 
   private void awaitImage(ChangePlan.Accepted plan, Runnable then) {
@@ -121,15 +113,12 @@ record ChangeSender(Cluster cluster, AuditTrail audit, Loop home) {
         cluster.nowMs() + VISIBILITY_TIMEOUT_MS);
   }
 
-  private void onTimeout(ChangePlan.Accepted plan, Caller caller) {
+  private void onTimeout(Caller caller) {
     var denial =
         new Denial(
             WireError.REQUEST_TIMED_OUT,
             "Timed out waiting for the active controller. To see whether the change was made, run: %s mirror status"
                 .formatted(ProgramName.DURE));
-    audit.writeThen(
-        caller.actor(),
-        plan.auditEntry() + " (timed out; the outcome is unknown)",
-        () -> caller.rejected().accept(denial));
+    caller.rejected().accept(denial);
   }
 }

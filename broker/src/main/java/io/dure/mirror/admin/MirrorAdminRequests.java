@@ -1,8 +1,21 @@
 package io.dure.mirror.admin;
 
+import static io.dure.broker.operation.Permission.ADMINISTRATOR;
+import static io.dure.broker.operation.Permission.cluster;
+import static io.dure.broker.operation.Permission.group;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.ALTER;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+import static io.dure.security.AclOperation.WRITE;
+
 import io.dure.base.NodeId;
-import io.dure.broker.admin.MirrorRequests;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Operations.AdminChange;
+import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.ManualPermission;
@@ -31,7 +44,6 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SourceReport;
 import io.dure.rpc.Verification;
 import io.dure.runtime.loop.Loop;
-import io.dure.security.AclOperation;
 import io.dure.text.SimilarName;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -41,7 +53,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Serves the admin requests for mirrors. Callable from any event loop. */
-public final class MirrorAdminRequests implements MirrorRequests {
+public final class MirrorAdminRequests {
   /** The leader may need several requests to the source for one part of a comparison. */
   private static final long VERIFY_TIMEOUT_MS = 60_000;
 
@@ -51,20 +63,53 @@ public final class MirrorAdminRequests implements MirrorRequests {
   private final ChangePlans plans;
   private final ChangeSender sender;
 
-  public MirrorAdminRequests(MirrorServices services, AuditTrail audit) {
-    this(services, audit, SourceChecks.of(services));
+  public MirrorAdminRequests(MirrorServices services) {
+    this(services, SourceChecks.of(services));
   }
 
-  MirrorAdminRequests(MirrorServices services, AuditTrail audit, SourceChecks checks) {
+  MirrorAdminRequests(MirrorServices services, SourceChecks checks) {
     this.services = services;
     this.cluster = services.cluster();
     this.checks = checks;
     this.plans = new ChangePlans(services.settings().deleteTopics());
-    this.sender = new ChangeSender(cluster, audit, services.home());
+    this.sender = new ChangeSender(cluster, services.home());
   }
 
-  @Override
-  public void check(
+  public void addTo(Operations table) {
+    AdminChange<MirrorAdminRequest<Changed>, Changed> entry =
+        (request, result, _) -> Optional.of(MirrorEntries.describe(request, result));
+    Permission copy = topic(CREATE, WRITE, ALTER, ALTER_CONFIGS, DELETE, READ).and(group(READ));
+    Permission recover =
+        topic(WRITE)
+            .and(topic(DELETE).when("to skip records"))
+            .and(topic(DELETE, CREATE).when("to recopy"));
+    table
+        .read(DescribeMirrors.class, cluster(DESCRIBE), this::describe)
+        // These change nothing, but make the broker connect to a source.
+        .read(CheckSource.class, ADMINISTRATOR, this::check)
+        .read(VerifyMirror.class, ADMINISTRATOR.and(topic(READ)), this::verify)
+        // MirrorPermissions has the rules for topics and groups.
+        .change(
+            CreateMirror.class,
+            ADMINISTRATOR.and(copy.when("each for all names that it can select")),
+            entry,
+            this::change)
+        .change(
+            AlterMirror.class,
+            ADMINISTRATOR.and(copy.when("the last two to resume, and for a new source")),
+            entry,
+            this::change)
+        .change(RecoverMirror.class, ADMINISTRATOR.and(recover), entry, this::change)
+        .change(
+            DeleteMirror.class,
+            ADMINISTRATOR.and(topic(DELETE).when("to erase it")),
+            entry,
+            this::change)
+        .change(SwitchMirror.class, ADMINISTRATOR.and(topic(WRITE)), entry, this::change)
+        .change(CancelPromotion.class, ADMINISTRATOR, entry, this::change);
+  }
+
+  void check(
       CheckSource request,
       RequestContext context,
       Consumer<SourceReport> done,
@@ -83,8 +128,7 @@ public final class MirrorAdminRequests implements MirrorRequests {
     return MirrorSelection.rejection(options).map(it -> new Denial(WireError.INVALID_REQUEST, it));
   }
 
-  @Override
-  public void describe(
+  void describe(
       DescribeMirrors request,
       RequestContext context,
       Consumer<DescribeMirrors.Response> done,
@@ -94,15 +138,14 @@ public final class MirrorAdminRequests implements MirrorRequests {
     request.name().ifPresentOrElse(name -> find(name, loop, _ -> collect.run(), rejected), collect);
   }
 
-  @Override
-  public void verify(
+  void verify(
       VerifyMirror request,
       RequestContext context,
       Consumer<Verification> done,
       Consumer<Denial> rejected) {
     Loop loop = context.loop();
     Consumer<MirrorImage> verify = mirror -> verify(mirror, request, loop, done, rejected);
-    var read = ManualPermission.onTopic(AclOperation.READ, request.topic());
+    var read = ManualPermission.onTopic(READ, request.topic());
     ManualPermission.denial(List.of(read), context.access(), cluster.image().acls())
         .ifPresentOrElse(rejected, () -> find(request.name(), loop, verify, rejected));
   }
@@ -150,13 +193,12 @@ public final class MirrorAdminRequests implements MirrorRequests {
     }
   }
 
-  @Override
-  public void change(
+  void change(
       MirrorAdminRequest<Changed> request,
       RequestContext context,
       Consumer<Changed> done,
       Consumer<Denial> rejected) {
-    var caller = new ChangeSender.Caller(context.actor(), context.access(), done, rejected);
+    var caller = new ChangeSender.Caller(context.access(), done, rejected);
     services
         .home()
         .execute(() -> {

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.broker.request.AdminRejection;
 import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.Denial;
 import io.dure.metadata.ClusterImage;
 import io.dure.pki.TrustedCas;
 import io.dure.rpc.AdminRequest;
@@ -13,6 +14,7 @@ import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.Authorities.Rejected;
 import io.dure.rpc.PeerRequest.Authorities.Response;
 import io.dure.rpc.PeerRequest.Authorities.Trusted;
+import io.dure.wire.WireError;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
@@ -90,8 +92,9 @@ public final class CaRollout implements CertificateAuthorities {
               step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
               APPLY_TIMEOUT_MS);
       if (!after.missing().isEmpty()) {
+        String text = "this step did not complete on all brokers, so run it again: ";
         throw new AdminRejection(
-            "this step did not complete on all brokers, so run it again: " + reasons(after));
+            new Denial(WireError.INVALID_REQUEST, text + reasons(after), true));
       }
       return describe(after);
     } catch (CaRotation.Rejected e) {

@@ -3,6 +3,7 @@ package io.dure.server.secure;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.broker.request.AdminRejection;
+import io.dure.broker.request.Audit;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
 import io.dure.controller.api.CommandResult.Result;
@@ -39,8 +40,13 @@ public final class NodeJoinTokens implements JoinTokens {
   private final NodeSecurity security;
   private final Cluster cluster;
   private final JoinTokenRecorder recorder;
+  private final Audit audit;
 
-  public NodeJoinTokens(NodeSecurity security, Cluster cluster) {
+  /**
+   * @param audit records the tokens that are created without a request
+   */
+  public NodeJoinTokens(NodeSecurity security, Cluster cluster, Audit audit) {
+    this.audit = audit;
     this.security = security;
     this.cluster = cluster;
     this.recorder = new JoinTokenRecorder(cluster);
@@ -120,6 +126,8 @@ public final class NodeJoinTokens implements JoinTokens {
         return;
       }
       logCreation(token);
+      audit.write(
+          creator, "created join token %s, valid until %s".formatted(pending.id(), pending.end()));
       result.get().message().ifPresent(why -> log.warn("join token {}: {}", token.id(), why));
       pending.delete();
     }

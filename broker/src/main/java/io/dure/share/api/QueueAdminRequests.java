@@ -1,8 +1,12 @@
 package io.dure.share.api;
 
+import static io.dure.broker.operation.Permission.group;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+
 import io.dure.base.PartitionId;
-import io.dure.broker.admin.QueueRequests;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
@@ -14,60 +18,59 @@ import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.runtime.partition.api.Partitions.Leadership;
-import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Describes share groups and redrives their records, for the command line and the console. */
-public final class QueueAdminRequests implements QueueRequests {
+public final class QueueAdminRequests {
   /** Longer than the leader's own timeout, so that the client receives the leader's error. */
   public static final long REDRIVE_TIMEOUT_MS = 12_000;
 
-  private static final int MAX_AUDITED_OFFSETS = 20;
-
   private final Cluster cluster;
   private final QueueReports reports;
-  private final AuditTrail audit;
 
-  public QueueAdminRequests(Cluster cluster, QueueReports reports, AuditTrail audit) {
+  public QueueAdminRequests(Cluster cluster, QueueReports reports) {
     this.cluster = cluster;
     this.reports = reports;
-    this.audit = audit;
   }
 
-  @Override
-  public void describe(
+  public void addTo(Operations table) {
+    table
+        .read(DescribeQueue.class, group(DESCRIBE).and(topic(DESCRIBE)), this::describe)
+        .change(
+            RedriveRecords.class,
+            group(READ).and(topic(READ)),
+            (it, _, _) -> Optional.of(change(it)),
+            this::redrive);
+  }
+
+  void describe(
       DescribeQueue request,
       RequestContext context,
       Consumer<QueueReport> done,
       Consumer<Denial> rejected) {
     Access access = context.access();
-    Predicate<String> visible =
-        topic -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
-    Denial.of(access, AclOperation.DESCRIBE, ResourceType.GROUP, request.groupId())
+    Predicate<String> visible = topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic);
+    Denial.of(access, DESCRIBE, ResourceType.GROUP, request.groupId())
         .ifPresentOrElse(
             rejected,
             () -> reports.build(request.groupId(), visible, context.loop(), done, rejected));
   }
 
-  @Override
-  public void redrive(
+  void redrive(
       RedriveRecords request,
       RequestContext context,
-      String actor,
       Consumer<RedriveRecords.Response> done,
       Consumer<Denial> rejected) {
     ClusterImage image = cluster.image();
     Optional<Denial> denial =
-        Denial.of(context.access(), AclOperation.READ, ResourceType.GROUP, request.groupId())
-            .or(() ->
-                Denial.of(context.access(), AclOperation.READ, ResourceType.TOPIC, request.topic()))
+        Denial.of(context.access(), READ, ResourceType.GROUP, request.groupId())
+            .or(() -> Denial.of(context.access(), READ, ResourceType.TOPIC, request.topic()))
             .or(() -> QueueReports.disabled(image));
     if (denial.isPresent()) {
       rejected.accept(denial.get());
@@ -104,11 +107,9 @@ public final class QueueAdminRequests implements QueueRequests {
                 failure(response, name)
                     .ifPresentOrElse(
                         rejected,
-                        () -> {
-                          var result =
-                              new RedriveRecords.Response(response.orElseThrow().redriven());
-                          audit.writeThen(actor, change(request, name), () -> done.accept(result));
-                        }));
+                        () ->
+                            done.accept(
+                                new RedriveRecords.Response(response.orElseThrow().redriven()))));
   }
 
   private static Optional<Denial> failure(Optional<Redrive.Response> response, String partition) {
@@ -127,20 +128,13 @@ public final class QueueAdminRequests implements QueueRequests {
             new Denial(error, response.get().message().orElseGet(() -> error.describe(null))));
   }
 
-  private static String change(RedriveRecords request, String partition) {
-    List<Long> offsets = request.offsets();
-    String listed =
-        offsets.stream()
-            .limit(MAX_AUDITED_OFFSETS)
-            .map(String::valueOf)
-            .collect(Collectors.joining(", "));
-    int more = offsets.size() - MAX_AUDITED_OFFSETS;
-    return "redrove %s at %s %s%s for share group %s"
+  private static String change(RedriveRecords request) {
+    return "redrove %s-%d at %s %s for share group %s"
         .formatted(
-            partition,
-            offsets.size() == 1 ? "offset" : "offsets",
-            listed,
-            more > 0 ? " and " + more + " more" : "",
+            request.topic(),
+            request.partition(),
+            request.offsets().size() == 1 ? "offset" : "offsets",
+            request.offsets().stream().map(String::valueOf).collect(Collectors.joining(", ")),
             request.groupId());
   }
 }

@@ -1,11 +1,15 @@
 package io.dure.share.api;
 
+import static io.dure.broker.operation.Permission.group;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.READ;
+
 import io.dure.base.PartitionId;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
-import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.memory.MemoryBudgets;
@@ -60,11 +64,10 @@ public final class ShareFetchApis {
     this.sessions = new ShareSessions(cluster, deliveries, defaults, memory, home);
   }
 
-  public Map<ApiKeys, Handler<?, ?>> handlers() {
-    Handler<ShareFetchRequestData, ShareFetchResponseData> fetch = this::fetch;
-    Handler<ShareAcknowledgeRequestData, ShareAcknowledgeResponseData> acknowledge =
-        this::acknowledge;
-    return Map.of(ApiKeys.SHARE_FETCH, fetch, ApiKeys.SHARE_ACKNOWLEDGE, acknowledge);
+  public void addTo(Operations table) {
+    table
+        .traffic(ApiKeys.SHARE_FETCH, group(READ).and(topic(READ)), this::fetch)
+        .traffic(ApiKeys.SHARE_ACKNOWLEDGE, group(READ).and(topic(READ)), this::acknowledge);
   }
 
   void fetch(

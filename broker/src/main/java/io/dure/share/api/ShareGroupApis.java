@@ -1,12 +1,19 @@
 package io.dure.share.api;
 
+import static io.dure.broker.operation.Permission.group;
+import static io.dure.broker.operation.Permission.topic;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+
+import io.dure.broker.audit.GroupChanges;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.group.GroupResponses;
 import io.dure.broker.group.GroupShards;
 import io.dure.broker.group.LeaveForwarding;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
-import io.dure.broker.request.Handler;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.share.ShareCommand;
@@ -44,24 +51,34 @@ public final class ShareGroupApis {
     this.home = home;
   }
 
-  /** Returns the handlers for the requests of clients. */
-  public Map<ApiKeys, Handler<?, ?>> handlers() {
+  /** Adds the handlers for the requests of clients. */
+  public void addTo(Operations table) {
     var commands = new ShareCommands(cluster, groups, home);
-    return Map.of(
-        ApiKeys.SHARE_GROUP_HEARTBEAT,
-        new LeaveForwarding<>(
+    table
+        .traffic(
             ApiKeys.SHARE_GROUP_HEARTBEAT,
-            new ShareGroupHeartbeatHandler(commands),
-            cluster,
-            beat -> beat.memberEpoch() < 0,
-            ShareGroupHeartbeatRequestData::groupId,
-            ShareGroupHeartbeatResponseData::errorCode),
-        ApiKeys.SHARE_GROUP_DESCRIBE,
-        new ShareGroupDescribeHandler(commands),
-        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-        new AlterShareGroupOffsetsHandler(cluster, commands),
-        ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-        new DeleteShareGroupOffsetsHandler(cluster, commands));
+            group(READ).and(topic(DESCRIBE)),
+            new LeaveForwarding<>(
+                ApiKeys.SHARE_GROUP_HEARTBEAT,
+                new ShareGroupHeartbeatHandler(commands),
+                cluster,
+                beat -> beat.memberEpoch() < 0,
+                ShareGroupHeartbeatRequestData::groupId,
+                ShareGroupHeartbeatResponseData::errorCode))
+        .read(
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            group(DESCRIBE).and(topic(DESCRIBE)),
+            new ShareGroupDescribeHandler(commands))
+        .change(
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+            group(READ).and(topic(READ)),
+            GroupChanges::shareOffsetsReset,
+            new AlterShareGroupOffsetsHandler(cluster, commands))
+        .change(
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+            group(DELETE).and(topic(READ)),
+            GroupChanges::shareOffsetsDeleted,
+            new DeleteShareGroupOffsetsHandler(cluster, commands));
   }
 
   /** Registers the handlers for the requests of other nodes that concern the stored state. */

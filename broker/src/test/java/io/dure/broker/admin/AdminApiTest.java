@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
+import io.dure.broker.operation.AdminFrames;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.request.AdminRejection;
+import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.Denial;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.codec.FieldWriter;
@@ -11,46 +16,34 @@ import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
-import io.dure.model.MirrorOptions;
-import io.dure.model.MirrorRecovery;
-import io.dure.model.MirrorSource;
+import io.dure.pki.ClusterCa;
+import io.dure.pki.JoinToken;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
-import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.PeerRequest.Relay;
 import io.dure.rpc.ReplicaReport;
 import io.dure.rpc.RequestCodec;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
-import io.dure.security.ResourceType;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.Request;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the permissions, errors and routing of admin requests. */
+/** Tests the audit entries, errors and routing of admin requests. */
 class AdminApiTest {
   private static final NodeId SELF = NodeId.of(1);
   private static final NodeId OTHER = NodeId.of(3);
-
-  private static final List<AdminRequest<?>> READING =
-      List.of(
-          new DescribeNode(SELF),
-          new AdminRequest.ListUnflushedTopics(SELF),
-          new DescribeReplicas(SELF, List.of()),
-          new AdminRequest.DescribeBalance(),
-          new AdminRequest.ListTopicProducers(SELF, "my-topic"),
-          new MirrorAdminRequest.DescribeMirrors(Optional.empty()),
-          new AdminRequest.DescribeAuthorities());
 
   private static final List<AdminRequest<?>> PRIVILEGED =
       List.of(
@@ -61,26 +54,13 @@ class AdminApiTest {
           new AdminRequest.UseAuthority("1a2b"),
           new AdminRequest.DropAuthority("my-kafka.v2"));
 
-  private static final MirrorSource SOURCE = new MirrorSource("127.0.0.1:1", Map.of());
-  private static final List<AdminRequest<?>> MIRRORING =
-      List.of(
-          new MirrorAdminRequest.CheckSource(SOURCE, MirrorOptions.DEFAULTS),
-          new MirrorAdminRequest.CreateMirror("old", SOURCE, MirrorOptions.DEFAULTS),
-          new MirrorAdminRequest.AlterMirror(
-              "old", Optional.of(SOURCE), Optional.empty(), Optional.of(true), Optional.empty()),
-          new MirrorAdminRequest.RecoverMirror("old", List.of(), MirrorRecovery.RETRY),
-          new MirrorAdminRequest.DeleteMirror("old", false),
-          new MirrorAdminRequest.SwitchMirror("old", List.of(), false, false),
-          new MirrorAdminRequest.CancelPromotion("old"),
-          new MirrorAdminRequest.VerifyMirror("old", "my-topic", 0, new UUID(1, 1), 0));
-
   private final AdminFixture fixture = new AdminFixture();
   private final FakeCluster cluster = fixture.cluster;
-  private AdminApi api = fixture.secureApi();
+  private Operations api = fixture.secureApi();
 
   private AdminFrame.Response send(ByteBuffer body) {
     List<AdminFrame.Response> responses = new ArrayList<>();
-    api.handleEncoded(body, cluster.request(0), responses::add);
+    new AdminFrames(api).handle(body, cluster.request(0), responses::add);
     cluster.loop.turn();
     assertThat(responses).hasSize(1);
     return responses.getFirst();
@@ -96,54 +76,6 @@ class AdminApiTest {
           .as("%s", request)
           .isEqualTo(error);
     }
-  }
-
-  private static Stream<Class<?>> records(Class<?> type) {
-    return type.isSealed()
-        ? Stream.of(type.getPermittedSubclasses()).flatMap(AdminApiTest::records)
-        : Stream.of(type);
-  }
-
-  @Test
-  void permissionOfEveryRequestIsTested() {
-    assertThat(
-            Stream.of(READING, PRIVILEGED, MIRRORING)
-                .flatMap(List::stream)
-                .<Class<?>>map(Object::getClass))
-        .containsExactlyInAnyOrderElementsOf(
-            records(AdminRequest.class)
-                // DeletedTopicRequestsTest tests the permissions on topics.
-                .filter(type -> !AdminRequest.DeletedTopicRequest.class.isAssignableFrom(type))
-                // QueueRequestsTest tests the permissions on share groups.
-                .filter(type ->
-                    !List.of(AdminRequest.DescribeQueue.class, AdminRequest.RedriveRecords.class)
-                        .contains(type))
-                .toList());
-  }
-
-  @Test
-  void clientWithoutPermissionsOnClusterIsDenied() {
-    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE_CONFIGS));
-
-    assertAllReturn(READING, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(fixture.executed).isEmpty();
-  }
-
-  @Test
-  void describeOnClusterAllowsOnlyReading() {
-    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE));
-    assertAllReturn(
-        List.of(new AdminRequest.ListTopicProducers(SELF, "my-topic")),
-        WireError.TOPIC_AUTHORIZATION_FAILED);
-    cluster.access =
-        FakeAccess.of(
-            ResourcePermission.onCluster(AclOperation.DESCRIBE),
-            new ResourcePermission(AclOperation.DESCRIBE, ResourceType.TOPIC, "my-topic"));
-
-    assertAllReturn(READING, WireError.NONE);
-    assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(fixture.executed).containsExactly("SHOW");
   }
 
   @Test
@@ -162,30 +94,45 @@ class AdminApiTest {
   }
 
   @Test
-  void mirrorsRequireAlterOnCluster() {
-    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.DESCRIBE));
-    assertAllReturn(MIRRORING, WireError.CLUSTER_AUTHORIZATION_FAILED);
+  void tokensAndCaChangesAreAuditedWithoutSecrets() throws GeneralSecurityException {
+    var token =
+        JoinToken.create(ClusterCa.create(Instant.EPOCH), Instant.EPOCH, Duration.ofMinutes(45));
+    fixture.token = token.text();
 
-    cluster.access = FakeAccess.of(ResourcePermission.onCluster(AclOperation.ALTER));
-    assertAllReturn(MIRRORING, WireError.RESOURCE_NOT_FOUND);
+    assertAllReturn(PRIVILEGED, WireError.NONE);
+
+    assertThat(cluster.audited)
+        .containsExactly(
+            "created join token " + token.id() + " for 45 minutes and 2 uses",
+            "revoked join token 0123456789abcdef",
+            "added a CA; the trusted CAs are [new, old]",
+            "switched the brokers to CA 1a2b",
+            "dropped CA my-kafka.v2");
   }
 
   @Test
-  void anonymousClientMayChangeMirrorsOnlyOnInsecureCluster() {
-    cluster.principal = Request.ANONYMOUS;
-    assertAllReturn(MIRRORING, WireError.CLUSTER_AUTHORIZATION_FAILED);
+  void failedCaChangeIsAuditedOnlyIfItMayHaveChangedSomething() {
+    api =
+        fixture.table(
+            Optional.of(fixture.tokens()),
+            (step, _) -> {
+              if (step == CertificateAuthorities.Step.ADD) {
+                throw new IllegalStateException("failed");
+              }
+              boolean isPartial = step == CertificateAuthorities.Step.DROP;
+              throw new AdminRejection(
+                  new Denial(WireError.INVALID_REQUEST, "no response", isPartial));
+            });
 
-    api = fixture.openApi();
-    assertAllReturn(MIRRORING, WireError.RESOURCE_NOT_FOUND);
-  }
+    assertAllReturn(List.of(new AdminRequest.AddAuthority()), WireError.UNKNOWN_SERVER_ERROR);
+    assertAllReturn(
+        List.of(new AdminRequest.UseAuthority("a"), new AdminRequest.DropAuthority("b")),
+        WireError.INVALID_REQUEST);
 
-  @Test
-  void anonymousSuperUserMayOnlyRead() {
-    cluster.principal = Request.ANONYMOUS;
-
-    assertAllReturn(READING, WireError.NONE);
-    assertAllReturn(PRIVILEGED, WireError.CLUSTER_AUTHORIZATION_FAILED);
-    assertThat(fixture.executed).containsExactly("SHOW");
+    assertThat(cluster.audited)
+        .containsExactly(
+            "added a CA (incomplete: The request failed; see the broker's log.)",
+            "dropped CA b (incomplete: no response)");
   }
 
   @Test

@@ -9,35 +9,21 @@ import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
-import io.dure.broker.request.Denial;
 import io.dure.broker.request.JoinTokens;
-import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.CommandResult;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
 import io.dure.rpc.AdminRequest.RevokeJoinToken;
-import io.dure.rpc.MirrorAdminRequest;
-import io.dure.rpc.MirrorAdminRequest.Changed;
-import io.dure.rpc.MirrorAdminRequest.CheckSource;
-import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
-import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
 import io.dure.rpc.NodeStatus;
-import io.dure.rpc.SourceReport;
-import io.dure.rpc.Verification;
-import io.dure.share.api.QueueAdminRequests;
-import io.dure.share.api.QueueReports;
-import io.dure.share.core.ShareDefaults;
 import io.dure.text.QuotaWait;
-import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The admin API of node 1 in a fake cluster whose controller is node 2. */
 public final class AdminFixture {
@@ -56,6 +42,9 @@ public final class AdminFixture {
           Optional.empty(),
           List.of());
 
+  /** The join token that every request creates. */
+  String token = "secret";
+
   public final FakeCluster cluster = new FakeCluster();
   public final FakePartitions partitions = new FakePartitions();
   public final ClusterReports reports =
@@ -63,14 +52,6 @@ public final class AdminFixture {
 
   /** The operations on join tokens and CAs that were executed. */
   public final List<String> executed = new ArrayList<>();
-
-  /** The entries of the audit log. */
-  public final List<String> audited = new ArrayList<>();
-
-  private final MirrorRequests mirrors = new NoMirrors();
-
-  private final AuditTrail auditTrail =
-      new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs);
 
   /**
    * Creates the fixture. The topic {@code my-topic} has two partitions, and node 1 has a replica of
@@ -94,79 +75,26 @@ public final class AdminFixture {
     cluster.principal = "User:ann";
   }
 
-  public AdminApi openApi() {
-    return new AdminApi(
-        reports,
-        new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
-        queues(),
-        mirrors,
-        Optional.empty(),
-        CertificateAuthorities.NONE,
-        Runnable::run);
+  public Operations openApi() {
+    return table(Optional.empty(), CertificateAuthorities.NONE);
   }
 
-  public AdminApi secureApi() {
-    CertificateAuthorities authorities =
-        (step, name) -> {
-          executed.add(step + name);
-          return new Authorities(Map.of(1, List.of("new", "old")), "PEM");
-        };
-    return new AdminApi(
-        reports,
-        new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT, auditTrail),
-        queues(),
-        mirrors,
-        Optional.of(new Tokens()),
-        authorities,
-        Runnable::run);
+  public Operations secureApi() {
+    return table(Optional.of(tokens()), authorities());
   }
 
-  /** Responds as a cluster without mirrors. */
-  private static final class NoMirrors implements MirrorRequests {
-    @Override
-    public void check(
-        CheckSource request,
-        RequestContext context,
-        Consumer<SourceReport> done,
-        Consumer<Denial> rejected) {
-      reject(request, rejected);
-    }
-
-    @Override
-    public void describe(
-        DescribeMirrors request,
-        RequestContext context,
-        Consumer<DescribeMirrors.Response> done,
-        Consumer<Denial> rejected) {
-      done.accept(new DescribeMirrors.Response(List.of()));
-    }
-
-    @Override
-    public void verify(
-        VerifyMirror request,
-        RequestContext context,
-        Consumer<Verification> done,
-        Consumer<Denial> rejected) {
-      reject(request, rejected);
-    }
-
-    @Override
-    public void change(
-        MirrorAdminRequest<Changed> request,
-        RequestContext context,
-        Consumer<Changed> done,
-        Consumer<Denial> rejected) {
-      reject(request, rejected);
-    }
-
-    private void reject(MirrorAdminRequest<?> request, Consumer<Denial> rejected) {
-      rejected.accept(new Denial(WireError.RESOURCE_NOT_FOUND, "no mirror for " + request));
-    }
+  Operations table(Optional<JoinTokens> tokens, CertificateAuthorities authorities) {
+    var table = new Operations(cluster, cluster.audit, tokens.isPresent());
+    new AdminApi(reports, tokens, authorities, Runnable::run).addTo(table);
+    new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT).addTo(table);
+    return table;
   }
 
-  private QueueRequests queues() {
-    return new QueueAdminRequests(
-        cluster, new QueueReports(cluster, ShareDefaults.DEFAULTS), auditTrail);
+  public CertificateAuthorities authorities() {
+    return (step, name) -> {
+      executed.add(step + name);
+      return new Authorities(Map.of(1, List.of("new", "old")), "PEM");
+    };
   }
 
   public JoinTokens tokens() {
@@ -177,7 +105,7 @@ public final class AdminFixture {
     @Override
     public CreateJoinToken.Response create(CreateJoinToken request, String client) {
       executed.add(request.minutes() + " " + request.maxUses().orElse(0) + " " + client);
-      return new CreateJoinToken.Response("secret");
+      return new CreateJoinToken.Response(token);
     }
 
     @Override

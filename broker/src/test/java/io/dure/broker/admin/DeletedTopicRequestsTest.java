@@ -80,7 +80,7 @@ class DeletedTopicRequestsTest {
     assertThat(call(request, required)).isInstanceOf(AdminRequest.RestoreTopic.Response.class);
     assertThat(commands)
         .containsExactly(new Command.RestoreTopic(new Command.Deletion(secret, 5), "mine"));
-    assertThat(fixture.audited).containsExactly("restored topic secret as mine");
+    assertThat(cluster.audited).containsExactly("restored topic secret as mine");
   }
 
   @Test
@@ -94,7 +94,26 @@ class DeletedTopicRequestsTest {
     assertThat(call(request, Set.of(on(DELETE, "secret"))))
         .isInstanceOf(AdminRequest.PurgeTopic.Response.class);
     assertThat(commands).hasSize(1);
-    assertThat(fixture.audited).containsExactly("erased the deleted topic secret");
+    assertThat(cluster.audited).containsExactly("erased the deleted topic secret");
+  }
+
+  @Test
+  void timeoutIsAuditedOnlyForAuthorizedClient() {
+    cluster.current = false;
+    var request = new AdminRequest.PurgeTopic(secret);
+
+    assertThat(call(request, Set.of())).isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED);
+    assertThat(cluster.audited).isEmpty();
+
+    assertThat(call(request, Set.of(on(DELETE, "secret")))).isEqualTo(WireError.REQUEST_TIMED_OUT);
+    assertThat(cluster.audited).singleElement().asString().endsWith("the outcome is unknown)");
+  }
+
+  @Test
+  void purgeOfUnknownTopicIsNotAudited() {
+    assertThat(call(new AdminRequest.PurgeTopic(TopicId.ZERO), Set.of()))
+        .isInstanceOf(AdminRequest.PurgeTopic.Response.class);
+    assertThat(cluster.audited).isEmpty();
   }
 
   @Test

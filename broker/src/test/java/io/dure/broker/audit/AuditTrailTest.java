@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskException;
 import io.dure.broker.FakeCluster;
+import io.dure.broker.request.Access;
+import io.dure.broker.request.Allowance;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.RequestContext;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
@@ -30,26 +34,29 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AuditTrailTest {
   private final FakeCluster cluster = new FakeCluster();
-  private final List<String> log = new ArrayList<>();
+  private final List<String> log = cluster.audited;
   private long nowMs;
-  private AuditTrail trail =
-      new AuditTrail((_, changes) -> log.addAll(changes), Runnable::run, () -> nowMs);
+  private String clientId = "test";
+  private AuditTrail trail = cluster.audit;
+  private final OffsetResets resets = new OffsetResets(() -> nowMs);
 
-  private FakeReply<ApiMessage> exchange(
-      RequestContext context, ApiMessage request, ApiMessage response) {
+  private <Q extends ApiMessage, R extends ApiMessage> FakeReply<R> exchange(
+      Changes<Q, R> changes, RequestContext context, Q request, R response) {
     ApiKeys api = ApiKeys.forId(request.apiKey());
-    var reply = new FakeReply<ApiMessage>(api, context.version());
-    trail.around(api, (_, _, inner) -> inner.send(response)).handle(request, context, reply);
+    var reply = new FakeReply<R>(api, context.version());
+    trail.around(changes, (_, _, inner) -> inner.send(response)).handle(request, context, reply);
     return reply;
   }
 
-  private FakeReply<ApiMessage> deleteGroup(RequestContext context, String id, WireError error) {
+  private FakeReply<?> deleteGroup(RequestContext context, String id, WireError error) {
     var response = new DeleteGroupsResponseData();
     response.results().add(new DeletableGroupResult().setGroupId(id).setErrorCode(error.code()));
-    return exchange(context, new DeleteGroupsRequestData(), response);
+    return exchange(GroupChanges::deleted, context, new DeleteGroupsRequestData(), response);
   }
 
   private void commit(int generation, long offset) {
@@ -75,7 +82,8 @@ class AuditTrailTest {
                   .setErrorCode(results[index].code()));
     }
     exchange(
-        cluster.request(2),
+        resets,
+        cluster.request(2, clientId),
         new OffsetCommitRequestData()
             .setGroupId(group)
             .setGenerationIdOrMemberEpoch(generation)
@@ -120,8 +128,12 @@ class AuditTrailTest {
     var deleted = new DeleteShareGroupOffsetsResponseData();
     deleted.responses().add(new DeleteShareGroupOffsetsResponseTopic().setTopicName("t"));
 
-    exchange(cluster.request(0), alter, altered);
-    exchange(cluster.request(0), new DeleteShareGroupOffsetsRequestData().setGroupId("g"), deleted);
+    exchange(GroupChanges::shareOffsetsReset, cluster.request(0), alter, altered);
+    exchange(
+        GroupChanges::shareOffsetsDeleted,
+        cluster.request(0),
+        new DeleteShareGroupOffsetsRequestData().setGroupId("g"),
+        deleted);
 
     assertThat(log)
         .containsExactly(
@@ -130,24 +142,83 @@ class AuditTrailTest {
   }
 
   @Test
-  void regularCommitsOfConsumersAreNotRecorded() {
+  void commitsOfGroupMembersAreNotRecorded() {
     commit(3, 1);
+
+    assertThat(log).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 61, 600, 3_000})
+  void checkpointsOfRestartingConsumerAreRecordedOnlyAtFirst(int intervalSeconds) {
+    for (int i = 0; i < 500; i++) {
+      clientId = "consumer-g-" + i + "-" + new UUID(i * 0x9E3779B97F4A7C15L, i);
+      commit(-1, i);
+      nowMs += intervalSeconds * 1_000L;
+    }
+
+    assertThat(log)
+        .hasSize(11)
+        .endsWith(
+            "set the offsets of group g for topic t to {0=9}",
+            "commits regularly for group g; its further commits are not recorded");
+  }
+
+  @Test
+  void resetByAnotherClientOrAfterPauseIsRecorded() {
     for (int i = 0; i < 100; i++) {
       commit(-1, 10 + i);
-      nowMs += 5_000;
     }
-    nowMs += 60_000;
-    commit(-1, 0);
+    log.clear();
+
+    clientId = "adminclient-1";
+    commit(-1, 1);
+    commit(-1, 2);
+    clientId = "test";
+    nowMs += 3_600_000;
+    commit(-1, 3);
 
     assertThat(log)
         .containsExactly(
-            "set the offsets of group g for topic t to {0=10}",
-            "set the offsets of group g for topic t to {0=0}");
+            "set the offsets of group g for topic t to {0=1}",
+            "set the offsets of group g for topic t to {0=2}",
+            "set the offsets of group g for topic t to {0=3}");
+  }
+
+  @Test
+  void everyResetInTheConsoleIsRecorded() {
+    for (int i = 0; i < 30; i++) {
+      var request = new OffsetCommitRequestData().setGroupId("g");
+      var topic =
+          new OffsetCommitResponseTopic()
+              .setName("t")
+              .setPartitions(List.of(new OffsetCommitResponsePartition()));
+      var console =
+          RequestContext.ofConsole(
+              (short) 2, "User:ann", "h", Access.ALL, Allowance.UNLIMITED, cluster.loop);
+      exchange(resets, console, request, new OffsetCommitResponseData().setTopics(List.of(topic)));
+    }
+
+    assertThat(log).hasSize(30);
+  }
+
+  @Test
+  void resetsOfOnePartitionAtATimeAreAllRecorded() {
+    for (int partition = 0; partition < 30; partition++) {
+      var results = new WireError[partition + 1];
+      Arrays.fill(results, WireError.UNKNOWN_TOPIC_OR_PARTITION);
+      results[partition] = WireError.NONE;
+      commit("g", -1, 5, results);
+    }
+
+    assertThat(log).hasSize(30).endsWith("set the offsets of group g for topic t to {29=5}");
   }
 
   @Test
   void resetIsRecordedWhenItsRetrySucceeds() {
-    commit("g", -1, 5, WireError.COORDINATOR_LOAD_IN_PROGRESS);
+    for (int i = 0; i < 20; i++) {
+      commit("g", -1, 5, WireError.COORDINATOR_LOAD_IN_PROGRESS);
+    }
     commit("g", -1, 5, WireError.NONE);
 
     assertThat(log).containsExactly("set the offsets of group g for topic t to {0=5}");
@@ -168,28 +239,30 @@ class AuditTrailTest {
 
   @Test
   void regularCommitsWithRecurringErrorsAreNotRecorded() {
-    for (int offset = 0; offset < 10; offset++) {
+    for (int offset = 0; offset < 100; offset++) {
       commit("g", -1, offset, WireError.NONE, WireError.TOPIC_AUTHORIZATION_FAILED);
       commit("g", -1, offset, WireError.NOT_COORDINATOR, WireError.NOT_COORDINATOR);
     }
 
-    assertThat(log).containsExactly("set the offsets of group g for topic t to {0=0}");
+    assertThat(log).hasSize(11);
   }
 
   @Test
   void resetsOfGroupsWithEqualHashCodesAreRecorded() {
-    commit("Aa", -1, 5, WireError.NONE);
+    for (int i = 0; i < 20; i++) {
+      commit("Aa", -1, 5, WireError.NONE);
+    }
     commit("BB", -1, 5, WireError.NONE);
 
-    assertThat(log).hasSize(2);
+    assertThat(log).endsWith("set the offsets of group BB for topic t to {0=5}");
   }
 
   @Test
   void responseWaitsForAuditEntry() {
     List<Runnable> writes = new ArrayList<>();
-    trail = new AuditTrail((_, changes) -> log.addAll(changes), writes::add, () -> nowMs);
+    trail = new AuditTrail((_, changes) -> log.addAll(changes), writes::add);
 
-    FakeReply<ApiMessage> reply = deleteGroup(cluster.request(2), "a", WireError.NONE);
+    FakeReply<?> reply = deleteGroup(cluster.request(2), "a", WireError.NONE);
     assertThat(reply.isOpen()).isTrue();
 
     writes.forEach(Runnable::run);
@@ -204,8 +277,7 @@ class AuditTrailTest {
             (_, _) -> {
               throw new DiskException("no space left on device");
             },
-            Runnable::run,
-            () -> nowMs);
+            Runnable::run);
 
     assertThat(deleteGroup(cluster.request(2), "a", WireError.NONE).get()).isNotNull();
   }

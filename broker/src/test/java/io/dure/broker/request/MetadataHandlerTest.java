@@ -43,7 +43,7 @@ class MetadataHandlerTest {
 
   private FakeReply<MetadataResponseData> send(MetadataRequestData request, int version) {
     var reply = new FakeReply<MetadataResponseData>(ApiKeys.METADATA, version);
-    var creation = new TopicCreation(cluster, settings, new FakeRng());
+    var creation = new TopicCreation(cluster, settings, new FakeRng(), cluster.audit);
     new MetadataHandler(cluster, creation, settings, background::add)
         .handle(request, cluster.request(version), reply);
     cluster.loop.turn();

@@ -10,7 +10,7 @@ import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
 import io.dure.broker.RealController;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
@@ -35,7 +35,6 @@ import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.CopyProgress;
-import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
 import io.dure.rpc.MirrorAdminRequest.Changed;
@@ -46,6 +45,7 @@ import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
+import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SampleMirrors;
@@ -66,6 +66,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the admin requests for the mirror {@code old} against the real controller. */
@@ -74,7 +75,7 @@ class MirrorAdminRequestsTest {
       new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "hunter2"));
 
   private final FakeCluster cluster = new FakeCluster();
-  private final List<String> audited = new ArrayList<>();
+  private final List<String> audited = cluster.audited;
   private final List<Consumer<SourceResult<SourceReport>>> runningChecks = new ArrayList<>();
   private SourceResult<String> identity = new SourceResult.Ok<>("source-id");
   private MirrorAdminRequests requests = requests(BrokerSettings.DEFAULT);
@@ -99,7 +100,6 @@ class MirrorAdminRequestsTest {
             MirrorTiming.DEFAULTS,
             new FakeRng(),
             cluster.loop),
-        new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs),
         new SourceChecks(
             (_, _, done) -> runningChecks.add(done), (_, done) -> done.accept(identity)));
   }
@@ -146,9 +146,11 @@ class MirrorAdminRequestsTest {
   }
 
   private String change(MirrorAdminRequest<Changed> request) {
+    var table = new Operations(cluster, cluster.audit, false);
+    requests.addTo(table);
     Object outcome =
         this.<Changed>call(
-            (context, done, rejected) -> requests.change(request, context, done, rejected));
+            (context, done, rejected) -> table.handle(request, context, done, rejected));
     return String.valueOf(outcome instanceof Changed(List<String> topics) ? topics : outcome);
   }
 
@@ -173,8 +175,12 @@ class MirrorAdminRequestsTest {
         name.length() > 1 && name.endsWith("*")
             ? ResourcePattern.prefixed(resource, name.substring(0, name.length() - 1))
             : ResourcePattern.literal(resource, name);
-    cluster.write(
-        new MetadataRecord.AclCreated(new Acl(pattern, "User:ann", "*", operation, type)));
+    var ofCluster = ResourcePattern.literal(ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    Stream.of(
+            new Acl(pattern, "User:ann", "*", operation, type),
+            new Acl(ofCluster, "User:ann", "*", AclOperation.ALTER, PermissionType.ALLOW))
+        .filter(it -> !cluster.image().acls().contains(it))
+        .forEach(it -> cluster.write(new MetadataRecord.AclCreated(it)));
     RealController.attach(cluster);
     cluster.access =
         new Authorization(
@@ -347,6 +353,9 @@ class MirrorAdminRequestsTest {
     stop("orders", CopyStop.Cause.SOURCE_TRUNCATED);
 
     assertThat(recover(MirrorRecovery.SKIP_DELETED)).contains("except for orders", "--recopy");
+    assertThat(audited.getLast())
+        .startsWith("skipped the deleted records of all topics of mirror old (incomplete: ")
+        .contains("except for orders");
     assertThat(recover(MirrorRecovery.RETRY)).isEqualTo("[orders]");
   }
 

@@ -44,7 +44,7 @@ class JoinAdmissionTest {
   void start() throws Exception {
     voters(3);
     security = NodeSecurity.open(data, Optional.empty(), List.of(), true, new SystemClock());
-    tokens = new NodeJoinTokens(security, cluster);
+    tokens = new NodeJoinTokens(security, cluster, cluster.audit.audit());
   }
 
   private void voters(int count) {
@@ -109,6 +109,10 @@ class JoinAdmissionTest {
     tokens.recordPending();
     assertThat(PendingToken.in(data)).isEmpty();
     assertThat(tokens.list().tokens()).hasSize(3);
+    assertThat(cluster.audited)
+        .map(it -> it.split(",")[0])
+        .containsExactlyInAnyOrder(
+            "created join token " + local.id(), "created join token " + limited.id());
   }
 
   @Test

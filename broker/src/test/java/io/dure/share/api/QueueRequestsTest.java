@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
-import io.dure.broker.admin.QueueRequests;
-import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.FakeAccess;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
 import io.dure.model.QueueProblem;
@@ -30,19 +29,19 @@ import org.junit.jupiter.api.Test;
 class QueueRequestsTest {
   private final QueueFixture fixture = new QueueFixture();
   private final FakeCluster cluster = fixture.cluster;
-  private final List<String> audited = new ArrayList<>();
-  private final QueueRequests requests =
-      new QueueAdminRequests(
-          cluster,
-          fixture.reports,
-          new AuditTrail((_, changes) -> audited.addAll(changes), Runnable::run, cluster::nowMs));
+  private final List<String> audited = cluster.audited;
+  private final Operations table = new Operations(cluster, cluster.audit, false);
   private final List<QueueReport> reports = new ArrayList<>();
   private final List<WireError> errors = new ArrayList<>();
   private final List<Redrive> forwarded = new ArrayList<>();
   private final List<Integer> redriven = new ArrayList<>();
 
+  QueueRequestsTest() {
+    new QueueAdminRequests(cluster, fixture.reports).addTo(table);
+  }
+
   private void describe(String group) {
-    requests.describe(
+    table.handle(
         new DescribeQueue(group), cluster.request(0), reports::add, it -> errors.add(it.error()));
     cluster.loop.turn();
   }
@@ -53,10 +52,9 @@ class QueueRequestsTest {
   }
 
   private void redrive(int partition) {
-    requests.redrive(
+    table.handle(
         new RedriveRecords("workers", "jobs", partition, List.of(4L, 7L)),
         cluster.request(0),
-        "ann",
         it -> redriven.add(it.redriven()),
         it -> errors.add(it.error()));
     cluster.loop.turn();
@@ -170,7 +168,7 @@ class QueueRequestsTest {
   }
 
   @Test
-  void failedRedriveIsNotAudited() {
+  void failedRedriveIsAuditedOnlyIfItTimedOut() {
     leaderResponds(WireError.OFFSET_OUT_OF_RANGE);
 
     List.of(-1, 3, 1, 2).forEach(this::redrive);
@@ -181,7 +179,9 @@ class QueueRequestsTest {
             WireError.UNKNOWN_TOPIC_OR_PARTITION,
             WireError.OFFSET_OUT_OF_RANGE,
             WireError.REQUEST_TIMED_OUT);
-    assertThat(audited).isEmpty();
+    assertThat(audited)
+        .containsExactly(
+            "redrove jobs-2 at offsets 4, 7 for share group workers (timed out; the outcome is unknown)");
   }
 
   @Test

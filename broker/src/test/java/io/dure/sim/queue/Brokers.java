@@ -2,7 +2,9 @@ package io.dure.sim.queue;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.group.GroupShards;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
@@ -25,7 +27,7 @@ import java.util.Optional;
 /** Runs the production classes of share groups on every node, and lets clients find them. */
 final class Brokers implements FaultyCluster.Listener {
   /** One process. Clients keep talking to it until they notice that it is gone. */
-  record Broker(SimNode sim, ShareGroupApis groups, SharePartitions deliveries) {}
+  record Broker(SimNode sim, ShareGroupApis groups, Operations table, SharePartitions deliveries) {}
 
   private final FaultyCluster cluster;
   private final QueueProfile profile;
@@ -60,10 +62,12 @@ final class Brokers implements FaultyCluster.Listener {
             node.memory(),
             sim.clock(),
             rng.split());
+    var table = new Operations(view, new AuditTrail((_, _) -> {}, Runnable::run), false);
+    groups.addTo(table);
     groups.registerWith(node.brokerHandlers());
     deliveries.registerWith(node.brokerHandlers());
     new DeadLetterResumer(view, groups::localSummaries, sim.loop()).start();
-    brokers.put(sim.id(), new Broker(sim, groups, deliveries));
+    brokers.put(sim.id(), new Broker(sim, groups, table, deliveries));
   }
 
   private ShareDefaults defaults() {

@@ -1,7 +1,6 @@
 package io.dure.sim.queue;
 
 import io.dure.base.PartitionId;
-import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.sim.SimScheduler;
@@ -9,10 +8,10 @@ import io.dure.sim.Violation;
 import io.dure.sim.queue.Brokers.Broker;
 import io.dure.wire.WireError;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The heartbeats of one worker. */
 final class Membership {
@@ -63,12 +62,8 @@ final class Membership {
     scheduler.afterMs(100, () -> heartbeatAfter(ticks + 1));
   }
 
-  @SuppressWarnings("unchecked") // the table pairs each API with its handler
   private void heartbeat(Broker coordinator) {
-    var handler =
-        (Handler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData>)
-            Objects.requireNonNull(
-                coordinator.groups().handlers().get(ApiKeys.SHARE_GROUP_HEARTBEAT));
+    var handler = coordinator.table().handlerOf(ApiKeys.SHARE_GROUP_HEARTBEAT).orElseThrow();
     String member = memberId();
     var request =
         new ShareGroupHeartbeatRequestData()
@@ -77,10 +72,10 @@ final class Membership {
             .setMemberEpoch(epoch)
             .setSubscribedTopicNames(List.of(QueueProfile.TOPIC));
     var reply =
-        new Reply<ShareGroupHeartbeatResponseData>() {
+        new Reply<ApiMessage>() {
           @Override
-          public void send(ShareGroupHeartbeatResponseData response) {
-            brokers.respond(() -> onResponse(member, response));
+          public void send(ApiMessage response) {
+            brokers.respond(() -> onResponse(member, (ShareGroupHeartbeatResponseData) response));
           }
 
           @Override

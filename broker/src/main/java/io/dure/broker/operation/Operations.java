@@ -1,0 +1,187 @@
+package io.dure.broker.operation;
+
+import io.dure.base.Check;
+import io.dure.broker.audit.AuditTrail;
+import io.dure.broker.audit.Changes;
+import io.dure.broker.audit.Entries;
+import io.dure.broker.operation.Operation.Effect;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.Handler;
+import io.dure.broker.request.RequestContext;
+import io.dure.metadata.ClusterImage;
+import io.dure.rpc.AdminRequest;
+import io.dure.wire.ErrorResponses;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The table of all operations: the Kafka APIs and the admin requests. A handler can be added only
+ * with its permission and its effect, and a change only with its audit entries. The table returns
+ * handlers that check the permissions on the cluster and write the audit log, so these guarantees
+ * hold for every caller.
+ *
+ * <p>The table is filled before the node starts, and is then only read.
+ */
+public final class Operations {
+  /** Describes the change that an admin request makes, without secrets. */
+  @FunctionalInterface
+  public interface AdminChange<Q, R> {
+    /**
+     * Returns the audit entry, or empty if there was nothing to change.
+     *
+     * @param result empty if the request failed
+     * @param before the metadata when the request arrived
+     */
+    Optional<String> describe(Q request, Optional<R> result, ClusterImage before);
+  }
+
+  private final List<Operation> rows = new ArrayList<>();
+  private final Map<ApiKeys, Handler<?, ?>> apis = new EnumMap<>(ApiKeys.class);
+  private final Map<ApiKeys, Changes<?, ?>> changes = new EnumMap<>(ApiKeys.class);
+  private final Map<Class<?>, AdminHandler<?, ?>> adminRequests = new HashMap<>();
+  private final Cluster cluster;
+  private final AuditTrail audit;
+  private final boolean isSecure;
+
+  /**
+   * @param isSecure whether the cluster was created with {@code --secure}
+   */
+  public Operations(Cluster cluster, AuditTrail audit, boolean isSecure) {
+    this.cluster = cluster;
+    this.audit = audit;
+    this.isSecure = isSecure;
+  }
+
+  /** Adds an API with the effect {@link Effect#READ}. */
+  public <Q extends ApiMessage, R extends ApiMessage> Operations read(
+      ApiKeys api, Permission permission, Handler<Q, R> handler) {
+    return add(api, permission, Effect.READ, handler);
+  }
+
+  /** Adds an API with the effect {@link Effect#TRAFFIC}. */
+  public <Q extends ApiMessage, R extends ApiMessage> Operations traffic(
+      ApiKeys api, Permission permission, Handler<Q, R> handler) {
+    return add(api, permission, Effect.TRAFFIC, handler);
+  }
+
+  /** Adds an API with the effect {@link Effect#CHANGE}. */
+  public <Q extends ApiMessage, R extends ApiMessage> Operations change(
+      ApiKeys api, Permission permission, Changes<Q, R> entries, Handler<Q, R> handler) {
+    changes.put(api, entries);
+    return add(api, permission, Effect.CHANGE, audit.around(entries, handler));
+  }
+
+  /** Adds an admin request with the effect {@link Effect#READ}. */
+  public <R, Q extends AdminRequest<R>> Operations read(
+      Class<Q> type, Permission permission, AdminHandler<Q, R> handler) {
+    return add(type, permission, Effect.READ, handler);
+  }
+
+  /** Adds an admin request with the effect {@link Effect#CHANGE}. */
+  public <R, Q extends AdminRequest<R>> Operations change(
+      Class<Q> type,
+      Permission permission,
+      AdminChange<? super Q, R> entry,
+      AdminHandler<Q, R> handler) {
+    AdminHandler<Q, R> audited =
+        (request, context, done, rejected) -> {
+          ClusterImage before = cluster.image();
+          handler.handle(
+              request,
+              context,
+              result -> {
+                var entries = new Entries();
+                entry.describe(request, Optional.of(result), before).ifPresent(entries::add);
+                audit.writeThen(context.actor(), entries, () -> done.accept(result));
+              },
+              denial -> {
+                var entries = new Entries();
+                entry
+                    .describe(request, Optional.empty(), before)
+                    .ifPresent(it -> entries.add(denial, it));
+                audit.writeThen(context.actor(), entries, () -> rejected.accept(denial));
+              });
+        };
+    return add(type, permission, Effect.CHANGE, audited);
+  }
+
+  @SuppressWarnings("unchecked") // the API key determines the type of the response
+  private <Q extends ApiMessage, R extends ApiMessage> Operations add(
+      ApiKeys api, Permission permission, Effect effect, Handler<Q, R> handler) {
+    Handler<Q, R> authorized =
+        (request, context, reply) -> {
+          Optional<Denial> denial = permission.denial(context, isSecure);
+          if (denial.isEmpty()) {
+            handler.handle(request, context, reply);
+            return;
+          }
+          String text = denial.get().text();
+          ErrorResponses.of(request, context.version(), denial.get().error(), text)
+              .ifPresentOrElse(it -> reply.send((R) it), () -> reply.closeConnection(text));
+        };
+    Check.that(apis.put(api, authorized) == null, "%s already has a handler", api);
+    rows.add(new Operation(api.name, permission, effect));
+    return this;
+  }
+
+  private <R, Q extends AdminRequest<R>> Operations add(
+      Class<Q> type, Permission permission, Effect effect, AdminHandler<Q, R> handler) {
+    AdminHandler<Q, R> authorized =
+        (request, context, done, rejected) ->
+            permission
+                .denial(context, isSecure)
+                .ifPresentOrElse(rejected, () -> handler.handle(request, context, done, rejected));
+    Check.that(adminRequests.put(type, authorized) == null, "%s already has a handler", type);
+    rows.add(new Operation(type.getSimpleName(), permission, effect));
+    return this;
+  }
+
+  /** Returns all operations in the order in which they were added. */
+  public List<Operation> rows() {
+    return List.copyOf(rows);
+  }
+
+  /** Returns a view of the APIs in the table. */
+  public Set<ApiKeys> served() {
+    return Collections.unmodifiableSet(apis.keySet());
+  }
+
+  /** Returns the handler for an API, or empty if the API is not served. */
+  @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
+  public Optional<Handler<ApiMessage, ApiMessage>> handlerOf(ApiKeys api) {
+    return Optional.ofNullable((Handler<ApiMessage, ApiMessage>) apis.get(api));
+  }
+
+  /** Authorizes and executes a request. Exactly one of the callbacks is invoked, on any thread. */
+  @SuppressWarnings("unchecked") // the table pairs each type with its handler
+  public <R> void handle(
+      AdminRequest<R> request,
+      RequestContext context,
+      Consumer<R> done,
+      Consumer<Denial> rejected) {
+    var handler = Objects.requireNonNull(adminRequests.get(request.getClass()), "no handler");
+    ((AdminHandler<AdminRequest<R>, R>) handler).handle(request, context, done, rejected);
+  }
+
+  /** Records the changes of a request that this node has sent for {@code actor}. Blocks. */
+  @SuppressWarnings("unchecked") // the API key determines the types
+  public void record(String actor, ApiMessage request, ApiMessage response) {
+    var describer = (Changes<ApiMessage, ApiMessage>) changes.get(ApiKeys.forId(request.apiKey()));
+    if (describer != null) {
+      var entries = new Entries();
+      describer.describe(entries, request, response);
+      audit.write(actor, entries);
+    }
+  }
+}

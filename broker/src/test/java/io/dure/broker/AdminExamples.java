@@ -1,0 +1,215 @@
+package io.dure.broker;
+
+import static io.dure.broker.AuthorizationFixture.GROUP;
+import static io.dure.broker.AuthorizationFixture.TOPIC;
+import static io.dure.broker.GroupPermissions.group;
+import static io.dure.broker.GroupPermissions.topic;
+import static io.dure.broker.request.ResourcePermission.onCluster;
+import static io.dure.security.AclOperation.ALTER;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
+import static io.dure.security.AclOperation.CREATE;
+import static io.dure.security.AclOperation.DELETE;
+import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.READ;
+import static io.dure.security.AclOperation.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.TopicId;
+import io.dure.broker.request.Access;
+import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirroredTopic;
+import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
+import io.dure.model.MirrorSource;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.MirrorAdminRequest;
+import io.dure.rpc.MirrorAdminRequest.AlterMirror;
+import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
+import io.dure.rpc.MirrorAdminRequest.CheckSource;
+import io.dure.rpc.MirrorAdminRequest.CreateMirror;
+import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
+import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
+import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
+import io.dure.rpc.ShareRequest;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The examples of admin requests for {@link OperationsTest}. Each of them succeeds. */
+final class AdminExamples {
+  private static final NodeId SELF = NodeId.of(1);
+  private static final MirrorSource SOURCE = new MirrorSource("127.0.0.1:1", Map.of());
+  private static final CreateMirror CREATE_MIRROR =
+      new CreateMirror(
+          "old",
+          SOURCE,
+          new MirrorOptions(
+              List.of("copy"),
+              List.of(),
+              List.of(GROUP),
+              true,
+              MirrorOptions.DEFAULT_BYTES_PER_SECOND,
+              false));
+  private static final SwitchMirror PROMOTE = new SwitchMirror("old", List.of(), false, false);
+
+  /**
+   * A request and exactly the permissions that it requires.
+   *
+   * @param request creates the request; may first change the cluster
+   * @param secret text that the response omits if a missing permission causes no error
+   */
+  record Example(
+      Function<AuthorizationFixture, AdminRequest<?>> request,
+      Set<ResourcePermission> needs,
+      Optional<String> secret) {
+    Example hiding(String text) {
+      return new Example(request, needs, Optional.of(text));
+    }
+  }
+
+  private AdminExamples() {}
+
+  static List<Example> all() {
+    ResourcePermission describe = onCluster(DESCRIBE);
+    ResourcePermission alter = onCluster(ALTER);
+    ResourcePermission[] copy = {
+      alter,
+      onCopy(CREATE),
+      onCopy(WRITE),
+      onCopy(ALTER),
+      onCopy(ALTER_CONFIGS),
+      onCopy(DELETE),
+      onCopy(READ),
+      group(READ)
+    };
+    var createNew = new ResourcePermission(CREATE, ResourceType.TOPIC, "new");
+    return List.of(
+        of(_ -> new AdminRequest.DescribeNode(SELF), describe),
+        of(_ -> new AdminRequest.ListUnflushedTopics(SELF), describe),
+        of(_ -> new AdminRequest.DescribeReplicas(SELF, List.of()), describe),
+        of(_ -> new AdminRequest.ListTopicProducers(SELF, TOPIC), describe, topic(DESCRIBE)),
+        of(_ -> new AdminRequest.DescribeBalance(), describe),
+        of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
+        of(_ -> new AdminRequest.ListJoinTokens(), alter),
+        of(_ -> new AdminRequest.RevokeJoinToken("0123456789abcdef", Optional.empty()), alter),
+        of(_ -> new AdminRequest.DescribeAuthorities(), describe),
+        of(_ -> new AdminRequest.AddAuthority(), alter),
+        of(_ -> new AdminRequest.UseAuthority("1a2b"), alter),
+        of(_ -> new AdminRequest.DropAuthority("1a2b"), alter),
+        of(deleted(_ -> new AdminRequest.ListDeletedTopics(Optional.empty())), topic(DESCRIBE))
+            .hiding(TOPIC),
+        of(
+            deleted(id -> new AdminRequest.RestoreTopic(id, "new")),
+            topic(READ),
+            topic(DELETE),
+            createNew),
+        of(
+            deleted(id -> new AdminRequest.RestoreTopic(id, "new")),
+            topic(READ),
+            topic(DELETE),
+            onCluster(CREATE)),
+        of(deleted(AdminRequest.PurgeTopic::new), topic(DELETE)),
+        of(AdminExamples::describeQueue, group(DESCRIBE), topic(DESCRIBE)).hiding(TOPIC),
+        of(AdminExamples::redrive, group(READ), topic(READ)),
+        of(_ -> new CheckSource(SOURCE, MirrorOptions.DEFAULTS), alter),
+        of(_ -> CREATE_MIRROR, copy),
+        of(mirrored(new DescribeMirrors(Optional.empty())), describe),
+        of(mirrored(new VerifyMirror("old", "copy", 1, new UUID(1, 1), 0)), alter, onCopy(READ)),
+        of(
+            mirrored(
+                new AlterMirror(
+                    "old",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(true),
+                    Optional.empty())),
+            alter),
+        of(
+            mirrored(new RecoverMirror("old", List.of("copy"), MirrorRecovery.RECOPY)),
+            alter,
+            onCopy(WRITE),
+            onCopy(DELETE),
+            onCopy(CREATE)),
+        of(
+            mirrored(
+                new AlterMirror(
+                    "old",
+                    Optional.of(SOURCE),
+                    Optional.empty(),
+                    Optional.of(true),
+                    Optional.empty())),
+            copy),
+        of(mirrored(new DeleteMirror("old", true)), alter, onCopy(DELETE)),
+        of(mirrored(PROMOTE), alter, onCopy(WRITE)),
+        of(AdminExamples::cancelPromotion, alter));
+  }
+
+  private static ResourcePermission onCopy(AclOperation operation) {
+    return new ResourcePermission(operation, ResourceType.TOPIC, "copy");
+  }
+
+  private static Example of(
+      Function<AuthorizationFixture, AdminRequest<?>> request, ResourcePermission... needs) {
+    return new Example(request, Set.of(needs), Optional.empty());
+  }
+
+  private static Function<AuthorizationFixture, AdminRequest<?>> deleted(
+      Function<TopicId, AdminRequest<?>> request) {
+    return fixture -> {
+      fixture.cluster.write(
+          new MetadataRecord.FeatureLevelSet("dure.restore.version", 1),
+          new MetadataRecord.TopicRetained(fixture.topic, fixture.cluster.wallMs()));
+      return request.apply(fixture.topic);
+    };
+  }
+
+  private static Function<AuthorizationFixture, AdminRequest<?>> mirrored(AdminRequest<?> request) {
+    return fixture -> {
+      FakeCluster cluster = fixture.cluster;
+      assertThat(fixture.call(CREATE_MIRROR, Access.ALL))
+          .isInstanceOf(MirrorAdminRequest.Changed.class);
+      UUID mirror = cluster.image().mirrors().mirror("old").orElseThrow().id();
+      var copy =
+          new MirroredTopic(
+              cluster.topic("copy", 2), "copy", mirror, TopicId.ZERO, MirrorPhase.FOLLOWING);
+      cluster.write(new MetadataRecord.MirroredTopicChanged(copy));
+      RealController.attach(cluster);
+      return request;
+    };
+  }
+
+  private static AdminRequest<?> cancelPromotion(AuthorizationFixture fixture) {
+    fixture.call(mirrored(PROMOTE).apply(fixture), Access.ALL);
+    return new CancelPromotion("old");
+  }
+
+  private static AdminRequest<?> describeQueue(AuthorizationFixture fixture) {
+    fixture.call(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, SharePermissions.alterOffsets());
+    return new AdminRequest.DescribeQueue(GROUP);
+  }
+
+  private static AdminRequest<?> redrive(AuthorizationFixture fixture) {
+    fixture
+        .cluster
+        .handlersOf(NodeId.of(2))
+        .register(
+            ShareRequest.Redrive.class,
+            (request, respond) -> {
+              fixture.remoteChanges.add(request);
+              respond.accept(
+                  Optional.of(new ShareRequest.Redrive.Response((short) 0, Optional.empty(), 1)));
+            });
+    return new AdminRequest.RedriveRecords(GROUP, TOPIC, 1, List.of(4L));
+  }
+}
