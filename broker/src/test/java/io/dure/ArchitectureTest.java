@@ -189,8 +189,7 @@ class ArchitectureTest {
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
-    allowedDependencies.put(
-        "broker", union(DATA, PROTOCOL, FEATURES, Set.of("runtime", "doctor", "pki")));
+    allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime", "doctor", "pki")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
     BiConsumer<String, String> feature =
         (name, uses) ->
@@ -200,6 +199,9 @@ class ArchitectureTest {
                     DATA,
                     Set.of("security", "metadata", "rpc", "runtime", "broker.request"),
                     Set.of(uses.split(" "))));
+    // These two rules leave only the classes that register the features unrestricted.
+    feature.accept("share", "broker group");
+    feature.accept("mirror", "broker client");
     feature.accept("share.host", "share.core broker.coordinator broker.forward broker.topic");
     feature.accept(
         "share.api",
@@ -232,8 +234,7 @@ class ArchitectureTest {
             DATA,
             PROTOCOL,
             SHELL,
-            FEATURES,
-            Set.of("client", "config", "console", "doctor", "pki", "schema")));
+            Set.of("share", "mirror", "client", "config", "console", "doctor", "pki", "schema")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",

@@ -39,7 +39,6 @@ import io.dure.broker.fetch.OffsetForLeaderEpochHandler;
 import io.dure.broker.forward.ForwardingHandler;
 import io.dure.broker.group.ConsumerGroupDescribeHandler;
 import io.dure.broker.group.ConsumerGroupHeartbeatHandler;
-import io.dure.broker.group.CopyOffsetsHandler;
 import io.dure.broker.group.DeleteGroupsHandler;
 import io.dure.broker.group.DescribeGroupsHandler;
 import io.dure.broker.group.FindCoordinatorHandler;
@@ -91,27 +90,15 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
-import io.dure.mirror.admin.MirrorAdminRequests;
-import io.dure.mirror.admin.Mirrors;
-import io.dure.mirror.core.MirrorTiming;
-import io.dure.mirror.source.MirrorServices;
-import io.dure.mirror.source.Sources;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
-import io.dure.share.api.DescribeShareGroupOffsetsHandler;
-import io.dure.share.api.QueueAdminRequests;
-import io.dure.share.api.QueueProblems;
-import io.dure.share.api.QueueReports;
-import io.dure.share.api.ShareFetchApis;
-import io.dure.share.api.ShareGroupApis;
-import io.dure.share.core.ShareDefaults;
-import io.dure.share.host.SharePartitions;
 import io.dure.wire.ConnectionSignals;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Creates the handlers of a broker, and adds them to the table of operations.
+ * Creates the handlers of a broker, and adds them to the table of operations. Each {@link
+ * BrokerFeature} adds its own.
  *
  * @param dispatcher passes the requests of clients and nodes to the table
  * @param reports the state that this node reports to other nodes
@@ -129,20 +116,13 @@ public record ApiHandlers(
     AccessLog accessLog,
     ClientQuotas quotas,
     UserRequests userRequests,
-    ShareGroupApis shareGroups,
-    SharePartitions sharePartitions,
-    QueueProblems queueProblems,
-    CopyOffsetsHandler copiedOffsets,
-    Mirrors mirrors) {
+    GroupShards groups,
+    Delegation delegation) {
 
   /** Registers the handlers for the typed requests of other nodes. */
   public void registerWith(RequestHandlers handlers) {
     reports.registerWith(handlers);
     userRequests.registerWith(handlers);
-    shareGroups.registerWith(handlers);
-    sharePartitions.registerWith(handlers);
-    copiedOffsets.registerWith(handlers);
-    mirrors.registerWith(handlers);
   }
 
   /**
@@ -168,18 +148,6 @@ public record ApiHandlers(
     var creation = new TopicCreation(cluster, settings, rng, audit);
     var groups = new GroupShards(cluster, broker.groupSettings(), broker.memory(), broker.clock());
     partitions.listen(InternalTopics.OFFSETS, groups);
-    var shareGroups = new ShareGroupApis(cluster, groups, broker.home());
-    ShareDefaults shareDefaults = broker.groupSettings().share();
-    var sharePartitions =
-        new SharePartitions(
-            cluster,
-            partitions,
-            shareDefaults,
-            settings,
-            delegation,
-            broker.memory(),
-            broker.clock(),
-            rng);
     var ids = new ProducerIds(cluster, broker.home());
     var transactions =
         new TxnShards(cluster, broker.txnSettings(), ids, broker.memory(), broker.clock());
@@ -189,14 +157,9 @@ public record ApiHandlers(
 
     var reports =
         new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
-    var queueReports = new QueueReports(cluster, shareDefaults);
-    var queues = new QueueAdminRequests(cluster, queueReports);
-    Mirrors mirrors = Mirrors.of(mirrorServices(broker));
     new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking())
         .addTo(table);
     new DeletedTopicRequests(cluster, settings).addTo(table);
-    queues.addTo(table);
-    new MirrorAdminRequests(mirrors.services()).addTo(table);
     // Records
     table
         .traffic(
@@ -299,15 +262,6 @@ public record ApiHandlers(
             group(DELETE).and(topic(READ)),
             GroupChanges::offsetsDeleted,
             new OffsetDeleteHandler(cluster, groups));
-    // Share groups
-    shareGroups.addTo(table);
-    new ShareFetchApis(
-            cluster, sharePartitions, shareDefaults, settings, broker.memory(), broker.home())
-        .addTo(table);
-    table.read(
-        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-        group(DESCRIBE).and(topic(DESCRIBE)),
-        new DescribeShareGroupOffsetsHandler(cluster, queueReports));
     // Transactions
     table
         .traffic(
@@ -429,24 +383,8 @@ public record ApiHandlers(
         accessLog,
         quotas,
         new UserRequests(table, authorization, quotas, broker.home()),
-        shareGroups,
-        sharePartitions,
-        new QueueProblems(shareGroups::localSummaries, queueReports, broker.home()),
-        new CopyOffsetsHandler(cluster, groups),
-        mirrors);
-  }
-
-  private static MirrorServices mirrorServices(BrokerServices broker) {
-    return new MirrorServices(
-        broker.cluster(),
-        broker.partitions(),
-        new Sources(broker.sourceLinks(), broker.home(), MirrorTiming.DEFAULTS),
-        broker.settings(),
-        broker.authorizer().isPresent(),
-        broker.memory(),
-        MirrorTiming.DEFAULTS,
-        broker.rng(),
-        broker.home());
+        groups,
+        delegation);
   }
 
   /**

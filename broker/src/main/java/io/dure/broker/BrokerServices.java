@@ -14,7 +14,6 @@ import io.dure.broker.request.Loggers;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
 import io.dure.memory.MemoryBudgets;
-import io.dure.mirror.link.SourceLink;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -37,7 +36,6 @@ import java.util.function.Supplier;
  * @param status supplies the status of this node; may block
  * @param joinTokens empty unless the node is secure ({@code --secure})
  * @param quotaWindow determines how much of its quota a client may use in a burst
- * @param sourceLinks connects to the sources of mirrors
  * @param home the event loop that owns producer IDs and client metrics
  * @param blocking runs tasks that may block, each on a separate thread
  */
@@ -59,7 +57,6 @@ public record BrokerServices(
     CertificateAuthorities authorities,
     TlsStores tlsStores,
     QuotaWindow quotaWindow,
-    SourceLink.Factory sourceLinks,
     MemoryBudgets memory,
     Clock clock,
     Rng rng,

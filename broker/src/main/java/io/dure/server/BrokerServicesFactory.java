@@ -22,7 +22,6 @@ import io.dure.config.StorageKeys;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.MigrationPolicy;
-import io.dure.mirror.link.SourceLink;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
@@ -57,8 +56,7 @@ final class BrokerServicesFactory {
       Supplier<NodeStatus> status,
       Optional<JoinTokens> joinTokens,
       TlsStores tlsStores,
-      CertificateAuthorities authorities,
-      SourceLink.Factory sourceLinks) {
+      CertificateAuthorities authorities) {
     return new BrokerServices(
         cluster,
         node.partitions(),
@@ -78,7 +76,6 @@ final class BrokerServicesFactory {
         tlsStores,
         new QuotaWindow(
             config.get(NetworkKeys.QUOTA_SAMPLES), config.get(NetworkKeys.QUOTA_SAMPLE_SECONDS)),
-        sourceLinks,
         node.memory(),
         clock,
         rng,

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 record NodeStatusReader(
     Node node,
     Supplier<Optional<ApiHandlers>> handlers,
+    Supplier<Optional<Features>> features,
     File dataDirectory,
     List<String> openAddresses,
     Optional<Tls> tls,
@@ -39,10 +40,10 @@ record NodeStatusReader(
     var queuesChecked =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(false, LOOPS_WAIT_MS, TimeUnit.MILLISECONDS);
-    handlers
+    features
         .get()
         .ifPresentOrElse(
-            apis -> apis.queueProblems().find(queues::add, () -> queuesChecked.complete(true)),
+            all -> all.share().problems().find(queues::add, () -> queuesChecked.complete(true)),
             () -> queuesChecked.complete(true));
     var failures = new CompletableFuture<List<Partitions.Failure>>();
     node.partitions().failures(Runnable::run, failures::complete);

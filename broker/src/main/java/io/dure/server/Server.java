@@ -3,6 +3,8 @@ package io.dure.server;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerFeature;
+import io.dure.broker.BrokerServices;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.audit.AuditTrail;
@@ -14,7 +16,6 @@ import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.mirror.link.SourceLinks;
 import io.dure.net.peer.PeerLinks;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
@@ -41,7 +42,6 @@ import io.dure.server.listener.ListenerAddresses;
 import io.dure.server.listener.ListenerStores;
 import io.dure.server.listener.NodeUsers;
 import io.dure.server.listener.ServerListeners;
-import io.dure.share.host.DeadLetterResumer;
 import io.dure.wire.PeerHello;
 import java.io.File;
 import java.nio.file.Path;
@@ -118,6 +118,7 @@ final class Server {
 
   private volatile Optional<Node> node = Optional.empty();
   private volatile Optional<ApiHandlers> handlers = Optional.empty();
+  private volatile Optional<Features> features = Optional.empty();
   private Optional<NodeClient> client = Optional.empty();
   private boolean open;
   private boolean serving;
@@ -177,13 +178,6 @@ final class Server {
     peers.setHello(identity.hello());
   }
 
-  /**
-   * Returns the size limit for a response from a mirror's source. A batch must fit a peer frame.
-   */
-  private static int maxSourceResponseBytes() {
-    return Math.clamp(Runtime.getRuntime().maxMemory() / 8, 8 << 20, 100 << 20);
-  }
-
   /** Runs the broker until the process exits. */
   void run() throws ConfigException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
@@ -214,7 +208,7 @@ final class Server {
             List.of(
                 watchdog::close,
                 console::close,
-                () -> handlers.ifPresent(apis -> apis.mirrors().close()),
+                () -> features.ifPresent(all -> all.forEach(BrokerFeature::close)),
                 peers::close,
                 threads::close,
                 disk::close))
@@ -347,29 +341,31 @@ final class Server {
         new NodeStatusReader(
             fresh,
             () -> handlers,
+            () -> features,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             unprotectedAddresses,
             listeners.tls(),
             console::flushP99Ms,
             clock);
-    ApiHandlers apis =
-        ApiHandlers.of(
-            BrokerServicesFactory.create(
-                config,
-                cluster,
-                fresh,
-                clock,
-                rng,
-                home,
-                audit,
-                status,
-                security.joinTokens(),
-                new ListenerStores(listeners.secured(), console::refreshCertificates),
-                security.certificateAuthorities(nodes, cluster),
-                new SourceLinks(memory.of(Budget.MIRROR_BUFFERS), maxSourceResponseBytes())));
+    BrokerServices services =
+        BrokerServicesFactory.create(
+            config,
+            cluster,
+            fresh,
+            clock,
+            rng,
+            home,
+            audit,
+            status,
+            security.joinTokens(),
+            new ListenerStores(listeners.secured(), console::refreshCertificates),
+            security.certificateAuthorities(nodes, cluster));
+    ApiHandlers apis = ApiHandlers.of(services);
+    Features added = Features.of(services, apis);
+    added.forEach(feature -> feature.register(apis.operations(), fresh.brokerHandlers()));
+    features = Optional.of(added);
     handlers = Optional.of(apis);
     apis.registerWith(fresh.brokerHandlers());
-    new DeadLetterResumer(cluster, apis.shareGroups()::localSummaries, home).start();
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
     security.registerWith(fresh.brokerHandlers(), certificates::reloadNow);
@@ -380,12 +376,12 @@ final class Server {
         }));
     fresh.onImage(image -> FatalErrors.exitOnUnsupportedFeatureLevel(image, identity));
     fresh.onImage(console::onImage);
-    fresh.onImage(_ -> apis.mirrors().onImage());
+    fresh.onImage(_ -> added.forEach(BrokerFeature::onImage));
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);
     node = Optional.of(fresh);
     watchdog.start(fresh);
-    apis.mirrors().onImage();
+    added.forEach(BrokerFeature::start);
     home.schedule(MAX_OPEN_DELAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));
   }

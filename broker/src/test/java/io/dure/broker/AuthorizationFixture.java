@@ -25,6 +25,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
+import io.dure.server.Features;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Request;
 import io.dure.wire.WireError;
@@ -107,7 +108,10 @@ final class AuthorizationFixture {
             },
             new FakeRng());
     cluster.write(new MetadataRecord.FeatureLevelSet("share.version", 2));
-    handlers = ApiHandlers.of(services(isSecure));
+    BrokerServices services = services(isSecure);
+    handlers = ApiHandlers.of(services);
+    Features.of(services, handlers, (_, _) -> new EmptySource())
+        .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
     table = handlers.operations();
@@ -160,7 +164,6 @@ final class AuthorizationFixture {
         isSecure ? security.authorities() : CertificateAuthorities.NONE,
         TlsStores.NONE,
         QuotaWindow.DEFAULT,
-        (_, _) -> new EmptySource(),
         MemoryBudgets.ofHeap(1L << 30),
         clock,
         new FakeRng(),

@@ -1,0 +1,62 @@
+package io.dure.mirror;
+
+import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerFeature;
+import io.dure.broker.BrokerServices;
+import io.dure.broker.group.CopyOffsetsHandler;
+import io.dure.broker.operation.Operations;
+import io.dure.mirror.admin.MirrorAdminRequests;
+import io.dure.mirror.admin.Mirrors;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.Sources;
+import io.dure.runtime.peer.RequestHandlers;
+
+/** Assembles mirrors on one broker. */
+public final class MirrorFeature implements BrokerFeature {
+  private final Mirrors mirrors;
+  private final CopyOffsetsHandler copiedOffsets;
+
+  /**
+   * @param links connects to the sources of mirrors
+   */
+  public MirrorFeature(BrokerServices broker, ApiHandlers handlers, SourceLink.Factory links) {
+    MirrorTiming timing = MirrorTiming.DEFAULTS;
+    mirrors =
+        Mirrors.of(
+            new MirrorServices(
+                broker.cluster(),
+                broker.partitions(),
+                new Sources(links, broker.home(), timing),
+                broker.settings(),
+                broker.authorizer().isPresent(),
+                broker.memory(),
+                timing,
+                broker.rng(),
+                broker.home()));
+    copiedOffsets = new CopyOffsetsHandler(broker.cluster(), handlers.groups());
+  }
+
+  @Override
+  public void register(Operations table, RequestHandlers peers) {
+    new MirrorAdminRequests(mirrors.services()).addTo(table);
+    mirrors.registerWith(peers);
+    copiedOffsets.registerWith(peers);
+  }
+
+  @Override
+  public void start() {
+    mirrors.onImage();
+  }
+
+  @Override
+  public void onImage() {
+    mirrors.onImage();
+  }
+
+  @Override
+  public void close() {
+    mirrors.close();
+  }
+}
