@@ -114,7 +114,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
     /** Keys and certificates in PEM format. */
     @Id(1)
-    public record Trusted(String pem) implements Response {
+    public record Trusted(String pem) implements Authorities.Response {
       @Override
       public String toString() {
         return "Trusted";
@@ -122,7 +122,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     }
 
     @Id(2)
-    public record Rejected(String reason) implements Response {}
+    public record Rejected(String reason) implements Authorities.Response {}
   }
 
   /**
@@ -170,9 +170,9 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
     /** The handler's response, without a header. It may contain errors. */
     @Id(1)
-    public record Handled(ByteBuffer body) implements Response {}
+    public record Handled(ByteBuffer body) implements UserKafka.Response {}
 
-    public sealed interface Rejection extends Response {}
+    public sealed interface Rejection extends UserKafka.Response {}
 
     /** The first permission that the handler found missing. */
     @Id(2)

@@ -57,7 +57,7 @@ class ConsoleRoutesTest {
    *
    * @param offer a GET request, and the field of its response that offers the action
    */
-  private record Sample(String request, Set<ResourcePermission> needs, List<String> offer) {
+  record Sample(String request, Set<ResourcePermission> needs, List<String> offer) {
     String route() {
       return request.split("\\?", 2)[0];
     }
