@@ -160,6 +160,10 @@ final class QueueWorld {
   }
 
   private void check(PartitionId partition, ShareSummary summary, CompletionRules completion) {
+    // Logs are inspected after a turn, so a marker can be acquired before it is known to be one.
+    history.records().stream()
+        .filter(this::isMarker)
+        .forEach(id -> history.of(id).deliveries().clear());
     List<LogRecord> visible = logs.visible(partition, profile.readCommitted());
     new DeliveryRules(profile, history, completion).check(partition, visible);
     completion.checkNoneForgotten(partition, visible, summary.deleted());
