@@ -88,7 +88,6 @@ public record ClientLogin(
         .collect(Collectors.joining());
   }
 
-  /** Quotes the text as a string in a JAAS configuration. */
   /** Escapes the text as a value in a properties file, which some programs read as Latin-1. */
   static String escaped(String text) {
     var out = new StringBuilder();
