@@ -1,5 +1,8 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
+import io.dure.model.MirrorFinding;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,6 +16,7 @@ import java.util.Optional;
  * @param contactAgeMs the time since the source last responded for this partition
  * @param problem the temporary condition that prevents copying, if any
  * @param copiedBytes the bytes that this leader has copied
+ * @param findings what the leader knows to differ from the source
  */
 public record CopyProgress(
     long start,
@@ -23,4 +27,5 @@ public record CopyProgress(
     Optional<Long> contactAgeMs,
     Optional<String> problem,
     long copiedBytes,
-    long bytesPerSecond) {}
+    long bytesPerSecond,
+    @Tag(1) List<MirrorFinding> findings) {}

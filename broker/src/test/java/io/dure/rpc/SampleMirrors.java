@@ -81,7 +81,8 @@ public final class SampleMirrors {
             Optional.of(200L),
             Optional.empty(),
             900,
-            50);
+            50,
+            List.of());
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 
@@ -96,7 +97,8 @@ public final class SampleMirrors {
             Optional.of(behindMs),
             Optional.of(problem),
             900,
-            0);
+            0,
+            List.of());
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 

@@ -7,6 +7,8 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.source.Source;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ final class AclSync {
   private static final int ACLS_PER_REQUEST = 1_000;
   private static final int EXAMPLES = 4;
 
-  private List<SyncProblem> problems = List.of();
+  private List<MirrorFinding> problems = List.of();
   private Set<String> topics = Set.of();
   private final Set<String> groups = new HashSet<>();
   private boolean allGroups;
@@ -35,13 +37,13 @@ final class AclSync {
     return copied;
   }
 
-  List<SyncProblem> problems() {
+  List<MirrorFinding> problems() {
     return problems;
   }
 
   /** Returns whether the last run failed, or did not know of a topic that needs its ACLs. */
   boolean isOutdated(TopicComparison comparison) {
-    return problems.stream().anyMatch(SyncProblem::blocking)
+    return problems.stream().anyMatch(MirrorFinding::blocking)
         || !topics.containsAll(comparison.followed().keySet());
   }
 
@@ -50,7 +52,7 @@ final class AclSync {
    * cluster could then allow what the source denies.
    */
   boolean mayLackDenials(Round round) {
-    if (problems.stream().noneMatch(SyncProblem::blocking)) {
+    if (problems.stream().noneMatch(MirrorFinding::blocking)) {
       return false;
     }
     List<Acl> owned = new ArrayList<>();
@@ -86,7 +88,7 @@ final class AclSync {
       done.run();
       return;
     }
-    Consumer<List<SyncProblem>> finish =
+    Consumer<List<MirrorFinding>> finish =
         found -> {
           problems = found;
           groupsChanged = false;
@@ -102,11 +104,11 @@ final class AclSync {
                     reason -> finish.accept(unreadable(round, reason)))));
   }
 
-  private static List<SyncProblem> unreadable(Round round, String reason) {
+  private static List<MirrorFinding> unreadable(Round round, String reason) {
     return round.services().hasAuthorizer()
         ? List.of(
-            new SyncProblem(
-                Messages.because("The ACLs of the source cannot be read", reason), true))
+            Code.ACLS_NOT_COPIED.of(
+                "", Messages.because("The ACLs of the source cannot be read", reason)))
         : List.of();
   }
 
@@ -114,18 +116,18 @@ final class AclSync {
       Round round,
       TopicComparison comparison,
       Source.Acls source,
-      Consumer<List<SyncProblem>> done) {
+      Consumer<List<MirrorFinding>> done) {
     CopiedAcls rules = rules(round, comparison);
     if (!round.services().hasAuthorizer()) {
       done.accept(
           source.acls().stream().noneMatch(rules::isRelevant)
               ? List.of()
               : List.of(
-                  new SyncProblem(
+                  Code.ACLS_ADAPTED.of(
+                      "",
                       "The ACLs of the source are not copied, because this cluster has no"
                           + " authorizer. Every client can read the copied topics. Enable the"
-                          + " authorizer on all brokers.",
-                      false)));
+                          + " authorizer on all brokers.")));
       return;
     }
     if (!source.enabled()) {
@@ -136,7 +138,7 @@ final class AclSync {
     ClusterImage image = round.image();
     CopiedAcls.Changes changes =
         rules.changes(source.acls(), image.acls(), image.mirrors().aclsOf(round.mirror()));
-    List<SyncProblem> found = omitted(rules, source);
+    List<MirrorFinding> found = omitted(rules, source);
     found.addAll(limitations(round.mirror(), changes));
     sourceDenies =
         source.acls().stream()
@@ -151,8 +153,8 @@ final class AclSync {
 
   /** After a failure, only revocations are sent: any other change may rely on the failed one. */
   private void send(
-      Round round, MirrorChange.FollowAcls request, List<SyncProblem> found, Runnable next) {
-    if (found.stream().anyMatch(SyncProblem::blocking)
+      Round round, MirrorChange.FollowAcls request, List<MirrorFinding> found, Runnable next) {
+    if (found.stream().anyMatch(MirrorFinding::blocking)
         && request.removed().stream().noneMatch(it -> it.permission() == PermissionType.ALLOW)) {
       next.run();
       return;
@@ -164,7 +166,8 @@ final class AclSync {
           next.run();
         },
         reason -> {
-          found.add(new SyncProblem(Messages.because("ACLs could not be copied", reason), true));
+          found.add(
+              Code.ACLS_NOT_COPIED.of("", Messages.because("ACLs could not be copied", reason)));
           next.run();
         });
   }
@@ -186,28 +189,28 @@ final class AclSync {
             round.image().topics().stream().map(TopicImage::name).toList()));
   }
 
-  private static List<SyncProblem> limitations(MirrorImage mirror, CopiedAcls.Changes changes) {
+  private static List<MirrorFinding> limitations(MirrorImage mirror, CopiedAcls.Changes changes) {
     String option = Messages.command("alter", mirror) + " --wide-acls";
-    List<SyncProblem> found = new ArrayList<>();
+    List<MirrorFinding> found = new ArrayList<>();
     if (changes.tooMany()) {
       found.add(
-          new SyncProblem(
+          Code.ACLS_NOT_COPIED.of(
+              "",
               "New ACLs are not copied, because the mirror would need more than %d. To copy wildcard and prefix ACLs unchanged, run: %s"
-                  .formatted(CopiedAcls.MAX_ACLS, option),
-              true));
+                  .formatted(CopiedAcls.MAX_ACLS, option)));
     } else if (!changes.narrowed().isEmpty()) {
       found.add(
-          new SyncProblem(
+          Code.ACLS_ADAPTED.of(
+              "",
               "%d ACL(s) of the source are copied only for the mirror's topics and groups, and none for transactional IDs: %s. If applications need the rest, create these ACLs in this cluster, or run: %s"
-                  .formatted(changes.narrowed().size(), examples(changes.narrowed()), option),
-              false));
+                  .formatted(changes.narrowed().size(), examples(changes.narrowed()), option)));
     }
     if (!changes.retained().isEmpty()) {
       found.add(
-          new SyncProblem(
+          Code.ACLS_ADAPTED.of(
+              "",
               "%d wide ACL(s) that were copied earlier also apply to this cluster's own resources: %s. They deny access, or applications may depend on them. Remove those that are not needed."
-                  .formatted(changes.retained().size(), examples(changes.retained())),
-              false));
+                  .formatted(changes.retained().size(), examples(changes.retained()))));
     }
     return found;
   }
@@ -220,20 +223,20 @@ final class AclSync {
         + (acls.size() > EXAMPLES ? " and others" : "");
   }
 
-  private static List<SyncProblem> omitted(CopiedAcls rules, Source.Acls source) {
-    List<SyncProblem> omitted = new ArrayList<>();
+  private static List<MirrorFinding> omitted(CopiedAcls rules, Source.Acls source) {
+    List<MirrorFinding> omitted = new ArrayList<>();
     if (source.acls().stream()
         .anyMatch(it -> CopiedAcls.isFence(it) && rules.follows(it.resource()))) {
       omitted.add(
-          new SyncProblem(
+          Code.ACLS_ADAPTED.of(
+              "",
               "The source denies WRITE on copied topics to User:*. These ACLs are not copied, so"
-                  + " that producers can write here after the promotion.",
-              false));
+                  + " that producers can write here after the promotion."));
     }
     for (String acl : source.unsupported()) {
       omitted.add(
-          new SyncProblem(
-              Messages.because("An ACL is not supported and is not copied", acl), false));
+          Code.ACLS_ADAPTED.of(
+              "", Messages.because("An ACL is not supported and is not copied", acl)));
     }
     return omitted;
   }

@@ -114,7 +114,8 @@ final class Blockers {
 
   /** Checks the groups that have offsets for the partitions of the promotion. */
   static List<String> ofGroups(SourceGroups source, boolean allowActiveGroups) {
-    List<String> blockers = new ArrayList<>(source.failures());
+    List<String> blockers = new ArrayList<>();
+    source.failures().forEach(it -> blockers.add(it.message()));
     source
         .groups()
         .forEach((id, group) -> {

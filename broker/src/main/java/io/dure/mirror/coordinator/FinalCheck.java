@@ -118,7 +118,12 @@ final class FinalCheck {
           blockers.addAll(sync.aclBlockers());
           if (blockers.isEmpty()) {
             new OffsetSync()
-                .run(round, groups, partitions, ends, it -> done.accept(SyncProblem.blockers(it)));
+                .run(
+                    round,
+                    groups,
+                    partitions,
+                    ends,
+                    it -> done.accept(round.topics().blockers(it)));
           } else {
             done.accept(blockers);
           }

@@ -3,6 +3,8 @@ package io.dure.mirror.coordinator;
 import io.dure.base.PartitionId;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.wire.WireError;
@@ -26,9 +28,9 @@ final class OffsetSync {
   /**
    * A request.
    *
-   * @param switching whether the switch in progress covers its partitions
+   * @param topics the topics of its partitions, of which a switch covers all or none
    */
-  private record Batch(MirrorRequest.CopyOffsets request, boolean switching) {}
+  private record Batch(MirrorRequest.CopyOffsets request, List<String> topics) {}
 
   /** The requests of the last run that succeeded. Equal requests are not sent again. */
   private Map<Batch, PeerRequest.Outcome> stored = Map.of();
@@ -68,7 +70,7 @@ final class OffsetSync {
       SourceGroups source,
       List<MirrorTopics.Partition> partitions,
       Map<PartitionId, Long> ends,
-      Consumer<List<SyncProblem>> done) {
+      Consumer<List<MirrorFinding>> done) {
     Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
     partitions.stream()
         .filter(it -> ends.containsKey(it.id()))
@@ -93,11 +95,10 @@ final class OffsetSync {
         outcomes,
         ATTEMPTS,
         () -> {
-          List<SyncProblem> problems = new ArrayList<>();
-          source.failures().forEach(it -> problems.add(new SyncProblem(it, true)));
+          List<MirrorFinding> problems = new ArrayList<>(source.failures());
           for (Batch batch : batches) {
             Optional<PeerRequest.Outcome> outcome = Optional.ofNullable(outcomes.get(batch));
-            problem(round.mirror(), batch, outcome).ifPresent(problems::add);
+            problem(batch, outcome).ifPresent(problems::add);
             if (outcome.isEmpty()) {
               incomplete.add(batch.request().groupId());
             }
@@ -144,7 +145,7 @@ final class OffsetSync {
         batches.add(
             new Batch(
                 new MirrorRequest.CopyOffsets(groupId, mirror.id(), mirror.step(), offsets),
-                switching));
+                chunk.stream().map(it -> it.source().topic()).distinct().toList()));
       }
     }
     return batches;
@@ -188,26 +189,25 @@ final class OffsetSync {
                 retry));
   }
 
-  private static Optional<SyncProblem> problem(
-      MirrorImage mirror, Batch batch, Optional<PeerRequest.Outcome> outcome) {
-    String subject = "The offsets of group " + Messages.quoted(batch.request().groupId());
+  private static Optional<MirrorFinding> problem(
+      Batch batch, Optional<PeerRequest.Outcome> outcome) {
+    String group = batch.request().groupId();
+    String subject = "The offsets of group " + Messages.quoted(group);
     if (outcome.isEmpty()) {
-      return Optional.of(
-          new SyncProblem(
-              subject
-                  + " are not copied yet, because its coordinator in this cluster is unavailable.",
-              batch.switching()));
+      String reason =
+          " are not copied yet, because its coordinator in this cluster is unavailable.";
+      return Optional.of(Code.OFFSETS_PENDING.of(group, subject + reason).in(batch.topics()));
     }
     short error = outcome.get().errorCode();
-    boolean tolerated =
+    Code code =
         error == WireError.NONE.code()
-            || (error == WireError.NON_EMPTY_GROUP.code()
-                && mirror.activeSwitch().filter(MirrorImage.Switch::allowActiveGroups).isPresent());
+            ? Code.OFFSETS_AHEAD
+            : error == WireError.NON_EMPTY_GROUP.code()
+                ? Code.GROUP_ACTIVE_HERE
+                : Code.OFFSETS_NOT_COPIED;
     return outcome
         .get()
         .message()
-        .map(reason ->
-            new SyncProblem(
-                subject + " are not copied. " + reason, batch.switching() && !tolerated));
+        .map(it -> code.of(group, subject + " are not copied. " + it).in(batch.topics()));
   }
 }

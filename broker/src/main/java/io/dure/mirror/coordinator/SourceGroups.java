@@ -1,6 +1,8 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,15 +56,17 @@ record SourceGroups(
   }
 
   /** Returns the reasons why offsets may be missing. */
-  List<String> failures() {
-    List<String> failures = new ArrayList<>();
-    incomplete.ifPresent(failures::add);
+  List<MirrorFinding> failures() {
+    List<MirrorFinding> failures = new ArrayList<>();
+    incomplete.ifPresent(it -> failures.add(Code.GROUPS_UNKNOWN.of("", it)));
     unreadable.forEach((id, reason) ->
         failures.add(
-            Messages.because(
-                "The offsets of group %s cannot be read from the source"
-                    .formatted(Messages.quoted(id)),
-                reason)));
+            Code.GROUPS_UNKNOWN.of(
+                id,
+                Messages.because(
+                    "The offsets of group %s cannot be read from the source"
+                        .formatted(Messages.quoted(id)),
+                    reason))));
     return failures;
   }
 }

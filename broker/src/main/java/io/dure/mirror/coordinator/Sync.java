@@ -5,6 +5,7 @@ import io.dure.base.PartitionId;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import java.util.ArrayList;
@@ -23,8 +24,8 @@ final class Sync {
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
   private final OffsetSync offsets = new OffsetSync();
-  private List<SyncProblem> topicProblems = List.of();
-  private List<SyncProblem> offsetProblems = List.of();
+  private List<MirrorFinding> topicProblems = List.of();
+  private List<MirrorFinding> offsetProblems = List.of();
 
   /**
    * The findings of one run.
@@ -68,7 +69,7 @@ final class Sync {
                 thorough,
                 problems -> {
                   topicProblems = problems;
-                  List<String> blockers = new ArrayList<>(SyncProblem.blockers(problems));
+                  List<String> blockers = new ArrayList<>(round.topics().blockers(problems));
                   blockers.addAll(aclBlockers());
                   done.accept(blockers);
                 });
@@ -113,7 +114,7 @@ final class Sync {
                         List<String> blockers = new ArrayList<>(earlierBlockers);
                         blockers.addAll(aclBlockers());
                         blockers.addAll(comparison.blockers());
-                        blockers.addAll(SyncProblem.blockers(problems));
+                        blockers.addAll(round.topics().blockers(problems));
                         done.accept(new Findings(blockers, groups, progress));
                       });
                 }));
@@ -137,7 +138,10 @@ final class Sync {
   }
 
   List<String> aclBlockers() {
-    return SyncProblem.blockers(acls.problems());
+    return acls.problems().stream()
+        .filter(MirrorFinding::blocking)
+        .map(MirrorFinding::message)
+        .toList();
   }
 
   /** Returns whether the source's offsets for the partition refer to other records. */
@@ -182,7 +186,7 @@ final class Sync {
   List<String> problems() {
     return Stream.of(topicProblems, acls.problems(), offsetProblems)
         .flatMap(List::stream)
-        .map(SyncProblem::message)
+        .map(MirrorFinding::message)
         .toList();
   }
 

@@ -4,6 +4,8 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourceMetadata;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
  * @param problems the topics that cannot be copied
  */
 record TopicComparison(
-    MirrorTopics topics, Map<String, Followed> followed, List<SyncProblem> problems) {
+    MirrorTopics topics, Map<String, Followed> followed, List<MirrorFinding> problems) {
 
   /**
    * A topic of the source.
@@ -40,14 +42,14 @@ record TopicComparison(
 
   static TopicComparison of(MirrorTopics topics, MirrorSelection selection, SourceMetadata source) {
     Map<String, Followed> followed = new TreeMap<>();
-    List<SyncProblem> problems = new ArrayList<>();
+    List<MirrorFinding> problems = new ArrayList<>();
     topics
         .readOnly()
         .forEach((name, topic) -> {
           Optional<SourceMetadata.Topic> found = Optional.ofNullable(source.topics().get(name));
           difference(topics, topic, found)
               .ifPresentOrElse(
-                  it -> problems.add(new SyncProblem(it, topics.isSwitching(name))),
+                  it -> problems.add(Code.TOPIC_GONE.ofTopic(name, it)),
                   () ->
                       followed.put(
                           name,
@@ -60,11 +62,11 @@ record TopicComparison(
           }
           if (topics.image().topic(name).isPresent()) {
             problems.add(
-                new SyncProblem(
+                Code.TOPIC_NOT_COPIED.ofTopic(
+                    name,
                     ("Topic %s is not copied, because this cluster has another topic with that name."
                             + " Delete that topic, or promote only the other topics with --topics.")
-                        .formatted(Messages.quoted(name)),
-                    topics.isSwitching(name)));
+                        .formatted(Messages.quoted(name))));
           } else {
             followed.put(name, new Followed(topic, Optional.empty()));
           }
@@ -110,7 +112,7 @@ record TopicComparison(
 
   /** Returns the differences that block the promotion in progress. */
   List<String> blockers() {
-    List<String> blockers = new ArrayList<>(SyncProblem.blockers(problems));
+    List<String> blockers = new ArrayList<>(topics.blockers(problems));
     followed.forEach((name, topic) -> {
       if (topics.isSwitching(name) && !topic.hasAllPartitions()) {
         blockers.add(

@@ -7,6 +7,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.CopiedSettings;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +33,8 @@ final class TopicSync {
    * @param all whether the settings of the other topics are read again too
    * @param done receives the problems of all topics
    */
-  void run(Round round, TopicComparison comparison, boolean all, Consumer<List<SyncProblem>> done) {
+  void run(
+      Round round, TopicComparison comparison, boolean all, Consumer<List<MirrorFinding>> done) {
     failures.keySet().retainAll(comparison.followed().keySet());
     List<TopicComparison.Followed> due =
         comparison.followed().values().stream()
@@ -118,15 +121,15 @@ final class TopicSync {
     failures.computeIfAbsent(topic, _ -> new ArrayList<>()).add(reason);
   }
 
-  private List<SyncProblem> problems(TopicComparison comparison) {
-    List<SyncProblem> problems = new ArrayList<>(comparison.problems());
+  private List<MirrorFinding> problems(TopicComparison comparison) {
+    List<MirrorFinding> problems = new ArrayList<>(comparison.problems());
     failures.forEach((topic, reasons) -> {
       for (String reason : reasons) {
         problems.add(
-            new SyncProblem(
+            Code.SETTINGS_NOT_COPIED.ofTopic(
+                topic,
                 "Topic %s could not be copied completely. %s"
-                    .formatted(Messages.quoted(topic), reason),
-                comparison.topics().isSwitching(topic)));
+                    .formatted(Messages.quoted(topic), reason)));
       }
     });
     return problems;

@@ -3,6 +3,7 @@ package io.dure.mirror.copy;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.FetchQuery;
 import io.dure.rpc.CopyProgress;
+import java.util.List;
 import java.util.Optional;
 
 /** The connection between a partition's copier and the source's leader of that partition. */
@@ -119,7 +120,8 @@ final class Route {
         contactAgeMs,
         copier.problem().or(() -> problem.filter(_ -> copier.isCopying())),
         copier.copiedBytes(),
-        bytesPerSecond);
+        bytesPerSecond,
+        List.of());
   }
 
   /** The offsets that the source deleted before copying began are not counted. */

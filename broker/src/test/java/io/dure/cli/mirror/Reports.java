@@ -93,6 +93,7 @@ final class Reports {
             Optional.of(problem.isEmpty() ? 0L : 20_000L),
             problem,
             0,
-            1_024));
+            1_024,
+            List.of()));
   }
 }

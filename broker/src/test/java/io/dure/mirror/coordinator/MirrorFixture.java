@@ -198,7 +198,8 @@ final class MirrorFixture implements Cluster, BrokerRequests {
     Optional<Long> none = Optional.empty();
     for (MirrorTopics.Partition it : MirrorTopics.of(image(), mirror()).partitions()) {
       progress.put(
-          it.id(), new CopyProgress(0, end(it), none, none, none, none, Optional.empty(), 0, 0));
+          it.id(),
+          new CopyProgress(0, end(it), none, none, none, none, Optional.empty(), 0, 0, List.of()));
     }
     return new MirrorRequest.DescribeCopies.Response(progress);
   }

@@ -1,0 +1,108 @@
+package io.dure.model;
+
+import java.util.List;
+
+/**
+ * A way in which a mirror's copy differs from its source, or may differ. Components only report
+ * findings; their {@link Kind} determines whether they block a promotion.
+ *
+ * @param name the topic, partition, group, transactional ID or principal concerned, by which an
+ *     operator accepts the finding; empty if there is none
+ * @param amount the number that the code defines, or 0
+ * @param topics the topics whose promotion the finding concerns; empty if it concerns all
+ * @param message what was found and its remedy, in complete sentences
+ */
+public record MirrorFinding(
+    Code code, String name, long amount, List<String> topics, String message) {
+
+  /** The effect of a finding on a promotion. */
+  public enum Kind {
+    /** Blocks a promotion, and cannot be accepted. */
+    OBSTACLE,
+    /** Blocks a promotion until it is removed or the operator accepts it. */
+    DIFFERENCE,
+    /** Is only shown. */
+    NOTE
+  }
+
+  /** The kinds of findings. Their names appear in JSON, in commands and in the metadata log. */
+  public enum Code {
+    // Topics
+
+    /** The source no longer has the topic that was copied. */
+    TOPIC_GONE(Kind.OBSTACLE),
+    PARTITIONS_MISSING(Kind.OBSTACLE),
+    /** A selected topic has no copy. */
+    TOPIC_NOT_COPIED(Kind.DIFFERENCE),
+    SETTINGS_NOT_COPIED(Kind.DIFFERENCE),
+
+    // Records, as the leaders of partitions report them
+
+    /** The source deleted {@code amount} offsets before they were copied. */
+    RECORDS_SKIPPED(Kind.NOTE),
+
+    // Groups
+
+    /** The groups of the source, or the offsets of the named one, cannot be read. */
+    GROUPS_UNKNOWN(Kind.DIFFERENCE),
+    /** The group's coordinator in this cluster has not responded. */
+    OFFSETS_PENDING(Kind.OBSTACLE),
+    OFFSETS_NOT_COPIED(Kind.DIFFERENCE),
+    /** The group has committed a later offset in this cluster, so it would skip records. */
+    OFFSETS_AHEAD(Kind.DIFFERENCE),
+    /** The group has members or commits offsets on the source. */
+    GROUP_ACTIVE(Kind.DIFFERENCE),
+    /** The group has members in this cluster, so its offsets are not copied. */
+    GROUP_ACTIVE_HERE(Kind.DIFFERENCE),
+
+    // ACLs
+
+    /** The ACLs cannot be read or stored. */
+    ACLS_NOT_COPIED(Kind.DIFFERENCE),
+    /** {@code amount} ACLs are deliberately narrowed, omitted or retained. */
+    ACLS_ADAPTED(Kind.NOTE);
+
+    private final Kind kind;
+
+    Code(Kind kind) {
+      this.kind = kind;
+    }
+
+    public Kind kind() {
+      return kind;
+    }
+
+    /** Returns a finding that concerns all topics. */
+    public MirrorFinding of(String name, String message) {
+      return new MirrorFinding(this, name, 0, List.of(), message);
+    }
+
+    /** Returns a finding that is named after a topic, and concerns only that topic. */
+    public MirrorFinding ofTopic(String topic, String message) {
+      return of(topic, message).in(List.of(topic));
+    }
+
+    /** Returns a finding that is named after a partition, and concerns only its topic. */
+    public MirrorFinding ofPartition(String topic, int index, String message) {
+      return of(topic + "-" + index, message).in(List.of(topic));
+    }
+  }
+
+  public MirrorFinding {
+    topics = List.copyOf(topics);
+  }
+
+  /** Returns this finding, restricted to the promotion of these topics. */
+  public MirrorFinding in(List<String> concerned) {
+    return new MirrorFinding(code, name, amount, concerned, message);
+  }
+
+  public MirrorFinding withAmount(long value) {
+    return new MirrorFinding(code, name, value, topics, message);
+  }
+
+  /** Returns whether the finding blocks a promotion that it concerns, unless it is accepted. */
+  public boolean blocking() {
+    return code.kind != Kind.NOTE;
+  }
+}
