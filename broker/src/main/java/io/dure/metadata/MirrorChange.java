@@ -29,14 +29,14 @@ public sealed interface MirrorChange {
       UUID mirror, String name, String sourceClusterId, MirrorSource source, MirrorOptions options)
       implements MirrorChange {}
 
-  /** Replaces the values that are present. */
+  /** Replaces the values that are present. {@code bytesPerSecond} overrides {@code options}. */
   @Id(2)
   record Alter(
       UUID mirror,
       Optional<MirrorSource> source,
       Optional<Long> bytesPerSecond,
       Optional<Boolean> paused,
-      @Tag(1) Optional<Boolean> wideAcls)
+      @Tag(1) Optional<MirrorOptions> options)
       implements MirrorChange {}
 
   /** Resumes the stopped partitions of these topics, or erases the topics to copy them again. */

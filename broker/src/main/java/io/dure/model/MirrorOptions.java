@@ -31,4 +31,17 @@ public record MirrorOptions(
     excludedTopics = List.copyOf(excludedTopics);
     groups = List.copyOf(groups);
   }
+
+  /** Describes all options except the rate limit, for messages and the audit log. */
+  public String selectionText() {
+    return (topics.isEmpty() ? "all topics" : "topics " + String.join(", ", topics))
+        + (excludedTopics.isEmpty() ? "" : " except " + String.join(", ", excludedTopics))
+        + (groups.isEmpty() ? "" : ", groups " + String.join(", ", groups))
+        + (copyAcls ? "" : ", without ACLs")
+        + (wideAcls ? ", with wide ACLs" : "");
+  }
+
+  public MirrorOptions withRate(long limit) {
+    return new MirrorOptions(topics, excludedTopics, groups, copyAcls, limit, wideAcls);
+  }
 }

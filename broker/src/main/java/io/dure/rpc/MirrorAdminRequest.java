@@ -37,7 +37,7 @@ public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {
       Optional<MirrorSource> source,
       Optional<Long> bytesPerSecond,
       Optional<Boolean> paused,
-      @Tag(1) Optional<Boolean> wideAcls)
+      @Tag(1) Optional<MirrorOptions> options)
       implements MirrorAdminRequest<Changed> {}
 
   /** Resumes stopped partitions. Topics without one are unchanged, unless copied again by name. */

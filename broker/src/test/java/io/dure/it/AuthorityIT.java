@@ -129,7 +129,8 @@ class AuthorityIT {
 
       ok(target, "mirror alter old --wide-acls");
       awaitAudit(target, "added ACL: ALLOW User:* from * to READ on LITERAL TOPIC *");
-      assertThat(ok(target, "mirror alter old --no-wide-acls")).contains("now narrows");
+      assertThat(ok(target, "mirror alter old --no-wide-acls"))
+          .endsWith("now copies topics orders\n");
       ok(target, "mirror delete old --erase-topics --yes");
       assertThat(ok(target, "acl list")).doesNotContain("*");
 

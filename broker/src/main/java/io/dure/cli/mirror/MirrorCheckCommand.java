@@ -48,8 +48,7 @@ final class MirrorCheckCommand implements Callable<Integer> {
     }
     SourceReport report =
         admin.call(
-            new MirrorAdminRequest.CheckSource(
-                from, selection.options(MirrorOptions.DEFAULT_BYTES_PER_SECOND)));
+            new MirrorAdminRequest.CheckSource(from, selection.applyTo(MirrorOptions.DEFAULTS)));
     long blocking = report.findings().stream().filter(SourceReport.Finding::blocking).count();
     if (cluster.json()) {
       output.line(Json.write(new Result(blocking == 0, report)));
@@ -111,16 +110,7 @@ final class MirrorCheckCommand implements Callable<Integer> {
 
   private void showFindings(SourceReport report, long blocking) {
     output.blank();
-    for (SourceReport.Finding finding : report.findings()) {
-      output.line(
-          (finding.blocking()
-                  ? output.style(Style.BAD, "blocking: ")
-                  : output.style(Style.WARN, "note: "))
-              + finding.message());
-      if (!finding.remedy().isEmpty()) {
-        output.line("  " + finding.remedy());
-      }
-    }
+    report.findings().forEach(it -> show(it, output));
     output.line(
         blocking == 0
             ? output.style(Style.GOOD, "The source can be mirrored.")
@@ -128,6 +118,15 @@ final class MirrorCheckCommand implements Callable<Integer> {
                     .formatted(ProgramName.DURE)
             : output.style(
                 Style.BAD, Plural.count(blocking, "finding") + " would block the migration."));
+  }
+
+  static void show(SourceReport.Finding finding, TerminalOutput output) {
+    output.line(
+        (finding.blocking()
+                ? output.style(Style.BAD, "blocking: ")
+                : output.style(Style.WARN, "note: "))
+            + finding.message());
+    finding.remedy().lines().forEach(line -> output.line("  " + line));
   }
 
   /** The JSON output. */

@@ -3,12 +3,14 @@ package io.dure.cli.mirror;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
+import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
 import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
+import io.dure.rpc.SourceReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,19 +46,27 @@ public final class MirrorCommand {
       mixinStandardHelpOptions = true,
       description =
           "Start copying topics, settings, group offsets and ACLs from another cluster. The copied"
-              + " topics are read-only until they are promoted.")
+              + " topics are read-only until they are promoted. Fails if mirror check has a blocking finding.")
   static final class Create implements Callable<Integer> {
     @Mixin MirrorTarget target = new MirrorTarget();
     @Mixin SourceOptions source = new SourceOptions();
     @Mixin SelectionOptions selection = new SelectionOptions();
     @Mixin RateOption rate = new RateOption();
 
+    @Option(names = "--skip-check", description = "Create the mirror without checking the source.")
+    boolean skipCheck;
+
     @Override
     public Integer call() throws Exception {
       MirrorSource from = source.read(target.cluster, Optional.empty());
       long limit = rate.bytesPerSecond.orElse(MirrorOptions.DEFAULT_BYTES_PER_SECOND);
+      MirrorOptions options = selection.applyTo(MirrorOptions.DEFAULTS.withRate(limit));
+      AdminCalls admin = target.connect();
+      if (!skipCheck) {
+        requireNoBlockers(admin.call(new MirrorAdminRequest.CheckSource(from, options)));
+      }
       target.print(
-          target.connect().call(new CreateMirror(target.name, from, selection.options(limit))),
+          admin.call(new CreateMirror(target.name, from, options)),
           "created mirror %s from %s, limited to %s/s per broker\nTo watch it: %s"
               .formatted(
                   target.name,
@@ -64,6 +74,15 @@ public final class MirrorCommand {
                   Bytes.text(limit),
                   target.command("status --watch")));
       return 0;
+    }
+
+    private static void requireNoBlockers(SourceReport report) {
+      var blocking = report.findings().stream().filter(SourceReport.Finding::blocking).toList();
+      blocking.forEach(it -> MirrorCheckCommand.show(it, TerminalOutput.standardError()));
+      if (!blocking.isEmpty()) {
+        throw new CommandException(
+            "the mirror was not created; correct these findings, or add --skip-check to start copying and correct them before the promotion");
+      }
     }
   }
 
@@ -95,23 +114,26 @@ public final class MirrorCommand {
       defaultValueProvider = DefaultTimeout.OfRequest.class,
       mixinStandardHelpOptions = true,
       description =
-          "Change a mirror's source address, credentials, rate limit or wide ACLs. The source must"
+          "Change a mirror's options; those that are not given keep their values. The source must"
               + " remain the same cluster. The address and the credentials are replaced together, so a secured"
               + " source always needs --source-config.")
   static final class Alter implements Callable<Integer> {
     @Mixin MirrorTarget target = new MirrorTarget();
     @Mixin SourceOptions source = new SourceOptions();
     @Mixin RateOption rate = new RateOption();
-
-    @Option(names = "--wide-acls", negatable = true, description = SelectionOptions.WIDE_ACLS)
-    Optional<Boolean> wideAcls = Optional.empty();
+    @Mixin SelectionOptions selection = new SelectionOptions();
 
     @Override
     public Integer call() throws Exception {
-      if (!source.isGiven() && rate.bytesPerSecond.isEmpty() && wideAcls.isEmpty()) {
-        throw new CommandException("specify --from, --source-config, --rate-limit or --wide-acls");
+      if (!source.isGiven() && rate.bytesPerSecond.isEmpty() && !selection.isGiven()) {
+        throw new CommandException(
+            "specify an option to change, such as --from, --rate-limit or --topics");
       }
       AdminCalls admin = target.connect();
+      Optional<MirrorOptions> options =
+          selection.isGiven()
+              ? Optional.of(selection.applyTo(admin.describe(target.name).options()))
+              : Optional.empty();
       Optional<MirrorSource> from =
           source.isGiven()
               ? Optional.of(
@@ -126,11 +148,17 @@ public final class MirrorCommand {
                       it.settings().getOrDefault(SourceConfig.PROTOCOL, "PLAINTEXT"))));
       rate.bytesPerSecond.ifPresent(
           it -> changes.add("is now limited to " + Bytes.text(it) + "/s per broker"));
-      wideAcls.ifPresent(it -> changes.add(it ? "now copies wide ACLs" : "now narrows ACLs"));
-      target.print(
+      options.ifPresent(it -> changes.add("now copies " + it.selectionText()));
+      var changed =
           admin.call(
-              new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty(), wideAcls)),
-          "mirror " + target.name + " " + String.join(" and ", changes));
+              new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty(), options));
+      // A broker or controller of an earlier release ignores the options.
+      if (options.isPresent()
+          && !admin.describe(target.name).options().withRate(1).equals(options.get().withRate(1))) {
+        throw new CommandException(
+            "the cluster has not applied the options; upgrade all brokers, and try again");
+      }
+      target.print(changed, "mirror " + target.name + " " + String.join(" and ", changes));
       return 0;
     }
   }

@@ -3,14 +3,11 @@ package io.dure.cli.mirror;
 import io.dure.cli.terminal.CommandException;
 import io.dure.model.MirrorOptions;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that select what is copied from the source. */
 final class SelectionOptions {
-  static final String WIDE_ACLS =
-      "Copy ACLs unchanged, including those that also apply to other topics and groups of this"
-          + " cluster, and those for transactional IDs.";
-
   @Option(
       names = "--topics",
       paramLabel = "PATTERN",
@@ -22,7 +19,7 @@ final class SelectionOptions {
   @Option(
       names = "--exclude",
       paramLabel = "PATTERN",
-      description = "Topics not to copy; may be repeated.")
+      description = "Topics not to copy; may be repeated. '' excludes none.")
   List<String> excluded = List.of();
 
   @Option(
@@ -31,16 +28,39 @@ final class SelectionOptions {
       description = "Groups whose offsets are copied; may be repeated (default: all).")
   List<String> groups = List.of();
 
-  @Option(names = "--no-acls", description = "Do not copy ACLs.")
-  boolean noAcls;
+  @Option(names = "--acls", negatable = true, description = "Copy ACLs (default: yes).")
+  Optional<Boolean> acls = Optional.empty();
 
-  @Option(names = "--wide-acls", description = WIDE_ACLS)
-  boolean wideAcls;
+  @Option(
+      names = "--wide-acls",
+      negatable = true,
+      description =
+          "Copy ACLs unchanged, including those that also apply to other topics and groups of this"
+              + " cluster, and those for transactional IDs.")
+  Optional<Boolean> wideAcls = Optional.empty();
 
-  MirrorOptions options(long bytesPerSecond) {
-    if (noAcls && wideAcls) {
+  boolean isGiven() {
+    return !(topics.isEmpty()
+        && excluded.isEmpty()
+        && groups.isEmpty()
+        && acls.isEmpty()
+        && wideAcls.isEmpty());
+  }
+
+  /** Returns {@code base} with the values of the options that are given. */
+  MirrorOptions applyTo(MirrorOptions base) {
+    boolean copyAcls = acls.orElse(base.copyAcls());
+    if (!copyAcls && wideAcls.orElse(false)) {
       throw new CommandException("--no-acls and --wide-acls exclude each other");
     }
-    return new MirrorOptions(topics, excluded, groups, !noAcls, bytesPerSecond, wideAcls);
+    return new MirrorOptions(
+        topics.isEmpty() ? base.topics() : topics,
+        excluded.isEmpty()
+            ? base.excludedTopics()
+            : excluded.stream().filter(it -> !it.isEmpty()).toList(),
+        groups.isEmpty() ? base.groups() : groups,
+        copyAcls,
+        base.bytesPerSecond(),
+        copyAcls && wideAcls.orElse(base.wideAcls()));
   }
 }

@@ -11,6 +11,7 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorPhase;
 import io.dure.text.ProgramName;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -119,25 +120,26 @@ public final class MirrorChanges {
   }
 
   private CommandResult alter(MirrorImage mirror, MirrorChange.Alter change) {
+    MirrorOptions given = change.options().orElse(mirror.options());
+    MirrorOptions options = change.bytesPerSecond().map(given::withRate).orElse(given);
     Optional<String> invalid =
         change
             .source()
             .flatMap(MirrorValidation::ofSource)
-            .or(() -> change.bytesPerSecond().flatMap(MirrorValidation::ofRate));
+            .or(() -> MirrorValidation.ofOptions(options));
     if (invalid.isPresent()) {
       return MirrorResults.invalid(invalid.get());
     }
-    MirrorOptions old = mirror.options();
+    // The final check of a promotion has compared only what the old options select.
+    if (!given.equals(mirror.options())
+        && mirror.activeSwitch().filter(it -> it.phase() == MirrorPhase.SEALING).isPresent()) {
+      return MirrorResults.invalid(
+          "A promotion is in its final check. Try again shortly, or cancel the promotion.");
+    }
     MirrorImage next =
         mirror.with(
             change.source().orElse(mirror.source()),
-            new MirrorOptions(
-                old.topics(),
-                old.excludedTopics(),
-                old.groups(),
-                old.copyAcls(),
-                change.bytesPerSecond().orElse(old.bytesPerSecond()),
-                change.wideAcls().orElse(old.wideAcls())),
+            options,
             change.paused().orElse(mirror.paused()));
     return next.equals(mirror)
         ? MirrorResults.DONE

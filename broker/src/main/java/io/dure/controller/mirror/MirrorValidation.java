@@ -64,12 +64,6 @@ final class MirrorValidation {
         : Optional.empty();
   }
 
-  static Optional<String> ofRate(long bytesPerSecond) {
-    return bytesPerSecond > 0
-        ? Optional.empty()
-        : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
-  }
-
   static Optional<String> ofOptions(MirrorOptions options) {
     List<String> patterns =
         Stream.of(options.topics(), options.excludedTopics(), options.groups())
@@ -87,6 +81,8 @@ final class MirrorValidation {
             "The patterns are too many or too long. Use fewer, such as one for each prefix.");
       }
     }
-    return ofRate(options.bytesPerSecond());
+    return options.bytesPerSecond() > 0
+        ? Optional.empty()
+        : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
   }
 }

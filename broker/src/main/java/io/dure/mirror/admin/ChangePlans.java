@@ -61,7 +61,7 @@ record ChangePlans(boolean mayEraseTopics) {
             request.source(),
             request.bytesPerSecond(),
             request.paused(),
-            request.wideAcls()),
+            request.options()),
         List.of(),
         mirrors ->
             mirrors.mirror(mirror.id()).stream()
@@ -69,8 +69,9 @@ record ChangePlans(boolean mayEraseTopics) {
                     request.source().stream().allMatch(now.source()::equals)
                         && request.bytesPerSecond().stream()
                             .allMatch(it -> it == now.options().bytesPerSecond())
-                        && request.wideAcls().stream()
-                            .allMatch(it -> it == now.options().wideAcls())
+                        && request.options().stream()
+                            .allMatch(it ->
+                                it.withRate(now.options().bytesPerSecond()).equals(now.options()))
                         && request.paused().stream().allMatch(it -> it == now.paused())));
   }
 

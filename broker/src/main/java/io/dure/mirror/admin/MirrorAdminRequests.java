@@ -96,7 +96,7 @@ public final class MirrorAdminRequests {
             this::change)
         .change(
             AlterMirror.class,
-            ADMINISTRATOR.and(copy.when("the last two to resume, and for a new source")),
+            ADMINISTRATOR.and(copy.when("the last two unless it only pauses or limits the rate")),
             entry,
             this::change)
         .change(RecoverMirror.class, ADMINISTRATOR.and(recover), entry, this::change)
@@ -204,7 +204,10 @@ public final class MirrorAdminRequests {
         .execute(() -> {
           switch (request) {
             case CreateMirror it -> create(it, caller);
-            case AlterMirror it -> alter(it, caller);
+            case AlterMirror it ->
+                it.options()
+                    .flatMap(MirrorAdminRequests::invalid)
+                    .ifPresentOrElse(rejected, () -> alter(it, caller));
             case RecoverMirror it ->
                 send(it.name(), (mirror, image) -> plans.recover(it, mirror, image), caller);
             case DeleteMirror it ->

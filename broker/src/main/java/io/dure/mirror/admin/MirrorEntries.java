@@ -22,13 +22,9 @@ final class MirrorEntries {
   static String describe(MirrorAdminRequest<Changed> request, Optional<Changed> result) {
     Optional<List<String>> affected = result.map(Changed::topics);
     return switch (request) {
-      case CreateMirror(String name, MirrorSource source, MirrorOptions options) -> {
-        String excluded = String.join(", ", options.excludedTopics());
-        yield "created mirror %s of %s for %s"
-                .formatted(name, source.bootstrap(), topics(options.topics()))
-            + (excluded.isEmpty() ? "" : " except " + excluded)
-            + (options.wideAcls() ? ", with wide ACLs" : "");
-      }
+      case CreateMirror(String name, MirrorSource source, MirrorOptions options) ->
+          "created mirror %s of %s for %s"
+              .formatted(name, source.bootstrap(), options.selectionText());
       case AlterMirror it -> "altered mirror " + it.name() + ": " + String.join(", ", of(it));
       case RecoverMirror it -> {
         String action =
@@ -63,7 +59,7 @@ final class MirrorEntries {
                 .map(it -> "set the source to " + it.bootstrap() + " and replaced its settings"),
             request.bytesPerSecond().map(it -> "set the rate limit to " + it + " bytes/s"),
             request.paused().map(it -> it ? "paused" : "resumed"),
-            request.wideAcls().map(it -> (it ? "enabled" : "disabled") + " wide ACLs"))
+            request.options().map(it -> "selected " + it.selectionText()))
         .flatMap(Optional::stream)
         .toList();
   }

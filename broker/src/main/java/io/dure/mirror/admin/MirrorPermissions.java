@@ -10,6 +10,7 @@ import static io.dure.security.AclOperation.WRITE;
 import io.dure.base.CheckFailed;
 import io.dure.broker.request.ManualPermission;
 import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirrorsImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.model.MirrorOptions;
@@ -44,8 +45,8 @@ final class MirrorPermissions {
     return switch (plan.change()) {
       case MirrorChange.Create it -> toCopy(it.options());
       case MirrorChange.Alter it ->
-          it.source().isPresent() || !it.paused().orElse(true)
-              ? toCopy(mirrors.mirror(it.mirror()).orElseThrow().options())
+          it.source().isPresent() || it.options().isPresent() || !it.paused().orElse(true)
+              ? toAlter(it, mirrors)
               : List.of();
       case MirrorChange.Recover it ->
           switch (it.recovery()) {
@@ -65,6 +66,17 @@ final class MirrorPermissions {
     return Stream.of(operations)
         .flatMap(it -> topics.stream().map(topic -> ManualPermission.onTopic(it, topic)))
         .toList();
+  }
+
+  /** Includes the existing copies, which continue even if the options no longer select them. */
+  private static List<ManualPermission> toAlter(MirrorChange.Alter change, MirrorsImage mirrors) {
+    MirrorImage mirror = mirrors.mirror(change.mirror()).orElseThrow();
+    List<ManualPermission> required = toCopy(change.options().orElse(mirror.options()));
+    mirrors.topicsOf(mirror).stream()
+        .filter(topic -> !topic.phase().isWritable())
+        .forEach(topic ->
+            COPYING.forEach(it -> required.add(ManualPermission.onTopic(it, topic.name()))));
+    return required;
   }
 
   /** Covers every name that the options can select, because the source can create it later. */

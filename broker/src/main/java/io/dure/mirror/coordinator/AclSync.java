@@ -85,6 +85,8 @@ final class AclSync {
 
   void run(Round round, TopicComparison comparison, Runnable done) {
     if (!round.mirror().options().copyAcls()) {
+      problems = List.of();
+      copied = 0;
       done.run();
       return;
     }

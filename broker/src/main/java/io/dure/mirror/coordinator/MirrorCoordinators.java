@@ -2,7 +2,6 @@ package io.dure.mirror.coordinator;
 
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.MirrorImage;
-import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
 import io.dure.rpc.MirrorRequest;
@@ -70,10 +69,7 @@ public final class MirrorCoordinators {
 
   private MirrorCoordinator start(MirrorImage mirror) {
     var coordinator =
-        new MirrorCoordinator(
-            new Round.Context(
-                services, sources, MirrorSelection.of(mirror.options()), this::refresh),
-            mirror);
+        new MirrorCoordinator(new Round.Context(services, sources, this::refresh), mirror);
     coordinator.start();
     return coordinator;
   }

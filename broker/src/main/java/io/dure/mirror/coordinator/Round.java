@@ -27,14 +27,12 @@ final class Round {
    * @param refresh cancels the rounds that are outdated
    */
   record Context(
-      MirrorServices services,
-      Function<MirrorImage, Source> sources,
-      MirrorSelection selection,
-      Runnable refresh) {}
+      MirrorServices services, Function<MirrorImage, Source> sources, Runnable refresh) {}
 
   private final Context context;
   private final MirrorServices services;
   private final MirrorImage mirror;
+  private final MirrorSelection selection;
   private final long startMs;
   private boolean canceled;
 
@@ -42,6 +40,7 @@ final class Round {
     this.context = context;
     this.services = context.services();
     this.mirror = mirror;
+    this.selection = MirrorSelection.of(mirror.options());
     this.startMs = services.cluster().nowMs();
   }
 
@@ -54,7 +53,7 @@ final class Round {
   }
 
   MirrorSelection selection() {
-    return context.selection();
+    return selection;
   }
 
   MirrorTiming timing() {

@@ -6,6 +6,7 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
+import io.dure.model.MirrorOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -82,7 +83,11 @@ class FollowedAclsTest {
 
     mirror.assertRejected(
         new MirrorChange.Alter(
-            TestMirror.ID, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)),
+            TestMirror.ID,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new MirrorOptions(List.of(), List.of(), List.of(), true, 1, true))),
         "dure.version=1");
   }
 

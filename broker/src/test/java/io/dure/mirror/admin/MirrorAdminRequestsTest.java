@@ -220,6 +220,7 @@ class MirrorAdminRequestsTest {
     stop("orders", CopyStop.Cause.RECORDS_DELETED);
     acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "a*");
     Optional<Boolean> none = Optional.empty();
+    Optional<MirrorOptions> same = Optional.empty();
     Optional<Long> rate = Optional.empty();
 
     assertThat(
@@ -230,11 +231,11 @@ class MirrorAdminRequestsTest {
                 recover(MirrorRecovery.RETRY),
                 promote(),
                 change(new SwitchMirror("old", List.of("orders"), true, false)),
-                change(new AlterMirror("old", Optional.of(SOURCE), rate, none, none)),
-                change(new AlterMirror("old", Optional.empty(), rate, Optional.of(false), none)),
+                change(new AlterMirror("old", Optional.of(SOURCE), rate, none, same)),
+                change(new AlterMirror("old", Optional.empty(), rate, Optional.of(false), same)),
                 verify("orders", 0).toString()))
         .allMatch(it -> it.startsWith("TOPIC_AUTHORIZATION_FAILED"));
-    assertThat(change(new AlterMirror("old", Optional.empty(), rate, Optional.of(true), none)))
+    assertThat(change(new AlterMirror("old", Optional.empty(), rate, Optional.of(true), same)))
         .isEqualTo("[]");
 
     acl(PermissionType.ALLOW, AclOperation.WRITE, ResourceType.TOPIC, "orders");
@@ -242,6 +243,27 @@ class MirrorAdminRequestsTest {
     assertThat(recover(MirrorRecovery.RECOPY, "orders")).contains("DELETE", "'orders'");
     acl(PermissionType.ALLOW, AclOperation.DELETE, ResourceType.TOPIC, "orders");
     assertThat(change(new DeleteMirror("old", true))).isEqualTo("[a-b, a.b, orders]");
+  }
+
+  private String select(String... topics) {
+    var options = new MirrorOptions(List.of(topics), List.of(), List.of("app"), false, 1, false);
+    return change(
+        new AlterMirror(
+            "old", Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(options)));
+  }
+
+  @Test
+  void newOptionsRequirePermissionsOnWhatTheySelectAndOnExistingCopies() {
+    acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "a*");
+    acl(PermissionType.ALLOW, AclOperation.READ, ResourceType.GROUP, "app");
+    assertThat(select("a.*")).contains("TOPIC_AUTHORIZATION_FAILED", "'orders'");
+
+    acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "orders");
+    assertThat(select("a.*", "pay")).contains("TOPIC_AUTHORIZATION_FAILED", "'pay'");
+    assertThat(select("(")).contains("not a valid regular expression");
+    assertThat(select("a.*")).isEqualTo("[]");
+    assertThat(mirror().options().topics()).containsExactly("a.*");
+    assertThat(audited.getLast()).endsWith("selected topics a.*, groups app, without ACLs");
   }
 
   @Test

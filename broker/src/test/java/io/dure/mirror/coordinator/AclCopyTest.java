@@ -6,9 +6,13 @@ import static io.dure.security.ResourceType.GROUP;
 import static io.dure.security.ResourceType.TOPIC;
 import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirroredTopic;
+import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
 import io.dure.rpc.MirrorRequest;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -223,13 +228,62 @@ class AclCopyTest {
   }
 
   private void setWideAcls(boolean wide) {
+    alter(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, wide));
+  }
+
+  private void alter(MirrorOptions options) {
     node.change(
         new MirrorChange.Alter(
             node.mirror().id(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(wide)));
+            Optional.of(options)));
+  }
+
+  @Test
+  void turningAclsOffReleasesAWaitingPromotion() {
+    source.failing.add("acls");
+    node.loop.advance(100);
+    node.promote();
+    node.loop.advance(SLOW_MS);
+    assertThat(node.phase("orders")).isEqualTo(MirrorPhase.CATCHING_UP);
+
+    alter(new MirrorOptions(List.of(), List.of(), List.of(), false, 1 << 20, false));
+    node.loop.advance(SLOW_MS);
+
+    assertThat(node.phase("orders")).isEqualTo(MirrorPhase.PROMOTED);
+  }
+
+  @Test
+  void changedPatternsSelectNewTopicsAndKeepExistingCopies() {
+    node.loop.advance(100);
+    alter(new MirrorOptions(List.of("a.*"), List.of("ab"), List.of(), true, 1 << 20, false));
+    Stream.of("aa", "ab", "b").forEach(it -> source.create(it, 1));
+    node.loop.advance(SYNC_MS);
+    assertThat(node.image().mirrors().topicsOf(node.mirror()))
+        .map(MirroredTopic::name)
+        .containsExactlyInAnyOrder("orders", "aa");
+
+    node.change(
+        new MirrorChange.Recover(
+            node.mirror().id(),
+            List.of(node.image().topic("orders").orElseThrow().id()),
+            MirrorRecovery.RECOPY));
+    node.loop.advance(SLOW_MS);
+    assertThat(node.image().topic("orders")).isEmpty();
+    assertThat(allows("ann", TOPIC, "orders")).isFalse();
+  }
+
+  @Test
+  void optionsDoNotChangeDuringTheFinalCheck() {
+    node.loop.advance(100);
+    node.leadersSeal = false;
+    node.promote();
+    node.loop.advance(2 * SYNC_MS);
+    assertThat(node.phase("orders")).isEqualTo(MirrorPhase.SEALING);
+
+    assertThatThrownBy(() -> setWideAcls(true)).hasMessageContaining("final check");
   }
 
   @Test
