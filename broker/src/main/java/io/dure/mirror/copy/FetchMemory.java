@@ -19,19 +19,19 @@ final class FetchMemory {
   private final MemoryBudget budget;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-  private int lanes;
+  private int fetchers;
 
   FetchMemory(MemoryBudgets budgets) {
     this.budget = budgets.of(Budget.MIRRORS);
   }
 
-  void addLanes(int count) {
-    lanes += count;
+  void addFetchers(int count) {
+    fetchers += count;
   }
 
-  /** Returns a size that lets each lane fetch while its previous response is being committed. */
+  /** Returns a size that lets each fetcher fetch while its previous response is being committed. */
   int fetchBytes() {
-    long perFetch = budget.limitBytes() / (2L * Math.max(1, lanes));
+    long perFetch = budget.limitBytes() / (2L * Math.max(1, fetchers));
     return Math.clamp(perFetch, MIN_FETCH_BYTES, MAX_FETCH_BYTES);
   }
 

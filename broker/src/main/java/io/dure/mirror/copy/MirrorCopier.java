@@ -27,9 +27,9 @@ import java.util.TreeSet;
 
 /**
  * Copies the partitions of one mirror that this broker leads. It creates their copiers from the
- * image, and assigns each to the lane of its leader on the source.
+ * image, and assigns each to the fetcher of its leader on the source.
  */
-final class MirrorCopier implements FetchLane.Owner {
+final class MirrorCopier implements Fetcher.Owner {
   /** The minimum interval between reads of the source's metadata after a failure. */
   private static final long MIN_REFRESH_MS = 100;
 
@@ -41,7 +41,7 @@ final class MirrorCopier implements FetchLane.Owner {
   private final MirrorServices services;
   private final RateLimit rateLimit;
   private final Map<PartitionId, Route> routes = new LinkedHashMap<>();
-  private final Map<Endpoint, FetchLane> lanes = new LinkedHashMap<>();
+  private final Map<Endpoint, Fetcher> fetchers = new LinkedHashMap<>();
   private MirrorImage mirror;
   private boolean refreshing;
   private boolean refreshWanted;
@@ -71,7 +71,7 @@ final class MirrorCopier implements FetchLane.Owner {
   @Override
   public long maxFetchBytes() {
     return Math.max(
-        MIN_FETCH_BYTES, mirror.options().bytesPerSecond() / (2L * Math.max(1, lanes.size())));
+        MIN_FETCH_BYTES, mirror.options().bytesPerSecond() / (2L * Math.max(1, fetchers.size())));
   }
 
   boolean hasPartitions() {
@@ -97,7 +97,7 @@ final class MirrorCopier implements FetchLane.Owner {
     if (next.paused()) {
       routes.values().forEach(route -> route.assign(Optional.empty(), -1));
     }
-    dropEmptyLanes();
+    dropEmptyFetchers();
     refreshIfDue();
   }
 
@@ -141,7 +141,7 @@ final class MirrorCopier implements FetchLane.Owner {
   private void onChange(PartitionCopier copier) {
     Route route = routes.get(copier.id());
     if (route != null) {
-      route.lane.ifPresent(lane -> lane.onChange(route));
+      route.fetcher.ifPresent(fetcher -> fetcher.onChange(route));
     }
   }
 
@@ -155,7 +155,7 @@ final class MirrorCopier implements FetchLane.Owner {
 
   void close() {
     List.copyOf(routes.keySet()).forEach(this::close);
-    dropEmptyLanes();
+    dropEmptyFetchers();
   }
 
   void onTick() {
@@ -163,7 +163,8 @@ final class MirrorCopier implements FetchLane.Owner {
     for (Route route : routes.values()) {
       route.onTick(nowMs);
       refreshWanted |=
-          route.copier.isCopying() && (route.failed || route.lane.isEmpty() || needsLookup(route));
+          route.copier.isCopying()
+              && (route.failed || route.fetcher.isEmpty() || needsLookup(route));
     }
     refreshIfDue();
   }
@@ -222,7 +223,7 @@ final class MirrorCopier implements FetchLane.Owner {
 
   private void onMetadata(List<Route> current, SourceMetadata metadata) {
     current.forEach(route -> assign(route, metadata));
-    dropEmptyLanes();
+    dropEmptyFetchers();
     List<Route> waiting =
         current.stream()
             .filter(route -> needsLookup(route) && !route.failed && isAssignedAs(route, metadata))
@@ -267,25 +268,25 @@ final class MirrorCopier implements FetchLane.Owner {
                 .formatted(leader.get().epoch(), lastEpoch));
       } else {
         route.failed = false;
-        route.assign(Optional.of(laneOf(leader.get().endpoint())), leader.get().epoch());
+        route.assign(Optional.of(fetcherOf(leader.get().endpoint())), leader.get().epoch());
         return;
       }
     }
     route.assign(Optional.empty(), -1);
   }
 
-  private FetchLane laneOf(Endpoint broker) {
-    return lanes.computeIfAbsent(
+  private Fetcher fetcherOf(Endpoint broker) {
+    return fetchers.computeIfAbsent(
         broker,
         _ -> {
-          context.memory().addLanes(1);
-          return new FetchLane(context, this, broker);
+          context.memory().addFetchers(1);
+          return new Fetcher(context, this, broker);
         });
   }
 
-  private void dropEmptyLanes() {
-    int before = lanes.size();
-    lanes.values().removeIf(FetchLane::isEmpty);
-    context.memory().addLanes(lanes.size() - before);
+  private void dropEmptyFetchers() {
+    int before = fetchers.size();
+    fetchers.values().removeIf(Fetcher::isEmpty);
+    context.memory().addFetchers(fetchers.size() - before);
   }
 }

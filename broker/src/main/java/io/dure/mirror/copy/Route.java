@@ -12,12 +12,12 @@ final class Route {
 
   final PartitionCopier copier;
 
-  /** The lane of the source's leader, and that leader's epoch. */
-  Optional<FetchLane> lane = Optional.empty();
+  /** The fetcher of the source's leader, and that leader's epoch. */
+  Optional<Fetcher> fetcher = Optional.empty();
 
   int leaderEpoch = -1;
 
-  /** Whether the lane's last response confirms what the core knows about the source. */
+  /** Whether the fetcher's last response confirms what the core knows about the source. */
   boolean confirmed;
 
   /** Whether the source has rejected the fetch offset, and its offsets must be looked up. */
@@ -55,36 +55,36 @@ final class Route {
                 copier.topic().sourceId(), offset, copy.lastFetchedEpoch(), leaderEpoch));
   }
 
-  /** Moves the partition to another lane or epoch. */
-  void assign(Optional<FetchLane> next, int nextEpoch) {
-    if (!next.equals(lane) || nextEpoch != leaderEpoch) {
-      catchUpWithLane();
+  /** Moves the partition to another fetcher or epoch. */
+  void assign(Optional<Fetcher> next, int nextEpoch) {
+    if (!next.equals(fetcher) || nextEpoch != leaderEpoch) {
+      catchUpWithFetcher();
       confirmed = false;
-      lane.ifPresent(it -> it.remove(this));
-      lane = next;
+      fetcher.ifPresent(it -> it.remove(this));
+      fetcher = next;
       leaderEpoch = nextEpoch;
       next.ifPresent(it -> it.add(this));
     }
-    lane.ifPresent(it -> it.onChange(this));
+    fetcher.ifPresent(it -> it.onChange(this));
   }
 
   void fail(String reason) {
-    catchUpWithLane();
+    catchUpWithFetcher();
     confirmed = false;
     failed = true;
     problem = Optional.of(reason);
   }
 
   /** Takes into account that an incremental response omits a partition that has not changed. */
-  void catchUpWithLane() {
-    if (confirmed && lane.isPresent()) {
-      contactMs = Optional.of(lane.get().respondedMs());
-      copier.copy().onUnchanged(lane.get().confirmedWallMs());
+  void catchUpWithFetcher() {
+    if (confirmed && fetcher.isPresent()) {
+      contactMs = Optional.of(fetcher.get().respondedMs());
+      copier.copy().onUnchanged(fetcher.get().confirmedWallMs());
     }
   }
 
   void onTick(long nowMs) {
-    catchUpWithLane();
+    catchUpWithFetcher();
     if (nowMs - windowStartMs >= RATE_WINDOW_MS) {
       bytesPerSecond = (copier.copiedBytes() - windowStartBytes) * 1000 / (nowMs - windowStartMs);
       windowStartMs = nowMs;
@@ -99,12 +99,12 @@ final class Route {
    * @param silenceMs the time without a response after which the lag is unknown
    */
   CopyProgress progress(long nowMs, long wallMs, long silenceMs) {
-    catchUpWithLane();
+    catchUpWithFetcher();
     PartitionCopy copy = copier.copy();
     Optional<Long> contactAgeMs = contactMs.map(it -> nowMs - it);
     boolean responding =
         copier.isCopying()
-            && lane.isPresent()
+            && fetcher.isPresent()
             && problem.isEmpty()
             && contactAgeMs.filter(it -> it <= silenceMs).isPresent();
     Optional<Long> lag =

@@ -14,8 +14,8 @@ class FetchMemoryTest {
   private final FetchMemory memory = new FetchMemory(accounts);
 
   @Test
-  void fetchesOfManyLanesStayWithinTheShare() {
-    memory.addLanes(10_000);
+  void fetchesOfManyFetchersStayWithinTheShare() {
+    memory.addFetchers(10_000);
     long granted =
         IntStream.range(0, 10_000)
             .filter(_ -> memory.reserve(memory.fetchBytes(), () -> {}).isPresent())
@@ -27,7 +27,7 @@ class FetchMemoryTest {
   }
 
   @Test
-  void waitingLaneIsWokenWhenTheLastHolderReleases() {
+  void waitingFetcherIsWokenWhenTheLastHolderReleases() {
     List<String> woken = new ArrayList<>();
     FetchMemory.Reservation first = memory.reserve(50 << 20, () -> {}).orElseThrow();
     FetchMemory.Reservation append = first.hold();

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Fetches a mirror's partitions from one broker of the source, with one request in flight. The next
  * request is sent once the records are written, while they are being committed.
  */
-final class FetchLane {
+final class Fetcher {
   private static final int MIN_VERSION = 12;
   private static final int MAX_WAIT_MS = 500;
 
@@ -40,7 +40,7 @@ final class FetchLane {
   private static final int SMALL_RESPONSE_BYTES = 32 << 10;
   private static final long RETRY_MS = 200;
 
-  /** The mirror to which a lane belongs. */
+  /** The mirror to which a fetcher belongs. */
   interface Owner {
     Source source();
 
@@ -74,7 +74,7 @@ final class FetchLane {
   private long respondedMs;
   private long confirmedWallMs;
 
-  FetchLane(CopyContext context, Owner owner, Endpoint broker) {
+  Fetcher(CopyContext context, Owner owner, Endpoint broker) {
     this.context = context;
     this.owner = owner;
     this.broker = broker;
@@ -167,7 +167,7 @@ final class FetchLane {
       Optional<Route> route = Optional.ofNullable(routes.get(partition));
       Optional<FetchQuery.Position> position = route.flatMap(Route::position);
       if (position.isEmpty() && route.isPresent()) {
-        route.get().catchUpWithLane();
+        route.get().catchUpWithFetcher();
         route.get().confirmed = false;
       }
       session.set(partition, position);
@@ -271,7 +271,7 @@ final class FetchLane {
       FetchOutcomes outcomes) {
     if (requested.isEmpty() || !requested.equals(route.position())) {
       // The source considers this response delivered, and would not repeat an unchanged state.
-      route.catchUpWithLane();
+      route.catchUpWithFetcher();
       route.confirmed = false;
       stale = true;
     } else if (outcomes.apply(route, data)) {
