@@ -13,6 +13,7 @@ public final class BatchFormat {
   static final int APPEND_TIME = 0x08;
   public static final int TRANSACTIONAL = 0x10;
   static final int CONTROL = 0x20;
+  private static final int DELETE_HORIZON = 0x40;
 
   private static final int LENGTH = 8;
   private static final int LENGTH_STARTS_AT = 12;
@@ -98,6 +99,11 @@ public final class BatchFormat {
 
   public static boolean isControl(ByteBuffer b, int at) {
     return (attributes(b, at) & CONTROL) != 0;
+  }
+
+  /** Returns whether compaction has set the time at which tombstones or a marker expire. */
+  public static boolean hasDeleteHorizon(ByteBuffer b, int at) {
+    return (attributes(b, at) & DELETE_HORIZON) != 0;
   }
 
   public static boolean isTransactional(ByteBuffer b, int at) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param afterwards the broker's metadata after the fetch, if the fetch named its topics
  */
 record FetchOutcomes(
-    long sentWallMs,
+    Fetcher.Contact contact,
     long receivedWallMs,
     FetchMemory.Reservation memory,
     Optional<SourceMetadata> afterwards) {
@@ -26,10 +26,9 @@ record FetchOutcomes(
     if (afterwards.isPresent() && !confirmTopic(route, afterwards.get())) {
       return false;
     }
+    long offset = copier.copy().fetchOffset().orElseThrow();
     if (data.errorCode() == WireError.OFFSET_OUT_OF_RANGE.code()) {
-      route.fail(
-          "The source has no offset %d.".formatted(copier.copy().fetchOffset().orElseThrow()));
-      route.outOfRange = true;
+      route.onOutOfRange(offset);
       return false;
     }
     if (data.errorCode() != 0) {
@@ -49,15 +48,19 @@ record FetchOutcomes(
       route.fail("The source did not report valid log start and end offsets.");
       return false;
     }
-    route.confirmed = true;
-    route.problem = Optional.empty();
+    if (copier.copy().isComparing() && data.highWatermark() <= offset) {
+      // The source has lost the last batch, or its new leader has yet to commit it.
+      route.onOutOfRange(offset);
+      return false;
+    }
+    route.confirm(offset, data.highWatermark(), contact);
     copier.onFetched(
         new Fetched(
             WireRecords.bytes(data),
             data.logStartOffset(),
             data.highWatermark(),
-            route.leaderEpoch,
-            sentWallMs,
+            route.leaderEpoch(),
+            contact.sentWallMs(),
             receivedWallMs),
         memory);
     return true;

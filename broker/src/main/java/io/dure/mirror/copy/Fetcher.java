@@ -40,6 +40,12 @@ final class Fetcher {
   private static final int SMALL_RESPONSE_BYTES = 32 << 10;
   private static final long RETRY_MS = 200;
 
+  /** The time without any fetch in which the source could restart unnoticed. */
+  private static final long MAX_IDLE_MS = 2_000;
+
+  private static final String THROTTLED =
+      "The source throttles the mirror, and sends no records. Raise the quota of the mirror's user or of the client ID dure-mirror on the source.";
+
   /** The mirror to which a fetcher belongs. */
   interface Owner {
     Source source();
@@ -49,6 +55,14 @@ final class Fetcher {
     /** Returns the largest size of a fetch that the rate limit allows. */
     long maxFetchBytes();
   }
+
+  /**
+   * A response that describes all partitions of the session.
+   *
+   * @param number counts these responses
+   * @param sentWallMs the wall-clock time of its request
+   */
+  record Contact(long number, long sentWallMs, long receivedMs) {}
 
   private record Request(long sentWallMs, FetchMemory.Reservation memory) {}
 
@@ -71,8 +85,8 @@ final class Fetcher {
 
   private long timerMs = Long.MAX_VALUE;
   private long notBeforeMs = Long.MIN_VALUE;
-  private long respondedMs;
-  private long confirmedWallMs;
+  private Contact contact = new Contact(0, 0, 0);
+  private Optional<String> throttling = Optional.empty();
 
   Fetcher(CopyContext context, Owner owner, Endpoint broker) {
     this.context = context;
@@ -84,13 +98,17 @@ final class Fetcher {
     return routes.isEmpty();
   }
 
-  long respondedMs() {
-    return respondedMs;
+  int size() {
+    return routes.size();
   }
 
-  /** Returns the time of the last request that has received a response. */
-  long confirmedWallMs() {
-    return confirmedWallMs;
+  Contact contact() {
+    return contact;
+  }
+
+  /** Returns the problem if the source has withheld its last response. */
+  Optional<String> throttling() {
+    return throttling;
   }
 
   void add(Route route) {
@@ -149,7 +167,7 @@ final class Fetcher {
     long dueMs =
         Math.max(notBeforeMs, nowMs + Math.min(MAX_WAIT_MS, owner.rateLimit().delayMs(nowMs)));
     if (!writing.isEmpty()) {
-      dueMs = Math.max(dueMs, respondedMs + WRITE_WAIT_MS);
+      dueMs = Math.max(dueMs, contact.receivedMs() + WRITE_WAIT_MS);
     }
     if (dueMs > nowMs && !routes.isEmpty()) {
       wakeAt(dueMs);
@@ -163,12 +181,14 @@ final class Fetcher {
   }
 
   private void updateSession() {
+    if (session.isEmpty() && context.nowMs() - contact.receivedMs() > MAX_IDLE_MS) {
+      routes.values().forEach(Route::interrupt);
+    }
     for (SourcePartition partition : changed) {
       Optional<Route> route = Optional.ofNullable(routes.get(partition));
       Optional<FetchQuery.Position> position = route.flatMap(Route::position);
       if (position.isEmpty() && route.isPresent()) {
-        route.get().catchUpWithFetcher();
-        route.get().confirmed = false;
+        route.get().unconfirm();
       }
       session.set(partition, position);
     }
@@ -213,8 +233,14 @@ final class Fetcher {
     request.memory().resize(sizeBytes);
     owner.rateLimit().onRead(sizeBytes, context.nowMs());
     notBeforeMs = context.nowMs() + (sizeBytes < SMALL_RESPONSE_BYTES ? SMALL_INTERVAL_MS : 0);
+    boolean throttled = body.throttleTimeMs() > 0 && topics.isEmpty();
+    throttling = throttled ? Optional.of(THROTTLED) : Optional.empty();
     if (body.errorCode() != 0) {
       onSessionError(request, body.errorCode());
+    } else if (throttled) {
+      // The source omits all partitions, whether or not they have changed (KIP-219).
+      session.onResponse(body.sessionId());
+      finish(request);
     } else if (response.version() >= FetchQuery.TOPIC_ID_VERSION
         || topics.isEmpty()
         || routes.isEmpty()) {
@@ -237,6 +263,8 @@ final class Fetcher {
     if (error == WireError.FETCH_SESSION_ID_NOT_FOUND.code()
         || error == WireError.INVALID_FETCH_SESSION_EPOCH.code()) {
       session.restart();
+      routes.values().forEach(Route::interrupt);
+      changed.addAll(routes.keySet());
       finish(request);
     } else {
       fail(request, FetchOutcomes.errorText(error));
@@ -247,8 +275,8 @@ final class Fetcher {
       Request request, SourceLink.Response response, Optional<SourceMetadata> afterwards) {
     var body = (FetchResponseData) response.body();
     session.onResponse(body.sessionId());
-    var outcomes =
-        new FetchOutcomes(request.sentWallMs(), context.wallMs(), request.memory(), afterwards);
+    var next = new Contact(contact.number() + 1, request.sentWallMs(), context.nowMs());
+    var outcomes = new FetchOutcomes(next, context.wallMs(), request.memory(), afterwards);
     for (var topic : body.responses()) {
       String name = session.nameOf(topic, response.version());
       for (var data : topic.partitions()) {
@@ -259,8 +287,7 @@ final class Fetcher {
         }
       }
     }
-    respondedMs = context.nowMs();
-    confirmedWallMs = request.sentWallMs();
+    contact = next;
     finish(request);
   }
 
@@ -271,8 +298,7 @@ final class Fetcher {
       FetchOutcomes outcomes) {
     if (requested.isEmpty() || !requested.equals(route.position())) {
       // The source considers this response delivered, and would not repeat an unchanged state.
-      route.catchUpWithFetcher();
-      route.confirmed = false;
+      route.unconfirm();
       stale = true;
     } else if (outcomes.apply(route, data)) {
       writing.add(route);

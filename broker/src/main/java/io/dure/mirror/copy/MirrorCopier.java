@@ -132,7 +132,8 @@ final class MirrorCopier implements Fetcher.Owner {
     close(partition.id());
     var copier =
         new PartitionCopier(context, partition.id(), partition.epoch(), orders, this::onChange);
-    routes.put(partition.id(), new Route(copier, context.nowMs()));
+    long silenceMs = Math.max(MIN_SILENCE_MS, services.timing().syncMs());
+    routes.put(partition.id(), new Route(copier, context.nowMs(), silenceMs));
     copier.update(it -> it.onState(state));
     copier.onTick();
     refreshWanted = true;
@@ -141,7 +142,7 @@ final class MirrorCopier implements Fetcher.Owner {
   private void onChange(PartitionCopier copier) {
     Route route = routes.get(copier.id());
     if (route != null) {
-      route.fetcher.ifPresent(fetcher -> fetcher.onChange(route));
+      route.onChange();
     }
   }
 
@@ -162,19 +163,16 @@ final class MirrorCopier implements Fetcher.Owner {
     long nowMs = context.nowMs();
     for (Route route : routes.values()) {
       route.onTick(nowMs);
-      refreshWanted |=
-          route.copier.isCopying()
-              && (route.failed || route.fetcher.isEmpty() || needsLookup(route));
+      refreshWanted |= route.needsMetadata();
     }
     refreshIfDue();
   }
 
   Map<PartitionId, CopyProgress> progress() {
-    long silenceMs = Math.max(MIN_SILENCE_MS, services.timing().syncMs());
     Map<PartitionId, CopyProgress> progress = new LinkedHashMap<>();
     routes.forEach((id, route) -> {
       if (route.copier.hasOffsets()) {
-        progress.put(id, route.progress(context.nowMs(), context.wallMs(), silenceMs));
+        progress.put(id, route.progress(context.nowMs(), context.wallMs()));
       }
     });
     return progress;
@@ -217,7 +215,7 @@ final class MirrorCopier implements Fetcher.Owner {
   }
 
   private void onUnreachable(List<Route> current, String reason) {
-    current.stream().filter(route -> !route.confirmed).forEach(route -> route.fail(reason));
+    current.stream().filter(route -> !route.isConfirmed()).forEach(route -> route.fail(reason));
     onRefreshed();
   }
 
@@ -226,7 +224,7 @@ final class MirrorCopier implements Fetcher.Owner {
     dropEmptyFetchers();
     List<Route> waiting =
         current.stream()
-            .filter(route -> needsLookup(route) && !route.failed && isAssignedAs(route, metadata))
+            .filter(route -> route.needsLookup() && isAssignedAs(route, metadata))
             .toList();
     if (waiting.isEmpty()) {
       onRefreshed();
@@ -240,22 +238,17 @@ final class MirrorCopier implements Fetcher.Owner {
     refreshedMs = context.nowMs();
   }
 
-  private static boolean needsLookup(Route route) {
-    return route.copier.isReady()
-        && (route.outOfRange || route.copier.copy().fetchOffset().isEmpty());
-  }
-
   private static boolean isAssignedAs(Route route, SourceMetadata metadata) {
     return metadata
         .leader(route.copier.onSource())
-        .filter(it -> it.epoch() == route.leaderEpoch)
+        .filter(it -> it.epoch() == route.leaderEpoch())
         .isPresent();
   }
 
   /** The metadata may be stale, so only a newer epoch interrupts a partition that is responding. */
   private void assign(Route route, SourceMetadata metadata) {
     Optional<SourceMetadata.Leader> leader = metadata.leader(route.copier.onSource());
-    if (route.confirmed && leader.filter(it -> it.epoch() > route.leaderEpoch).isEmpty()) {
+    if (route.isConfirmed() && leader.filter(it -> it.epoch() > route.leaderEpoch()).isEmpty()) {
       return;
     }
     if (FetchOutcomes.confirmTopic(route, metadata)) {
@@ -267,7 +260,6 @@ final class MirrorCopier implements Fetcher.Owner {
             "The source reports leader epoch %d, but the copy has records of epoch %d. If this persists, the source has lost the partition or the topic was created again."
                 .formatted(leader.get().epoch(), lastEpoch));
       } else {
-        route.failed = false;
         route.assign(Optional.of(fetcherOf(leader.get().endpoint())), leader.get().epoch());
         return;
       }

@@ -55,7 +55,7 @@ final class OffsetLookup {
   }
 
   private static void apply(Route route, long start, long end) {
-    route.outOfRange = false;
+    route.onLookedUp();
     route.copier.update(copy -> {
       if (copy.fetchOffset().isEmpty()) {
         copy.beginAt(start);

@@ -29,6 +29,23 @@ final class PartitionCopier implements StateSaver.Requester {
   /** The parts of the image that decide what the partition does. */
   record Orders(MirroredTopic topic, long step, PartitionCopy.Compaction compaction) {}
 
+  /** What the copier is doing. */
+  private sealed interface State {}
+
+  /** The core does not know the log, initially or after a failed step. The next tick loads it. */
+  private record Unloaded() implements State {}
+
+  /** The core's next step may begin. */
+  private record Idle() implements State {}
+
+  /** The log is being described, appended to or trimmed. */
+  private record Busy() implements State {}
+
+  /** The controller has yet to decide this version of the partition's state. */
+  private record Saving(long version) implements State {}
+
+  private record Closed() implements State {}
+
   private final CopyContext context;
   private final MirrorLogs logs;
   private final PartitionId id;
@@ -37,14 +54,9 @@ final class PartitionCopier implements StateSaver.Requester {
   private final Consumer<PartitionCopier> onChange;
   private Orders orders;
 
-  /** Whether the core knows the log. A failed step invalidates this until the next tick. */
-  private boolean loaded;
-
+  private State state = new Unloaded();
   private boolean everLoaded;
-  private boolean busy;
-  private boolean closed;
   private int uncommittedAppends;
-  private long savingVersion;
   private long copiedBytes;
   private Optional<FetchMemory.Reservation> response = Optional.empty();
   private Optional<String> problem = Optional.empty();
@@ -103,30 +115,27 @@ final class PartitionCopier implements StateSaver.Requester {
 
   /** Returns whether the partition should be fetched, now or after its current step. */
   boolean isCopying() {
-    return !closed && topic().phase().isCopying() && !copy.isStopped();
+    return !(state instanceof Closed) && topic().phase().isCopying() && !copy.isStopped();
   }
 
   /** Returns whether the core accepts a response from the source. */
   boolean isReady() {
-    return isCopying() && loaded && !busy && !copy.hasResponse();
+    return isCopying() && state instanceof Idle && !copy.hasResponse();
   }
 
-  void onImage(Orders next, MirroredPartition state) {
-    if (!next.equals(orders) || state.version() > copy.state().version()) {
+  void onImage(Orders next, MirroredPartition stored) {
+    if (!next.equals(orders) || stored.version() > copy.state().version()) {
       orders = next;
-      update(it -> it.onState(state));
+      update(it -> it.onState(stored));
     }
   }
 
   void onTick() {
     // After an append has timed out, no callback reports its commit.
     boolean commitUnknown = uncommittedAppends == 0 && copy.committed() < copy.end();
-    if (busy || closed) {
-      return;
-    }
-    if (!loaded || commitUnknown) {
+    if (state instanceof Unloaded || (state instanceof Idle && commitUnknown)) {
       load();
-    } else {
+    } else if (state instanceof Idle) {
       drive();
     }
   }
@@ -143,12 +152,12 @@ final class PartitionCopier implements StateSaver.Requester {
   }
 
   void close() {
-    closed = true;
+    state = new Closed();
     update(PartitionCopy::discardResponse);
   }
 
   private void drive() {
-    if (loaded && !busy && !closed) {
+    if (state instanceof Idle) {
       MirrorPhase phase = topic().phase();
       execute(
           phase.isCopying()
@@ -167,33 +176,32 @@ final class PartitionCopier implements StateSaver.Requester {
       case CopyStep.Idle _, CopyStep.AwaitCommit _ -> {}
       case CopyStep.Append append -> append(append);
       case CopyStep.Trim(long start) -> trim(start);
-      case CopyStep.Save(MirroredPartition state) -> {
-        busy = true;
-        savingVersion = state.version();
-        context.saver().save(new PartitionUpdate(id, epoch, state), this);
+      case CopyStep.Save(MirroredPartition next) -> {
+        state = new Saving(next.version());
+        context.saver().save(new PartitionUpdate(id, epoch, next), this);
       }
     }
   }
 
   private void load() {
-    busy = true;
+    state = new Busy();
     logs.describe(
         id,
         epoch,
         context.home(),
         tail -> {
-          tail.ifPresent(it -> copy.onLog(it.start(), it.committed(), it.end(), it.open()));
-          loaded = tail.isPresent();
-          everLoaded |= loaded;
+          tail.ifPresent(
+              it -> copy.onLog(it.start(), it.committed(), it.end(), it.open(), it.lastBatch()));
+          everLoaded |= tail.isPresent();
           finish(
-              loaded
+              tail.isPresent()
                   ? Optional.empty()
                   : Optional.of("The partition is waiting for its replicas."));
         });
   }
 
   private void append(CopyStep.Append append) {
-    busy = true;
+    state = new Busy();
     uncommittedAppends++;
     int sizeBytes = append.batches().remaining();
     long end = append.end();
@@ -216,7 +224,7 @@ final class PartitionCopier implements StateSaver.Requester {
   }
 
   private void trim(long start) {
-    busy = true;
+    state = new Busy();
     // The outcome is posted, because it may otherwise be delivered inline.
     Executor later = task -> context.home().execute(task);
     context
@@ -238,12 +246,12 @@ final class PartitionCopier implements StateSaver.Requester {
   }
 
   @Override
-  public void onDecided(MirroredPartition state) {
-    copy.onState(state);
-    state.stop().ifPresent(this::logStop);
+  public void onDecided(MirroredPartition decided) {
+    copy.onState(decided);
+    decided.stop().ifPresent(this::logStop);
     // After a rejection, the image is about to change. The next tick continues.
     finish(
-        state.version() < savingVersion
+        state instanceof Saving(long version) && decided.version() < version
             ? Optional.of("The partition is waiting for newer metadata.")
             : Optional.empty());
   }
@@ -261,10 +269,11 @@ final class PartitionCopier implements StateSaver.Requester {
   }
 
   private void finish(Optional<String> failure) {
-    busy = false;
     problem = failure;
+    if (!(state instanceof Closed)) {
+      state = failure.isPresent() ? new Unloaded() : new Idle();
+    }
     if (failure.isPresent()) {
-      loaded = false;
       copy.discardResponse();
     }
     drive();

@@ -10,32 +10,44 @@ import java.util.Optional;
 final class Route {
   private static final long RATE_WINDOW_MS = 2_000;
 
+  /** What is known of the source's leader. */
+  private sealed interface State {}
+
+  /** The next response will show the source's state. An earlier problem is reported until then. */
+  private record Unconfirmed(Optional<String> problem) implements State {}
+
+  /**
+   * Each response of the fetcher confirms what the core knows about the source.
+   *
+   * @param offset the offset of the last fetch for which the source reported the partition
+   * @param since the response that first showed this offset to be below the high watermark
+   */
+  private record Confirmed(long offset, long highWatermark, Fetcher.Contact since)
+      implements State {}
+
+  /** A fetch has failed. It is repeated once the source's metadata has been read. */
+  private record Failed(String reason) implements State {}
+
+  /** The source lacks the fetch offset, and its offsets must be looked up. */
+  private record OutOfRange(String reason) implements State {}
+
   final PartitionCopier copier;
 
+  /** The time without a response after which the lag is unknown. */
+  private final long silenceMs;
+
   /** The fetcher of the source's leader, and that leader's epoch. */
-  Optional<Fetcher> fetcher = Optional.empty();
+  private Optional<Fetcher> fetcher = Optional.empty();
 
-  int leaderEpoch = -1;
-
-  /** Whether the fetcher's last response confirms what the core knows about the source. */
-  boolean confirmed;
-
-  /** Whether the source has rejected the fetch offset, and its offsets must be looked up. */
-  boolean outOfRange;
-
-  /** Whether a fetch has failed. It is repeated once the source's metadata has been read. */
-  boolean failed;
-
-  /** The condition on the source that prevents copying, if any. */
-  Optional<String> problem = Optional.empty();
-
-  Optional<Long> contactMs = Optional.empty();
-
+  private int leaderEpoch = -1;
+  private State state = new Unconfirmed(Optional.empty());
+  private Optional<Long> contactMs = Optional.empty();
   private long windowStartMs;
   private long windowStartBytes;
   private long bytesPerSecond;
 
-  Route(PartitionCopier copier, long nowMs) {
+  Route(PartitionCopier copier, long nowMs, long silenceMs) {
+    this.silenceMs = silenceMs;
     this.copier = copier;
     this.windowStartMs = nowMs;
   }
@@ -46,7 +58,10 @@ final class Route {
   Optional<FetchQuery.Position> position() {
     PartitionCopy copy = copier.copy();
     // A leader of an earlier epoch than the copy's last batch would report a false divergence.
-    if (!copier.isReady() || outOfRange || failed || leaderEpoch < copy.lastFetchedEpoch()) {
+    if (!copier.isReady()
+        || state instanceof OutOfRange
+        || state instanceof Failed
+        || leaderEpoch < copy.lastFetchedEpoch()) {
       return Optional.empty();
     }
     return copy.fetchOffset()
@@ -55,36 +70,126 @@ final class Route {
                 copier.topic().sourceId(), offset, copy.lastFetchedEpoch(), leaderEpoch));
   }
 
-  /** Moves the partition to another fetcher or epoch. */
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  boolean isConfirmed() {
+    return state instanceof Confirmed;
+  }
+
+  /** Returns whether the source's offsets must be looked up before the next fetch. */
+  boolean needsLookup() {
+    return copier.isReady()
+        && (state instanceof OutOfRange
+            || (!(state instanceof Failed) && copier.copy().fetchOffset().isEmpty()));
+  }
+
+  boolean needsMetadata() {
+    return copier.isCopying() && (state instanceof Failed || fetcher.isEmpty() || needsLookup());
+  }
+
+  /** Called when the position may have changed. */
+  void onChange() {
+    fetcher.ifPresent(it -> it.onChange(this));
+  }
+
+  /** Moves the partition to another fetcher or epoch, or repeats a fetch that has failed. */
   void assign(Optional<Fetcher> next, int nextEpoch) {
+    if (next.isPresent() && state instanceof Failed(String reason)) {
+      state = new Unconfirmed(Optional.of(reason));
+    }
     if (!next.equals(fetcher) || nextEpoch != leaderEpoch) {
-      catchUpWithFetcher();
-      confirmed = false;
+      interrupt();
       fetcher.ifPresent(it -> it.remove(this));
       fetcher = next;
       leaderEpoch = nextEpoch;
       next.ifPresent(it -> it.add(this));
     }
-    fetcher.ifPresent(it -> it.onChange(this));
+    onChange();
+  }
+
+  /** Records that the source has reported the partition for a fetch at {@code offset}. */
+  void confirm(long offset, long highWatermark, Fetcher.Contact response) {
+    if (!(state instanceof Confirmed it && it.offset() == offset && offset < it.highWatermark())) {
+      state = new Confirmed(offset, highWatermark, response);
+    }
+  }
+
+  /** Records that the next responses do not cover the partition. */
+  void unconfirm() {
+    if (isConfirmed()) {
+      catchUpWithFetcher();
+      state = new Unconfirmed(Optional.empty());
+    }
+  }
+
+  /** Records that the source may have restarted with another log since its last response. */
+  void interrupt() {
+    unconfirm();
+    copier.copy().onInterrupted();
   }
 
   void fail(String reason) {
-    catchUpWithFetcher();
-    confirmed = false;
-    failed = true;
-    problem = Optional.of(reason);
+    interrupt();
+    state = new Failed(reason);
+  }
+
+  void onOutOfRange(long offset) {
+    unconfirm();
+    state = new OutOfRange("The source has no offset %d.".formatted(offset));
+  }
+
+  void onLookedUp() {
+    if (state instanceof OutOfRange(String reason)) {
+      state = new Unconfirmed(Optional.of(reason));
+    }
   }
 
   /** Takes into account that an incremental response omits a partition that has not changed. */
-  void catchUpWithFetcher() {
-    if (confirmed && fetcher.isPresent()) {
-      contactMs = Optional.of(fetcher.get().respondedMs());
-      copier.copy().onUnchanged(fetcher.get().confirmedWallMs());
+  private void catchUpWithFetcher() {
+    if (isConfirmed()) {
+      Fetcher.Contact contact = fetcher.orElseThrow().contact();
+      contactMs = Optional.of(contact.receivedMs());
+      copier.copy().onUnchanged(contact.sentWallMs());
     }
+  }
+
+  /**
+   * Returns whether the source persistently sends no batch below its high watermark. It serves the
+   * partitions in turn, so a partition with records waits for at most one response of each other.
+   */
+  private boolean isAtGap() {
+    if (!(state instanceof Confirmed it)
+        || it.offset() >= it.highWatermark()
+        || position().filter(at -> at.offset() == it.offset()).isEmpty()) {
+      return false;
+    }
+    Fetcher.Contact last = fetcher.orElseThrow().contact();
+    return last.number() - it.since().number() > fetcher.orElseThrow().size()
+        && last.receivedMs() - it.since().receivedMs() > silenceMs;
+  }
+
+  /** Returns the condition on the source that prevents copying, if any. */
+  private Optional<String> problem() {
+    Optional<String> throttling = fetcher.flatMap(Fetcher::throttling);
+    return switch (state) {
+      case Failed(String reason) -> Optional.of(reason);
+      case OutOfRange(String reason) -> Optional.of(reason);
+      case Unconfirmed(Optional<String> problem) -> throttling.or(() -> problem);
+      case Confirmed it when throttling.isEmpty() && isAtGap() ->
+          Optional.of(
+              "The source returns no records for offsets %d to %d at the end of its log. Compaction by older Kafka releases leaves such a gap. Write one record to this partition on the source."
+                  .formatted(it.offset(), it.highWatermark() - 1));
+      case Confirmed _ -> throttling;
+    };
   }
 
   void onTick(long nowMs) {
     catchUpWithFetcher();
+    if (copier.copy().isComparing() && isAtGap()) {
+      copier.update(PartitionCopy::onLastBatchRemoved);
+    }
     if (nowMs - windowStartMs >= RATE_WINDOW_MS) {
       bytesPerSecond = (copier.copiedBytes() - windowStartBytes) * 1000 / (nowMs - windowStartMs);
       windowStartMs = nowMs;
@@ -93,19 +198,16 @@ final class Route {
     copier.onTick();
   }
 
-  /**
-   * Returns the progress.
-   *
-   * @param silenceMs the time without a response after which the lag is unknown
-   */
-  CopyProgress progress(long nowMs, long wallMs, long silenceMs) {
+  CopyProgress progress(long nowMs, long wallMs) {
     catchUpWithFetcher();
     PartitionCopy copy = copier.copy();
     Optional<Long> contactAgeMs = contactMs.map(it -> nowMs - it);
+    Optional<String> problem = problem();
     boolean responding =
         copier.isCopying()
             && fetcher.isPresent()
             && problem.isEmpty()
+            && !copy.isComparing()
             && contactAgeMs.filter(it -> it <= silenceMs).isPresent();
     Optional<Long> lag =
         copy.sourceEnd().filter(_ -> responding).map(end -> lag(copy, Math.max(end, copy.end())));

@@ -7,6 +7,7 @@ import io.dure.log.format.EmptyBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Collects the contiguous batches of one append. They are copied only if they are not adjacent. */
 final class BatchRun {
@@ -21,6 +22,7 @@ final class BatchRun {
   private final List<Piece> pieces = new ArrayList<>();
   private long end;
   private int sizeBytes;
+  private int lastAt;
 
   BatchRun(long from) {
     this.from = from;
@@ -59,6 +61,11 @@ final class BatchRun {
     pieces.add(new Piece(batches, adjacent ? pieces.removeLast().from() : at, at + size));
     end = BatchFormat.endOffset(batches, at);
     sizeBytes += size;
+    lastAt = at;
+  }
+
+  Optional<LastBatch> last() {
+    return LastBatch.of(pieces.getLast().buffer(), lastAt);
   }
 
   ByteBuffer toBuffer() {

@@ -3,6 +3,7 @@ package io.dure.mirror.core;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.CopySeal;
 import java.util.List;
+import java.util.Optional;
 
 /** The offsets and open transactions of a leader's log, assuming that its appends succeed. */
 final class CopyLog {
@@ -11,8 +12,14 @@ final class CopyLog {
   private long durableStart;
   private long committed;
   private long end;
+  private Optional<LastBatch> last = Optional.empty();
 
-  void reset(long logStart, long logEnd, List<CopySeal.OpenTransaction> open) {
+  void reset(
+      long logStart,
+      long logEnd,
+      List<CopySeal.OpenTransaction> open,
+      Optional<LastBatch> lastBatch) {
+    last = lastBatch;
     start = logStart;
     end = logEnd;
     transactions = new CopiedTransactions(open);
@@ -43,6 +50,10 @@ final class CopyLog {
     return end;
   }
 
+  Optional<LastBatch> last() {
+    return last;
+  }
+
   boolean isCommitted() {
     return committed >= end;
   }
@@ -56,6 +67,7 @@ final class CopyLog {
    */
   CopyStep append(BatchRun run, long deletedBefore) {
     end = run.end();
+    last = run.last();
     start = Math.max(start, Math.min(deletedBefore, end));
     return new CopyStep.Append(run.toBuffer(), end, start);
   }

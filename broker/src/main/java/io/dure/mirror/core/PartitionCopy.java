@@ -1,11 +1,13 @@
 package io.dure.mirror.core;
 
 import io.dure.base.Check;
+import io.dure.log.format.BatchFormat;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.CopySeal;
 import io.dure.model.CopySeal.OpenTransaction;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,11 +42,19 @@ public final class PartitionCopy {
 
   private Optional<CopyStop> stopping = Optional.empty();
 
+  /** Whether the source may have another log than at its last response. */
+  private boolean interrupted = true;
+
   // ---- events ----
 
-  /** Adopts the state of the leader's log. */
-  public void onLog(long logStart, long committedEnd, long logEnd, List<OpenTransaction> open) {
-    log.reset(logStart, logEnd, open);
+  /** Adopts the state of the leader's log, with its last batch. */
+  public void onLog(
+      long logStart,
+      long committedEnd,
+      long logEnd,
+      List<OpenTransaction> open,
+      Optional<ByteBuffer> lastBatch) {
+    log.reset(logStart, logEnd, open, lastBatch.flatMap(it -> LastBatch.of(it, it.position())));
     discardResponse();
     onCommitted(committedEnd);
   }
@@ -84,8 +94,49 @@ public final class PartitionCopy {
     }
   }
 
+  /**
+   * Makes the next fetch begin with the last batch. A source that was restored from a snapshot
+   * reuses its leader epochs, so only the batch itself shows that the log is another one.
+   */
+  public void onInterrupted() {
+    interrupted = true;
+  }
+
+  /** Records that the source has removed the last batch, which therefore cannot be compared. */
+  public void onLastBatchRemoved() {
+    interrupted = false;
+  }
+
+  /** Compares the response's first batch with the last one, and skips what must not be copied. */
+  private void compare(ByteBuffer batches) {
+    int at = batches.position();
+    LastBatch last = log.last().orElseThrow();
+    Optional<LastBatch> found = LastBatch.of(batches, at).filter(it -> it.base() < last.end());
+    Optional<CopyStop> flaw = SourceBatches.flaw(batches, at, last.base());
+    if (flaw.isPresent()) {
+      stop(flaw.get());
+    } else if (found.filter(last::contradicts).isPresent()) {
+      onDiverged(last.base());
+    }
+    // Otherwise, only a fetch at the end makes the source check that the epoch extends to there.
+    boolean continues =
+        found.isPresent()
+            && !isStopped()
+            && BatchFormat.leaderEpoch(batches, at) == lastFetchedEpoch();
+    batches.position(continues ? at + (int) BatchFormat.sizeBytes(batches, at) : batches.limit());
+  }
+
   /** Accepts the response to a fetch at {@link #fetchOffset}. */
   public void onFetched(Fetched fetched) {
+    if (!isComparing()) {
+      interrupted = false;
+    } else if (!SourceBatches.isCut(fetched.batches(), fetched.batches().position())) {
+      compare(fetched.batches());
+      if (isStopped()) {
+        return;
+      }
+      interrupted = false;
+    }
     if (log.end() <= origin()) {
       horizon.restart(fetched.sentWallMs());
     }
@@ -99,12 +150,17 @@ public final class PartitionCopy {
 
   /** Records that the source's high watermark was unchanged at or after {@code wallMs}. */
   public void onUnchanged(long wallMs) {
-    sourceEnd.ifPresent(it -> horizon.observe(it, wallMs, log.committed()));
+    sourceEnd
+        .filter(_ -> !isComparing())
+        .ifPresent(it -> horizon.observe(it, wallMs, log.committed()));
   }
 
   /** Accepts the source's offsets after it has rejected {@link #fetchOffset} as out of range. */
   public void onOutOfRange(long logStart, long highWatermark) {
     long offset = Math.max(log.end(), origin());
+    if (logStart >= offset) {
+      onLastBatchRemoved();
+    }
     if (state.origin().isEmpty() && logStart > offset) {
       beginAt(logStart);
     } else if (logStart > offset) {
@@ -165,12 +221,20 @@ public final class PartitionCopy {
     return pending.isPresent();
   }
 
-  /** Returns the offset to fetch, or empty if the source's log start offset is required first. */
-  public Optional<Long> fetchOffset() {
-    return state.origin().or(() -> sourceStart).map(origin -> Math.max(log.end(), origin));
+  /** Returns whether the last batch must be fetched again before copying continues. */
+  public boolean isComparing() {
+    return interrupted && log.last().isPresent() && log.end() > Math.max(log.start(), origin());
   }
 
-  /** Returns the source's epoch of the batch before {@link #fetchOffset}, or -1. */
+  /** Returns the offset to fetch, or empty if the source's log start offset is required first. */
+  public Optional<Long> fetchOffset() {
+    return state
+        .origin()
+        .or(() -> sourceStart)
+        .map(origin -> isComparing() ? log.end() - 1 : Math.max(log.end(), origin));
+  }
+
+  /** Returns the source's epoch of the last batch, or -1. */
   public int lastFetchedEpoch() {
     return log.end() >= origin() ? state.epochs().lastAt(log.end()) : -1;
   }

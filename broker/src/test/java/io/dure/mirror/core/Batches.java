@@ -15,25 +15,25 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /** Builds the batches of a source. */
-final class Batches {
+public final class Batches {
   private Batches() {}
 
   /** Returns a batch of records written as {@code key=value}, or as {@code key} for a tombstone. */
-  static ByteBuffer data(long base, int epoch, String... records) {
+  public static ByteBuffer data(long base, int epoch, String... records) {
     return stamped(builder(records).build(), base, epoch);
   }
 
-  static ByteBuffer transactional(long base, int epoch, long producer, String... records) {
+  public static ByteBuffer transactional(long base, int epoch, long producer, String... records) {
     return stamped(builder(records).buildTransactional(producer, (short) 3, 0), base, epoch);
   }
 
-  static ByteBuffer marker(long offset, int epoch, long producer, boolean commit) {
+  public static ByteBuffer marker(long offset, int epoch, long producer, boolean commit) {
     var marker = new TxnMarker(producer, (short) 3, 7, commit, (short) 0);
     return stamped(ControlBatch.of(marker, 1), offset, epoch);
   }
 
   /** Returns a marker as Kafka's cleaner leaves it after {@code delete.retention.ms}. */
-  static ByteBuffer emptiedMarker(long offset, int epoch, long producer) {
+  public static ByteBuffer emptiedMarker(long offset, int epoch, long producer) {
     ByteBuffer batch = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
     DefaultRecordBatch.writeEmptyHeader(
         batch,
@@ -70,7 +70,7 @@ final class Batches {
     return batch;
   }
 
-  static ByteBuffer join(ByteBuffer... batches) {
+  public static ByteBuffer join(ByteBuffer... batches) {
     ByteBuffer all =
         ByteBuffer.allocate(Arrays.stream(batches).mapToInt(ByteBuffer::remaining).sum());
     Arrays.stream(batches).forEach(it -> all.put(it.duplicate()));
@@ -78,7 +78,7 @@ final class Batches {
   }
 
   /** Describes each batch by its first and last offset and its kind. */
-  static List<String> describe(ByteBuffer batches) {
+  public static List<String> describe(ByteBuffer batches) {
     List<String> all = new ArrayList<>();
     for (int at = batches.position();
         at < batches.limit();

@@ -137,7 +137,7 @@ class PartitionCopyTest {
     // The next leader lacks the uncommitted batch.
     var next = new PartitionCopy();
     next.onState(copy.state());
-    next.onLog(0, 1, 1, List.of());
+    next.onLog(0, 1, 1, List.of(), Optional.empty());
     assertThat(next.lastFetchedEpoch()).isEqualTo(1);
   }
 
@@ -148,6 +148,37 @@ class PartitionCopyTest {
 
     assertStopped(Cause.SOURCE_TRUNCATED, 1);
     assertThat(log).containsExactly("0..1 data");
+  }
+
+  @Test
+  void lastBatchIsComparedAfterAnInterruptionAndNotCopiedAgain() {
+    fetch(0, 2, data(0, 0, "a=1", "b=1"));
+    copy.onInterrupted();
+    assertThat(copy.fetchOffset()).contains(1L);
+    fetch(0, 3, data(0, 0, "a=1", "b=1"), data(2, 0, "c=1"));
+
+    assertThat(log).containsExactly("0..1 data", "2..2 data");
+    assertThat(copy.fetchOffset()).contains(3L);
+  }
+
+  @Test
+  void lastBatchThatCompactionHasRewrittenIsNoDifference() {
+    fetch(0, 1, marker(0, 0, 5, true));
+    copy.onInterrupted();
+    fetch(0, 1, emptiedMarker(0, 0, 5));
+
+    assertThat(copy.isStopped()).isFalse();
+    assertThat(copy.isComparing()).isFalse();
+  }
+
+  @Test
+  void batchesAfterARemovedLastBatchAreFetchedAgainWithTheEpochCheck() {
+    fetch(0, 1, data(0, 0, "a=1"));
+    copy.onInterrupted();
+    fetch(0, 2, data(1, 1, "a=2"));
+
+    assertThat(log).containsExactly("0..0 data");
+    assertThat(copy.fetchOffset()).contains(1L);
   }
 
   @Test
@@ -193,7 +224,7 @@ class PartitionCopyTest {
 
   @Test
   void logWithoutItsStateDoesNotSkipDeletedRecords() {
-    copy.onLog(0, 3, 3, List.of());
+    copy.onLog(0, 3, 3, List.of(), Optional.empty());
     copy.beginAt(7);
 
     assertStopped(Cause.RECORDS_DELETED, 3);

@@ -22,8 +22,14 @@ public interface MirrorLogs {
    *
    * @param end the log end offset, including uncommitted records
    * @param open the transactions that have no marker below {@code end}
+   * @param lastBatch empty if the log has no records, or the batch is damaged
    */
-  record Tail(long start, long committed, long end, List<CopySeal.OpenTransaction> open) {}
+  record Tail(
+      long start,
+      long committed,
+      long end,
+      List<CopySeal.OpenTransaction> open,
+      Optional<ByteBuffer> lastBatch) {}
 
   /**
    * Appends batches at their own offsets, without the validation that applies to producers.

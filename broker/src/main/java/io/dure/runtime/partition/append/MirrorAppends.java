@@ -36,7 +36,20 @@ public final class MirrorAppends {
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
     return new MirrorLogs.Tail(
-        log.startOffset(), host.partition().highWatermark(), log.endOffset(), open);
+        log.startOffset(), host.partition().highWatermark(), log.endOffset(), open, lastBatch(log));
+  }
+
+  private static Optional<ByteBuffer> lastBatch(PartitionLog log) {
+    long end = log.endOffset();
+    try {
+      return Optional.of(end - 1)
+          .filter(last -> last >= log.startOffset())
+          .map(last -> log.read(last, 1, end))
+          .filter(slice -> slice.sizeBytes() > 0)
+          .map(slice -> log.readSpan(slice.from(), 1, end).bytes());
+    } catch (DiskException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the reason if nothing was written. Otherwise, {@code committed} is called later. */

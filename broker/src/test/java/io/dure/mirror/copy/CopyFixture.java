@@ -1,0 +1,318 @@
+package io.dure.mirror.copy;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.ControllerRequestHandler;
+import io.dure.broker.FakeLoop;
+import io.dure.broker.FakeRng;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.Ids;
+import io.dure.controller.TestCluster;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.log.format.BatchFormat;
+import io.dure.memory.MemoryBudgets;
+import io.dure.metadata.MirrorChange;
+import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredPartition;
+import io.dure.mirror.core.Batches;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.ScriptedLink;
+import io.dure.mirror.source.Sources;
+import io.dure.model.MirrorOptions;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.wire.WireError;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * One node that copies the topics a and b, of one partition each, from a scripted source. The
+ * controller and the copiers are real, and the logs commit at once.
+ */
+final class CopyFixture implements MirrorLogs {
+  private static final UUID MIRROR = new UUID(5, 5);
+
+  /** A log of either cluster. */
+  static final class Log {
+    final List<ByteBuffer> batches = new ArrayList<>();
+    long start;
+    long end;
+
+    void add(ByteBuffer... more) {
+      for (ByteBuffer batch : more) {
+        batches.add(batch);
+        end = BatchFormat.endOffset(batch, 0);
+      }
+    }
+
+    void write(String... records) {
+      for (String record : records) {
+        add(Batches.data(end, 7, record));
+      }
+    }
+
+    void truncate(long offset) {
+      batches.removeIf(it -> BatchFormat.baseOffset(it, 0) >= offset);
+      end = offset;
+    }
+
+    List<ByteBuffer> from(long offset) {
+      return batches.stream().filter(it -> BatchFormat.endOffset(it, 0) > offset).toList();
+    }
+  }
+
+  final FakeLoop loop = new FakeLoop();
+  final ScriptedLink link = new ScriptedLink(loop);
+  final TestCluster controller = TestCluster.of(1);
+  final Map<String, Log> source = Map.of("a", new Log(), "b", new Log());
+  final Map<String, Log> copies = Map.of("a", new Log(), "b", new Log());
+  boolean throttled;
+
+  private final RequestHandlers handlers = new RequestHandlers();
+  private final Map<String, FetchRequestData.FetchPartition> session = new LinkedHashMap<>();
+  private Copiers copiers;
+
+  CopyFixture() {
+    this(MirrorOptions.DEFAULTS);
+  }
+
+  CopyFixture(MirrorOptions options) {
+    new ControllerRequestHandler(
+            (command, done) -> done.accept(Optional.of(execute(command))), new FakeRng())
+        .registerWith(handlers);
+    link.maxVersions.put(ApiKeys.FETCH, 12);
+    link.on(ApiKeys.FETCH, sent -> fetch((FetchRequestData) sent.body()));
+    link.on(ApiKeys.LIST_OFFSETS, sent -> offsets((ListOffsetsRequestData) sent.body()));
+    copiers = new Copiers(services());
+    change(new MirrorChange.Create(MIRROR, "old", "source", ScriptedLink.ADDRESS, options));
+    for (String name : List.of("a", "b")) {
+      var topic =
+          new MirrorChange.FollowedTopic(
+              new TopicId(new UUID(3, name.hashCode())),
+              name,
+              Ids.topic(link.topic(name, 1).topicId()),
+              1,
+              Map.of("retention.ms", "-1", "cleanup.policy", "delete"));
+      change(new MirrorChange.FollowTopics(MIRROR, mirror().step(), List.of(topic)));
+    }
+  }
+
+  private MirrorServices services() {
+    BrokerRequests requests =
+        fake(BrokerRequests.class, Map.of("requestController", this::request));
+    Cluster cluster =
+        fake(
+            Cluster.class,
+            Map.of(
+                "self", _ -> new NodeId(1),
+                "image", _ -> controller.image.forClients(),
+                "nowMs", _ -> loop.nowMs(),
+                "wallMs", _ -> 1_700_000_000_000L + loop.nowMs(),
+                "requests", _ -> requests));
+    return new MirrorServices(
+        cluster,
+        fake(Partitions.class, Map.of("mirrorLogs", _ -> this, "deleteRecords", this::trim)),
+        new Sources((_, _) -> link, loop, MirrorTiming.DEFAULTS),
+        BrokerSettings.DEFAULT,
+        false,
+        MemoryBudgets.ofHeap(128 << 20),
+        MirrorTiming.DEFAULTS,
+        new FakeRng(),
+        loop);
+  }
+
+  /** Implements the few methods of a large interface that the copiers use. */
+  private static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> methods) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> methods.get(method.getName()).apply(arguments)));
+  }
+
+  @SuppressWarnings("unchecked")
+  private Object request(Object[] arguments) {
+    var done = (Consumer<Object>) arguments[3];
+    handlers.handle((TypedRequest<?>) arguments[0], it -> loop.execute(() -> done.accept(it)));
+    return true;
+  }
+
+  @SuppressWarnings("unchecked")
+  private Object trim(Object[] arguments) {
+    long start = (Long) arguments[1];
+    copy((PartitionId) arguments[0]).start = start;
+    loop.execute(() -> ((Consumer<Object>) arguments[4]).accept(new DeleteOutcome.Deleted(start)));
+    return true;
+  }
+
+  private CommandResult execute(Command command) {
+    CommandResult result = controller.execute(command);
+    controller.respondToAllFences();
+    loop.execute(copiers::onImage);
+    return result;
+  }
+
+  private void change(MirrorChange change) {
+    execute(new Command.ChangeMirror(change));
+  }
+
+  private MirrorImage mirror() {
+    return controller.image.mirrors().mirror(MIRROR).orElseThrow();
+  }
+
+  void setPaused(boolean paused) {
+    change(
+        new MirrorChange.Alter(
+            MIRROR, Optional.empty(), Optional.empty(), Optional.of(paused), Optional.empty()));
+    loop.advance(1_000);
+  }
+
+  /** Changes the source while the mirror is paused, and lets the mirror continue for a while. */
+  void whilePaused(Runnable change) {
+    setPaused(true);
+    change.run();
+    setPaused(false);
+    settle();
+  }
+
+  /** Changes the source while the node is down. The new copiers know only the logs. */
+  void whileDown(Runnable change) {
+    setPaused(true);
+    change.run();
+    copiers = new Copiers(services());
+    setPaused(false);
+    settle();
+  }
+
+  void settle() {
+    loop.advance(12_000);
+  }
+
+  PartitionId id(String topic) {
+    return controller.partition(topic, 0).id();
+  }
+
+  CopyProgress progress(String topic) {
+    return copiers.progress(MIRROR).get(id(topic));
+  }
+
+  MirroredPartition state(String topic) {
+    return controller.image.mirrors().partition(id(topic));
+  }
+
+  // ---- the source ----
+
+  private FetchResponseData fetch(FetchRequestData request) {
+    var positions = request.sessionEpoch() < 0 ? new LinkedHashMap<>(session) : session;
+    if (request.sessionEpoch() <= 0) {
+      positions.clear();
+    }
+    request.forgottenTopicsData().forEach(it -> positions.remove(it.topic()));
+    request.topics().forEach(it -> positions.put(it.topic(), it.partitions().getFirst()));
+    var response = new FetchResponseData().setSessionId(1);
+    if (throttled) {
+      return response.setThrottleTimeMs(100);
+    }
+    positions.forEach((name, at) -> {
+      Log log = source.get(name);
+      var data =
+          new FetchResponseData.PartitionData()
+              .setLogStartOffset(log.start)
+              .setHighWatermark(log.end);
+      List<ByteBuffer> batches = log.from(at.fetchOffset());
+      if (at.fetchOffset() < log.start || at.fetchOffset() > log.end) {
+        data.setErrorCode(WireError.OFFSET_OUT_OF_RANGE.code());
+      } else if (batches.isEmpty()
+          && request.topics().stream().noneMatch(it -> it.topic().equals(name))) {
+        return;
+      } else {
+        data.setRecords(
+            MemoryRecords.readableRecords(Batches.join(batches.toArray(ByteBuffer[]::new))));
+      }
+      response
+          .responses()
+          .add(
+              new FetchResponseData.FetchableTopicResponse()
+                  .setTopic(name)
+                  .setPartitions(List.of(data)));
+    });
+    return response;
+  }
+
+  private ListOffsetsResponseData offsets(ListOffsetsRequestData request) {
+    var response = new ListOffsetsResponseData();
+    for (var topic : request.topics()) {
+      Log log = source.get(topic.name());
+      var partition =
+          new ListOffsetsResponseData.ListOffsetsPartitionResponse()
+              .setOffset(topic.partitions().getFirst().timestamp() == -2 ? log.start : log.end);
+      response
+          .topics()
+          .add(
+              new ListOffsetsResponseData.ListOffsetsTopicResponse()
+                  .setName(topic.name())
+                  .setPartitions(List.of(partition)));
+    }
+    return response;
+  }
+
+  // ---- the copies ----
+
+  private Log copy(PartitionId partition) {
+    return copies.get(controller.image.topic(partition.topic()).orElseThrow().name());
+  }
+
+  @Override
+  public void describe(
+      PartitionId partition, int epoch, Executor caller, Consumer<Optional<Tail>> done) {
+    Log log = copy(partition);
+    var tail =
+        new Tail(
+            log.start, log.end, log.end, List.of(), log.from(log.end - 1).stream().findFirst());
+    caller.execute(() -> done.accept(Optional.of(tail)));
+  }
+
+  @Override
+  public void append(
+      PartitionId partition,
+      int epoch,
+      ByteBuffer batches,
+      long start,
+      Executor caller,
+      Consumer<Optional<String>> written,
+      Consumer<Boolean> committed) {
+    Log log = copy(partition);
+    for (int at = batches.position(); at < batches.limit(); ) {
+      int size = (int) BatchFormat.sizeBytes(batches, at);
+      log.add(batches.slice(at, size));
+      at += size;
+    }
+    log.start = start;
+    caller.execute(() -> written.accept(Optional.empty()));
+    caller.execute(() -> committed.accept(true));
+  }
+}
