@@ -50,13 +50,12 @@ final class Brokers implements FaultyCluster.Listener {
     final Mirrors mirrors;
     final ProduceHandler produce;
     final InitProducerIdHandler initProducerId;
-
-    /** The last time at which the source responded to this process. */
-    long contactMs;
+    final Contacts contacts;
 
     Broker(SimNode sim, Cluster view, SourceCluster source, SimRng rng) {
       this.sim = sim;
       this.view = view;
+      contacts = new Contacts(source.scheduler);
       MemoryBudgets memory = sim.node().memory();
       Partitions partitions = sim.node().partitions();
       groups = new GroupShards(view, GroupSettings.DEFAULTS, memory, sim.clock());
@@ -73,7 +72,7 @@ final class Brokers implements FaultyCluster.Listener {
               new ProducerActivity());
       SourceLink.Factory factory =
           (_, _) -> {
-            links.add(new SimSourceLink(source, sim, rng.split(), () -> contactMs = view.nowMs()));
+            links.add(new SimSourceLink(source, sim, rng.split(), contacts));
             return links.getLast();
           };
       mirrors =

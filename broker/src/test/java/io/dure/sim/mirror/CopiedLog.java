@@ -35,6 +35,7 @@ final class CopiedLog {
   private long origin;
   private long start;
   private long readEnd;
+  private long cleanedEnd;
   private long committedEnd;
 
   /** The end of the batches that were committed and deleted within one turn, and so never seen. */
@@ -124,6 +125,16 @@ final class CopiedLog {
         topic.isWritable() || start <= original.start(),
         "a copy keeps the records that the source has",
         () -> "it starts at " + start);
+    if (!topic.isWritable() && log.cleanedEnd() > Math.max(cleanedEnd, log.startOffset())) {
+      cleanedEnd = log.cleanedEnd();
+      require(
+          cleanedEnd <= topic.original.compactableEnd(original),
+          "a copy keeps the records that the source has",
+          () ->
+              "it is compacted to %d, but the source only to %d"
+                  .formatted(cleanedEnd, original.formerlyCompactedEnd));
+      coverage.count(Coverage.Case.COMPACTED_COPIES);
+    }
     if (end > readEnd && log.history().start() > readEnd) {
       readEnd = Math.min(end, log.history().start());
       unseenEnd = readEnd;
@@ -142,8 +153,10 @@ final class CopiedLog {
     } catch (DiskException _) {
       // The disk is damaged. Another replica provides the batches.
     }
+    // Producers continue below the origin if a failover has come before the first append.
+    long copiedEnd = Math.min(end, seal.map(CopySeal::end).orElse(end));
     require(
-        !replica.open() || end <= origin || log.startOffset() >= origin,
+        !replica.open() || copiedEnd <= origin || log.startOffset() >= origin,
         "records below the source's start are hidden",
         () -> "the leader starts at %d instead of %d".formatted(log.startOffset(), origin));
   }

@@ -141,10 +141,17 @@ final class Copies {
         local.partitions().size() <= topic.original.logs.size(),
         "a copy has only the partitions of its original",
         local::toString);
+    Rules.require(
+        !source.profile.has(Misbehavior.RECREATIONS)
+            || topic.original.overrides.since(0).stream()
+                .map(SourceTopic::effective)
+                .anyMatch(local.configs()::equals),
+        "a copy has only the settings of its original",
+        () -> "%s has %s".formatted(local.name(), local.configs()));
     boolean isNew = topic.logs.isEmpty();
     for (PartitionImage partition :
         local.partitions().subList(topic.logs.size(), local.partitions().size())) {
-      cluster.adoptCopy(local, partition, topic.original.isCompacted());
+      cluster.adoptCopy(local, partition, topic.original.mayBeCompacted());
       topic.logs.add(new CopiedLog(partition.id(), topic, source.coverage));
       logs.put(partition.id(), topic.logs.getLast());
       if (!isNew) {

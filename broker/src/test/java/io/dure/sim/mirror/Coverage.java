@@ -1,8 +1,10 @@
 package io.dure.sim.mirror;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Counts the cases that a run reaches. */
 final class Coverage {
@@ -33,7 +35,32 @@ final class Coverage {
     REJECTED_WRITES,
     STORED_WRITES,
     EQUAL_VERIFICATIONS,
-    UNKNOWN_LAGS;
+    UNKNOWN_LAGS,
+    REPORTS_IN_SYNC,
+    COMPLETE_FAILOVERS,
+    COMPACTED_COPIES,
+    THROTTLED_FETCHES(Misbehavior.QUOTAS),
+    ENDED_COMPACTIONS(Misbehavior.POLICY_CHANGES),
+    FETCHES_IN_END_GAPS(Misbehavior.END_GAPS),
+    DENIED_READS(Misbehavior.DENIALS),
+    DENIED_TOPICS(Misbehavior.DENIALS),
+    DENIED_SETTINGS(Misbehavior.DENIALS),
+    DENIED_GROUPS(Misbehavior.DENIALS),
+    DENIED_ACLS(Misbehavior.DENIALS),
+    REUSED_EPOCHS(Misbehavior.RESTORES),
+    HIDDEN_PENDING_OFFSETS(Misbehavior.PENDING_OFFSETS),
+    COMMITS_AHEAD_OF_THE_SOURCE(Misbehavior.LOCAL_COMMITS),
+    RECREATIONS_BETWEEN_READS(Misbehavior.RECREATIONS);
+
+    private final boolean reachable;
+
+    Case(Misbehavior... required) {
+      reachable = Stream.of(required).allMatch(Misbehavior::isEnabled);
+    }
+
+    boolean isReachable() {
+      return reachable;
+    }
 
     String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -44,6 +71,25 @@ final class Coverage {
 
   void count(Case reached) {
     counts.merge(reached.label(), 1L, Long::sum);
+  }
+
+  /** Counts the promotion of a topic in a run with this misbehavior. */
+  void countPromotion(Misbehavior despite) {
+    counts.merge(promotionLabel(despite), 1L, Long::sum);
+  }
+
+  private static String promotionLabel(Misbehavior despite) {
+    return "promoted despite " + despite.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  /** Returns the labels of everything that a long series of runs must reach. */
+  static List<String> allLabels() {
+    return Stream.concat(
+            Stream.of(Case.values()).filter(Case::isReachable).map(Case::label),
+            Stream.of(Misbehavior.values())
+                .filter(Misbehavior::isEnabled)
+                .map(Coverage::promotionLabel))
+        .toList();
   }
 
   SortedMap<String, Long> counts() {

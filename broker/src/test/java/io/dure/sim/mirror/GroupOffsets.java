@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,8 @@ import java.util.function.Supplier;
 /** Reads the group offsets in the mirroring cluster, checks them, and commits some of its own. */
 final class GroupOffsets {
   private static final String LOCAL = "local";
+
+  private record LocalCommit(PartitionId partition, long offset) {}
 
   private final FaultyCluster cluster;
   private final Brokers brokers;
@@ -32,6 +35,9 @@ final class GroupOffsets {
 
   /** The highest acknowledged commits of {@link SourceApplications#SHARED_GROUP}. */
   private final Map<PartitionId, Long> committedHere = new HashMap<>();
+
+  /** The time at which a commit was last acknowledged, or the maximum while one is unanswered. */
+  private final Map<LocalCommit, Long> answeredUs = new HashMap<>();
 
   GroupOffsets(
       FaultyCluster cluster, Brokers brokers, Copies copies, SourceCluster source, SimRng rng) {
@@ -49,7 +55,10 @@ final class GroupOffsets {
     }
     read(rng.pick(List.copyOf(source.groups.values())), _ -> {});
     if (rng.below(8) == 0) {
-      commit(rng.pick(copies.logs()));
+      CopiedLog log = rng.pick(copies.logs());
+      if (log.topic.isWritable() || source.profile.has(Misbehavior.LOCAL_COMMITS)) {
+        commit(log);
+      }
     }
   }
 
@@ -69,18 +78,37 @@ final class GroupOffsets {
     brokers
         .coordinatorOf(group)
         .filter(it -> !it.sim.isFrozen())
-        .ifPresent(broker ->
-            broker.groups.submitDirectly(
-                group,
-                command,
-                reply -> {
-                  if (reply
-                          instanceof
-                          CoordinatorReply.Answered<GroupResponse.Committed>(var response)
-                      && response.errors().equals(List.of(WireError.NONE))) {
-                    committedHere.merge(log.id, offset, Math::max);
-                  }
-                }));
+        .ifPresent(broker -> {
+          var commit = new LocalCommit(log.id, offset);
+          boolean isUnanswered =
+              Objects.equals(answeredUs.put(commit, Long.MAX_VALUE), Long.MAX_VALUE);
+          broker.groups.submitDirectly(
+              group,
+              command,
+              reply -> {
+                if (reply
+                        instanceof CoordinatorReply.Answered<GroupResponse.Committed>(var response)
+                    && response.errors().equals(List.of(WireError.NONE))) {
+                  committedHere.merge(log.id, offset, Math::max);
+                  onCommitted(log, commit, isUnanswered);
+                }
+              });
+        });
+  }
+
+  private void onCommitted(CopiedLog log, LocalCommit commit, boolean hasUnansweredTwin) {
+    if (!hasUnansweredTwin) {
+      answeredUs.put(commit, source.scheduler.nowUs());
+    }
+    if (!log.topic.isWritable()
+        && source
+            .group(SourceApplications.SHARED_GROUP)
+            .of(log.original)
+            .current()
+            .filter(it -> it.offset() < commit.offset())
+            .isPresent()) {
+      source.coverage.count(Coverage.Case.COMMITS_AHEAD_OF_THE_SOURCE);
+    }
   }
 
   private void read(SourceGroup group, Consumer<Map<PartitionId, StoredOffset>> done) {
@@ -149,7 +177,8 @@ final class GroupOffsets {
               stored.map(StoredOffset::offset).orElse(-1L) >= least,
               "an offset that was committed here is only raised",
               () -> stored + " instead of " + least);
-        } else if (!log.topic.original.deleted) {
+        }
+        if (!log.topic.original.deleted) {
           switches
               .promotionOf(log.topic)
               .ifPresent(period -> checkPromoted(group, log, stored, period));
@@ -160,6 +189,12 @@ final class GroupOffsets {
 
   private void checkPromoted(
       SourceGroup group, CopiedLog log, Optional<StoredOffset> stored, SwitchRules.Period period) {
+    List<Optional<SourceGroup.Commit>> pending =
+        group.pendingOf(log.original).between(period.fromUs(), period.toUs());
+    log.require(
+        pending.size() > 1 || pending.getFirst().isEmpty(),
+        "a promotion waits for pending offsets",
+        () -> "%s has %s in a transaction".formatted(group.id, pending));
     long end = log.seal().orElseThrow().end();
     List<Optional<SourceGroup.Commit>> possible =
         group.of(log.original).between(period.fromUs(), period.toUs()).stream()
@@ -169,9 +204,26 @@ final class GroupOffsets {
             .toList();
     log.require(
         possible.contains(
-            stored.map(it -> new SourceGroup.Commit(it.offset(), it.leaderEpoch(), it.metadata()))),
+                stored.map(
+                    it -> new SourceGroup.Commit(it.offset(), it.leaderEpoch(), it.metadata())))
+            || stored
+                .filter(it ->
+                    it.metadata().equals(LOCAL)
+                        && isHarmless(new LocalCommit(log.id, it.offset()), possible, period))
+                .isPresent(),
         "a promotion copies the group offsets",
         () -> "%s has %s instead of %s".formatted(group.id, stored, possible));
     stored.ifPresent(_ -> source.coverage.count(Coverage.Case.EQUAL_OFFSETS));
+  }
+
+  /**
+   * A commit in this cluster may remain if it equals the source's offset, if the source has none,
+   * or if it may have followed the final check.
+   */
+  private boolean isHarmless(
+      LocalCommit commit, List<Optional<SourceGroup.Commit>> onSource, SwitchRules.Period period) {
+    return answeredUs.getOrDefault(commit, 0L) >= period.fromUs()
+        || onSource.stream()
+            .anyMatch(each -> each.map(it -> it.offset() == commit.offset()).orElse(true));
   }
 }

@@ -65,7 +65,8 @@ final class LogReader {
         () -> "the leader starts at %d despite %s".formatted(start, seal));
     copy.require(
         start <= copy.original.start()
-            || copy.topic.original.overrides.current().containsKey("retention.ms"),
+            || copy.topic.original.overrides.since(0).stream()
+                .anyMatch(it -> it.containsKey("retention.ms")),
         "a copy keeps the records that the source has",
         () -> "the leader starts at " + start);
     copy.require(

@@ -3,6 +3,7 @@ package io.dure.sim.mirror;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.sim.SimRng;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -28,7 +29,8 @@ record MirrorProfile(
     boolean outruns,
     boolean corrupts,
     boolean endsWithFailover,
-    long lastSwitchMs) {
+    long lastSwitchMs,
+    Set<Misbehavior> misbehaviors) {
 
   static final MirrorTiming TIMING = new MirrorTiming(150, 400, 30, 100, 1_000, 200);
 
@@ -80,6 +82,11 @@ record MirrorProfile(
         rng.below(2) == 0,
         rng.below(4) == 0,
         rng.below(3) == 0,
-        rng.between(3_000, 9_000));
+        rng.between(3_000, 9_000),
+        Misbehavior.pick(rng));
+  }
+
+  boolean has(Misbehavior misbehavior) {
+    return misbehaviors.contains(misbehavior);
   }
 }

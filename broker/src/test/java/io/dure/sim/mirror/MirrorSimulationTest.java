@@ -28,11 +28,11 @@ class MirrorSimulationTest {
           .as("./dev sim --level mirror --seed %d", seed)
           .doesNotThrowAnyException();
     }
-    List<Coverage.Case> required =
+    List<String> required =
         seeds.size() >= SOAK_SEEDS
-            ? List.of(Coverage.Case.values())
-            : List.of(Coverage.Case.COPIED_MARKERS, Coverage.Case.STORED_WRITES);
-    assertThat(reached).containsAll(required.stream().map(Coverage.Case::label).toList());
+            ? Coverage.allLabels()
+            : List.of(Coverage.Case.COPIED_MARKERS.label(), Coverage.Case.STORED_WRITES.label());
+    assertThat(reached).containsAll(required);
   }
 
   @Test

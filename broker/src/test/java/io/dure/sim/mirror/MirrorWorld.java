@@ -196,13 +196,13 @@ final class MirrorWorld {
         open.equals(SwitchRules.openProducers(original.transactions(), original.start())),
         "a complete copy has the source's open transactions",
         open::toString);
-    boolean isCompacted = log.topic.original.isCompacted();
+    long compactedEnd = log.topic.original.compactableEnd(original);
     var isolation = Partitions.Isolation.READ_COMMITTED;
     var expected =
-        new Contents(original.lineage(), isCompacted)
+        new Contents(original.lineage(), compactedEnd)
             .expected(original.start(), original.end(), isolation);
     var found =
-        new Contents(log.batches(), isCompacted)
+        new Contents(log.batches(), compactedEnd)
             .expected(original.start(), original.end(), isolation);
     log.require(
         found.equals(expected),
@@ -215,12 +215,15 @@ final class MirrorWorld {
     applications.setSuspended(false);
     cluster.scheduler().runForMs(rng.between(1, 200));
     if (profile.endsWithFailover()) {
+      faults.misbehaveOnce();
+      cluster.scheduler().runForMs(rng.between(1, 200));
       faults.setReachable(false);
       cluster.scheduler().runForMs(rng.below(2) == 0 ? 1 : ReportRules.SILENCE_MS + 300);
     } else {
       operator.switchAll(false);
       cluster.scheduler().runForMs(rng.between(1, 300));
       source.topics.values().forEach(applications::stop);
+      faults.misbehaveOnce();
     }
     await(
         () -> "the last switch completes: " + behind(),

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Checks what the mirror reports: lag, verification, and writes to the source after a switch. */
 final class ReportRules {
@@ -61,22 +62,56 @@ final class ReportRules {
     return log.topic.isWritable()
         || topic.deleted
         || topic.expiresTombstones()
+        || topic.hasChangedPolicy()
         || log.original.servedCorrupt
         || log.original.servedTruncatedUs >= log.topic.createdUs;
   }
 
   private void checkLag(Brokers.Broker broker, MirrorImage mirror) {
-    long silentMs = broker.view.nowMs() - broker.contactMs;
-    if (silentMs > SILENCE_MS) {
-      for (CopyProgress progress : broker.mirrors.copiers().progress(mirror.id()).values()) {
-        Rules.require(
-            progress.lag().isEmpty() && !progress.behindMs().equals(Optional.of(0L)),
-            "the lag of an unreachable source is unknown",
-            () ->
-                "%s reports %s after %d ms of silence"
-                    .formatted(broker.sim.id(), progress, silentMs));
-        coverage.count(Coverage.Case.UNKNOWN_LAGS);
-      }
+    long silentMs = broker.contacts.silenceMs();
+    broker
+        .mirrors
+        .copiers()
+        .progress(mirror.id())
+        .forEach((id, progress) -> {
+          copies.log(id).ifPresent(log -> checkContact(broker, log, progress));
+          if (silentMs > SILENCE_MS) {
+            Rules.require(
+                progress.lag().isEmpty() && !progress.behindMs().equals(Optional.of(0L)),
+                "the lag of an unreachable source is unknown",
+                () ->
+                    "%s reports %s after %d ms of silence"
+                        .formatted(broker.sim.id(), progress, silentMs));
+            coverage.count(Coverage.Case.UNKNOWN_LAGS);
+          }
+        });
+  }
+
+  /** The status and a failover describe the source as it was at the last contact. */
+  private void checkContact(Brokers.Broker broker, CopiedLog log, CopyProgress progress) {
+    if (progress.contactAgeMs().isEmpty() || progress.sourceEnd().isEmpty()) {
+      return;
+    }
+    SourceLog original = log.original;
+    long contactUs = broker.contacts.earliestUs(progress.contactAgeMs().get());
+    long committed = original.committedSince(contactUs);
+    Supplier<String> details =
+        () ->
+            "%s reports %s, but the source had reached offset %d"
+                .formatted(broker.sim.id(), progress, committed);
+    log.require(
+        progress.sourceEnd().get() >= committed,
+        "the source's end is that of the last contact",
+        details);
+    if (progress.lag().equals(Optional.of(0L)) && progress.problem().isEmpty()) {
+      boolean isComparable =
+          original.truncatedUs < contactUs && progress.end() == log.committedEnd();
+      log.require(
+          progress.end() >= committed
+              && (!isComparable || log.isPrefixOf(original.lineage(), original.start())),
+          "a copy that is in sync has the source's records",
+          details);
+      coverage.count(Coverage.Case.REPORTS_IN_SYNC);
     }
   }
 
@@ -118,7 +153,7 @@ final class ReportRules {
         () -> "%s is verified: %s".formatted(log, results.stream().distinct().toList()),
         MirrorWorld.TIMEOUT_MS,
         () -> results.stream().anyMatch(it -> isDecided(log, it)));
-    if (isBlocked(log, results.getLast())) {
+    if (isBlocked(log, results.getLast()) || log.topic.original.hasChangedPolicy()) {
       return;
     }
     log.require(
@@ -139,7 +174,7 @@ final class ReportRules {
   private static boolean isBlocked(CopiedLog log, Verification result) {
     return result.state() == Verification.State.FAILED
         && result.detail().contains("open transaction")
-        && log.topic.original.isCompacted()
+        && log.topic.original.mayBeCompacted()
         && log.original.transactions().open().values().stream()
             .anyMatch(it -> it.getFirst().base() < log.original.start());
   }

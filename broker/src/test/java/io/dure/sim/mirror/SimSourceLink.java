@@ -27,6 +27,7 @@ final class SimSourceLink implements SourceLink {
     private final Connection connection;
     private final Call call;
     private final Consumer<SourceResult<Response>> done;
+    private int restarts;
 
     Exchange(Connection connection, Call call, Consumer<SourceResult<Response>> done) {
       this.connection = connection;
@@ -41,6 +42,7 @@ final class SimSourceLink implements SourceLink {
               .findFirst()
               .orElseThrow(
                   () -> new Violation("the source has no broker at " + connection.broker()));
+      restarts = broker.restarts;
       short version =
           (short) Math.min(call.maxVersion(), source.profile.release().maxVersion(call.api()));
       if (version < call.minVersion()) {
@@ -50,17 +52,18 @@ final class SimSourceLink implements SourceLink {
       request.read(MessageUtil.toByteBufferAccessor(call.body().apply(version), version), version);
       transmit(
           broker,
-          () ->
-              broker.handle(
-                  request,
-                  version,
-                  body -> {
-                    ApiMessage response = ApiMessageType.fromApiKey(call.api().id).newResponse();
-                    response.read(MessageUtil.toByteBufferAccessor(body, version), version);
-                    transmit(
-                        broker,
-                        () -> finish(new SourceResult.Ok<>(new Response(version, response))));
-                  }));
+          () -> {
+            source.beforeRequest.accept(call.api());
+            broker.handle(
+                request,
+                version,
+                body -> {
+                  ApiMessage response = ApiMessageType.fromApiKey(call.api().id).newResponse();
+                  response.read(MessageUtil.toByteBufferAccessor(body, version), version);
+                  transmit(
+                      broker, () -> finish(new SourceResult.Ok<>(new Response(version, response))));
+                });
+          });
     }
 
     private void transmit(SourceBroker broker, Runnable arrival) {
@@ -70,7 +73,15 @@ final class SimSourceLink implements SourceLink {
       }
       boolean breaks = broker.state == SourceBroker.Health.DOWN || rng.chance(faults);
       long delayUs = rng.between(200, rng.chance(faults) ? 400_000 : 4_000);
-      source.scheduler.afterUs(delayUs, breaks ? () -> fail("the connection was closed") : arrival);
+      source.scheduler.afterUs(
+          delayUs,
+          () -> {
+            if (breaks || broker.restarts != restarts) {
+              fail("the connection was closed");
+            } else {
+              arrival.run();
+            }
+          });
     }
 
     void fail(String reason) {
@@ -92,18 +103,15 @@ final class SimSourceLink implements SourceLink {
   private final SourceCluster source;
   private final SimNode process;
   private final SimRng rng;
-  private final Runnable onResponse;
+  private final Contacts contacts;
   private final Map<Connection, Deque<Exchange>> queues = new LinkedHashMap<>();
   private boolean closed;
 
-  /**
-   * @param onResponse runs when the process receives a response
-   */
-  SimSourceLink(SourceCluster source, SimNode process, SimRng rng, Runnable onResponse) {
+  SimSourceLink(SourceCluster source, SimNode process, SimRng rng, Contacts contacts) {
     this.source = source;
     this.process = process;
     this.rng = rng;
-    this.onResponse = onResponse;
+    this.contacts = contacts;
   }
 
   @Override
@@ -114,6 +122,7 @@ final class SimSourceLink implements SourceLink {
       Executor caller,
       Consumer<SourceResult<Response>> done) {
     var connection = new Connection(broker, channel);
+    long sentUs = source.scheduler.nowUs();
     var exchange =
         new Exchange(
             connection,
@@ -121,7 +130,7 @@ final class SimSourceLink implements SourceLink {
             result ->
                 caller.execute(() -> {
                   if (result instanceof SourceResult.Ok<Response>) {
-                    onResponse.run();
+                    contacts.onResponse(broker, call.api(), sentUs);
                   }
                   done.accept(result);
                 }));

@@ -2,8 +2,11 @@ package io.dure.sim.mirror;
 
 import io.dure.base.Endpoint;
 import io.dure.security.Acl;
+import io.dure.sim.mirror.SourcePermissions.Permission;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.AclDescription;
@@ -18,6 +21,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
@@ -48,6 +52,10 @@ final class SourceAdminApis {
               .setResourceType(resource.resourceType())
               .setResourceName(resource.resourceName());
       response.results().add(result);
+      if (cluster.permissions.denies(Permission.DESCRIBE_CONFIGS, resource.resourceName())) {
+        result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        continue;
+      }
       SourceCluster.TopicView known = broker.view().topics().get(resource.resourceName());
       if (known == null) {
         result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
@@ -77,6 +85,9 @@ final class SourceAdminApis {
     var response = new DescribeAclsResponseData();
     if (!cluster.profile.hasAcls()) {
       return response.setErrorCode(Errors.SECURITY_DISABLED.code());
+    }
+    if (cluster.permissions.denies(Permission.DESCRIBE_CLUSTER, SourceCluster.CLUSTER_ID)) {
+      return response.setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
     }
     for (SourceTopic topic : cluster.topics.values()) {
       if (topic.readable.current()) {
@@ -147,21 +158,36 @@ final class SourceAdminApis {
     int id = knownCoordinator(cluster.group(group));
     Endpoint at = cluster.brokers.get(id).endpoint();
     var result = new Coordinator().setKey(group);
+    if (cluster.permissions.denies(Permission.DESCRIBE_GROUP, group)) {
+      return result
+          .setNodeId(-1)
+          .setPort(-1)
+          .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
+    }
     return broker.view().brokers().contains(id)
         ? result.setNodeId(id).setHost(at.host()).setPort(at.port())
         : result.setNodeId(-1).setPort(-1).setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code());
   }
 
-  /** Returns all offsets of the groups, which is the only form that a mirror requests. */
   OffsetFetchResponseData fetchOffsets(OffsetFetchRequestData request, short version) {
     var response = new OffsetFetchResponseData();
     if (version >= FIRST_WITH_SEVERAL_GROUPS) {
       return response.setGroups(
-          request.groups().stream()
-              .map(it -> offsetsOf(it.groupId(), request.requireStable()))
-              .toList());
+          request.groups().stream().map(it -> offsetsOf(it, request.requireStable())).toList());
     }
-    OffsetFetchResponseGroup group = offsetsOf(request.groupId(), request.requireStable());
+    var asked =
+        new OffsetFetchRequestGroup()
+            .setGroupId(request.groupId())
+            .setTopics(
+                request.topics() == null
+                    ? null
+                    : request.topics().stream()
+                        .map(it ->
+                            new OffsetFetchRequestData.OffsetFetchRequestTopics()
+                                .setName(it.name())
+                                .setPartitionIndexes(it.partitionIndexes()))
+                        .toList());
+    OffsetFetchResponseGroup group = offsetsOf(asked, request.requireStable());
     for (OffsetFetchResponseTopics topic : group.topics()) {
       var single = new OffsetFetchResponseTopic().setName(topic.name());
       response.topics().add(single);
@@ -181,36 +207,69 @@ final class SourceAdminApis {
     return response.setErrorCode(group.errorCode());
   }
 
-  private OffsetFetchResponseGroup offsetsOf(String id, boolean requireStable) {
-    var response = new OffsetFetchResponseGroup().setGroupId(id);
-    SourceGroup group = cluster.group(id);
+  private OffsetFetchResponseGroup offsetsOf(OffsetFetchRequestGroup asked, boolean requireStable) {
+    var response = new OffsetFetchResponseGroup().setGroupId(asked.groupId());
+    SourceGroup group = cluster.group(asked.groupId());
+    if (cluster.permissions.denies(Permission.DESCRIBE_GROUP, group.id)) {
+      return response.setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
+    }
     if (!coordinates(group)) {
       return response.setErrorCode(Errors.NOT_COORDINATOR.code());
     }
-    for (SourceTopic topic : cluster.topics.values()) {
-      var offsets = new OffsetFetchResponseTopics().setName(topic.name).setTopicId(topic.id);
-      for (int i = 0; i < topic.logs.size(); i++) {
-        var result = new OffsetFetchResponsePartitions().setPartitionIndex(i);
-        group
-            .of(topic.logs.get(i))
-            .current()
-            .ifPresent(commit ->
-                offsets
-                    .partitions()
-                    .add(
-                        requireStable && group.pending
-                            ? result
-                                .setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code())
-                                .setCommittedOffset(-1)
-                            : result
-                                .setCommittedOffset(commit.offset())
-                                .setCommittedLeaderEpoch(commit.leaderEpoch())
-                                .setMetadata(commit.metadata())));
-      }
-      if (!offsets.partitions().isEmpty()) {
-        response.topics().add(offsets);
-      }
+    for (var topic : asked.topics() == null ? committedBy(group) : asked.topics()) {
+      response
+          .topics()
+          .add(
+              new OffsetFetchResponseTopics()
+                  .setName(topic.name())
+                  .setPartitions(
+                      topic.partitionIndexes().stream()
+                          .map(index -> offsetOf(group, topic.name(), index, requireStable))
+                          .toList()));
     }
     return response;
+  }
+
+  /** A request for all offsets omits denied topics, and partitions with only a pending offset. */
+  private List<OffsetFetchRequestData.OffsetFetchRequestTopics> committedBy(SourceGroup group) {
+    List<OffsetFetchRequestData.OffsetFetchRequestTopics> topics = new ArrayList<>();
+    for (SourceTopic topic : cluster.topics.values()) {
+      var committed = new OffsetFetchRequestData.OffsetFetchRequestTopics().setName(topic.name);
+      for (SourceLog log : topic.logs) {
+        if (group.of(log).current().isPresent()) {
+          committed.partitionIndexes().add(topic.logs.indexOf(log));
+        } else if (group.pendingOf(log).current().isPresent()) {
+          cluster.coverage.count(Coverage.Case.HIDDEN_PENDING_OFFSETS);
+        }
+      }
+      if (!committed.partitionIndexes().isEmpty()
+          && !cluster.permissions.denies(Permission.DESCRIBE_TOPIC, topic.name)) {
+        topics.add(committed);
+      }
+    }
+    return topics;
+  }
+
+  private OffsetFetchResponsePartitions offsetOf(
+      SourceGroup group, String topic, int index, boolean requireStable) {
+    var result =
+        new OffsetFetchResponsePartitions().setPartitionIndex(index).setCommittedOffset(-1);
+    if (cluster.permissions.denies(Permission.DESCRIBE_TOPIC, topic)) {
+      return result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+    Optional<SourceLog> log =
+        Optional.ofNullable(cluster.topics.get(topic))
+            .filter(it -> index < it.logs.size())
+            .map(it -> it.logs.get(index));
+    if (requireStable && log.flatMap(it -> group.pendingOf(it).current()).isPresent()) {
+      return result.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
+    }
+    log.flatMap(it -> group.of(it).current())
+        .ifPresent(commit ->
+            result
+                .setCommittedOffset(commit.offset())
+                .setCommittedLeaderEpoch(commit.leaderEpoch())
+                .setMetadata(commit.metadata()));
+    return result;
   }
 }

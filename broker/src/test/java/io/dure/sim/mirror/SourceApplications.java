@@ -17,6 +17,9 @@ final class SourceApplications {
   /** A group that also commits offsets in the mirroring cluster. */
   static final String SHARED_GROUP = "shared";
 
+  /** A group whose consumer assigns its own partitions, and commits offsets in transactions. */
+  static final String MEMBERLESS_GROUP = "memberless";
+
   private static final List<Long> TRANSACTIONAL_IDS = List.of(1L, 2L, 3L);
   private static final List<Long> OTHER_IDS = List.of(-1L, -1L, 4L, 5L);
   private static final int COORDINATOR_EPOCH = 7;
@@ -70,7 +73,7 @@ final class SourceApplications {
     }
     SourceGroup group = source.group(groupOf(topic.name));
     group.active = false;
-    group.pending = false;
+    group.endTransaction(true);
   }
 
   /** Appends a batch of records, or a marker. */
@@ -153,13 +156,36 @@ final class SourceApplications {
   /** Commits an offset near the end, or resets the group to an earlier one. */
   void commit(SourceTopic topic, SourceLog log) {
     SourceGroup group = source.group(rng.below(4) == 0 ? SHARED_GROUP : groupOf(topic.name));
-    long offset = rng.below(5) == 0 ? rng.between(log.start(), log.end()) : log.end();
-    var commit = new SourceGroup.Commit(offset, COMMITTED_EPOCH + log.epoch(), "m" + nextValue++);
+    SourceGroup.Commit commit = nextCommit(log);
+    group.endTransaction(true);
     source.log(() -> "%s: %s commits %s".formatted(log, group.id, commit));
     group.of(log).set(Optional.of(commit));
     if (topic.inUse && !group.id.equals(SHARED_GROUP)) {
       group.active = true;
-      group.pending = rng.below(6) == 0;
+      if (rng.below(6) == 0) {
+        group.pendingOf(log).set(Optional.of(nextCommit(log)));
+      }
     }
+  }
+
+  /** Commits an offset in a transaction that has no records, and that ends some time later. */
+  void commitSlowly(SourceLog log) {
+    SourceGroup group = source.group(MEMBERLESS_GROUP);
+    if (!group.hasTransaction()) {
+      SourceGroup.Commit commit = nextCommit(log);
+      source.log(() -> "%s: %s has %s in a transaction".formatted(log, group.id, commit));
+      group.pendingOf(log).set(Optional.of(commit));
+      source.scheduler.afterMs(
+          rng.between(100, 1_500),
+          () -> {
+            source.log(() -> "the transaction of %s ends".formatted(group.id));
+            group.endTransaction(rng.below(2) == 0);
+          });
+    }
+  }
+
+  private SourceGroup.Commit nextCommit(SourceLog log) {
+    long offset = rng.below(5) == 0 ? rng.between(log.start(), log.end()) : log.end();
+    return new SourceGroup.Commit(offset, COMMITTED_EPOCH + log.epoch(), "m" + nextValue++);
   }
 }

@@ -4,6 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.broker.request.InternalTopics;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
+import io.dure.sim.mirror.SourcePermissions.Permission;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,12 @@ final class SourceBroker {
   final int id;
   Health state = Health.UP;
 
+  /** The number of restarts, each of which closes all connections. */
+  int restarts;
+
+  /** The time until which the mirror exceeds its quota. */
+  long throttledUntilMs;
+
   private final SourceCluster cluster;
   private final SourceFetches fetches;
   private final SourceAdminApis admin;
@@ -89,6 +96,12 @@ final class SourceBroker {
     fetches.evictSessions();
   }
 
+  void restart() {
+    restarts++;
+    fetches.evictSessions();
+    fetches.completeAll();
+  }
+
   void handle(ApiMessage request, short version, Consumer<ApiMessage> respond) {
     switch (request) {
       case FetchRequestData it -> fetches.handle(it, version, respond);
@@ -104,7 +117,10 @@ final class SourceBroker {
     }
   }
 
-  Lookup find(String topic, int index, int clientEpoch) {
+  Lookup find(String topic, int index, int clientEpoch, Permission required) {
+    if (cluster.permissions.denies(required, topic)) {
+      return Lookup.failed(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
     SourceCluster.TopicView known = view.topics().get(topic);
     if (known == null || index >= known.leaders().size()) {
       return Lookup.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -136,7 +152,9 @@ final class SourceBroker {
     }
     Collection<String> names =
         request.topics() == null
-            ? view.topics().keySet()
+            ? view.topics().keySet().stream()
+                .filter(it -> !cluster.permissions.denies(Permission.DESCRIBE_TOPIC, it))
+                .toList()
             : request.topics().stream().map(it -> it.name()).toList();
     names.forEach(name -> response.topics().add(describe(name)));
     if (request.topics() == null) {
@@ -152,6 +170,9 @@ final class SourceBroker {
 
   private MetadataResponseTopic describe(String name) {
     var topic = new MetadataResponseTopic().setName(name);
+    if (cluster.permissions.denies(Permission.DESCRIBE_TOPIC, name)) {
+      return topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
     SourceCluster.TopicView known = view.topics().get(name);
     if (known == null) {
       return topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
@@ -184,7 +205,12 @@ final class SourceBroker {
       var results = new ListOffsetsTopicResponse().setName(topic.name());
       response.topics().add(results);
       for (var asked : topic.partitions()) {
-        Lookup found = find(topic.name(), asked.partitionIndex(), asked.currentLeaderEpoch());
+        Lookup found =
+            find(
+                topic.name(),
+                asked.partitionIndex(),
+                asked.currentLeaderEpoch(),
+                Permission.DESCRIBE_TOPIC);
         var result =
             new ListOffsetsPartitionResponse()
                 .setPartitionIndex(asked.partitionIndex())
@@ -214,7 +240,12 @@ final class SourceBroker {
       var results = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       response.topics().add(results);
       for (var asked : topic.partitions()) {
-        Lookup found = find(topic.topic(), asked.partition(), asked.currentLeaderEpoch());
+        Lookup found =
+            find(
+                topic.topic(),
+                asked.partition(),
+                asked.currentLeaderEpoch(),
+                Permission.DESCRIBE_TOPIC);
         var result =
             new EpochEndOffset().setPartition(asked.partition()).setErrorCode(found.error().code());
         results.partitions().add(result);

@@ -20,6 +20,7 @@ final class SourceChanges {
     this.applications = applications;
     this.rng = rng;
     source.addGroup(SourceApplications.SHARED_GROUP);
+    source.addGroup(SourceApplications.MEMBERLESS_GROUP);
     for (int i = 0; i < MAX_TOPICS; i++) {
       source.addGroup(SourceApplications.groupOf("t" + i));
     }
@@ -65,6 +66,7 @@ final class SourceChanges {
           default -> Map.of();
         };
     SourceTopic topic = source.create(name, settings);
+    topic.changesPolicy = source.profile.has(Misbehavior.POLICY_CHANGES) && rng.below(4) > 0;
     source.log(() -> "creates %s with %s".formatted(name, new TreeMap<>(settings)));
     for (int i = 0; i < partitions; i++) {
       addLog(topic, rng.below(6) == 0 ? FAR_OFFSET : 0);
@@ -73,7 +75,9 @@ final class SourceChanges {
   }
 
   private void addLog(SourceTopic topic, long start) {
-    topic.logs.add(new SourceLog(topic.name + "-" + topic.logs.size(), start, source.anyBroker()));
+    topic.logs.add(
+        new SourceLog(
+            source.scheduler, topic.name + "-" + topic.logs.size(), start, source.anyBroker()));
   }
 
   /** Replaces a topic. Often the new logs continue exactly where a copy of the old ones ends. */
@@ -119,6 +123,35 @@ final class SourceChanges {
         "%s has %s, and is readable: %s".formatted(topic.name, next, topic.readable.current()));
   }
 
+  /** Begins or ends the compaction of a topic, or its retention by time. */
+  void changePolicy(SourceTopic topic) {
+    if (!topic.changesPolicy) {
+      return;
+    }
+    var next = new TreeMap<>(topic.overrides.current());
+    if (topic.isCompacted()) {
+      next.remove("cleanup.policy");
+      topic.logs.forEach(
+          it -> it.formerlyCompactedEnd = Math.max(it.formerlyCompactedEnd, it.highestEnd()));
+      source.coverage.count(Coverage.Case.ENDED_COMPACTIONS);
+    } else if (next.remove("retention.ms") == null) {
+      next.putAll(
+          rng.below(4) == 0
+              ? Map.of("retention.ms", "1000")
+              : Map.of("cleanup.policy", "compact,delete"));
+    }
+    topic.overrides.set(next);
+    source.log(() -> "%s has %s".formatted(topic.name, next));
+  }
+
+  void leaveEndGap(SourceTopic topic, SourceLog log) {
+    if (topic.isCompacted()) {
+      log.appendGap(1 + rng.below(5));
+      source.log(() -> log + ": ends in a gap");
+      source.wakeFetches();
+    }
+  }
+
   void compact(SourceTopic topic, SourceLog log) {
     if (topic.isCompacted()) {
       new SourceCleaner(log, source.wallMs(), topic.deleteRetentionMs())
@@ -135,12 +168,33 @@ final class SourceChanges {
 
   /** Elects a leader that lacks the last batches. Often it writes as many records again. */
   void truncate(SourceLog log) {
+    loseLastBatches(log, () -> log.elect(source.anyBroker(), log.end()));
+  }
+
+  /** Like {@link #truncate}, but the elections since then are lost too, and most are repeated. */
+  void restore(SourceLog log) {
+    int epoch = log.epoch();
+    loseLastBatches(
+        log,
+        () -> {
+          log.forgetLaterEpochs();
+          while (log.epoch() < epoch) {
+            log.elect(log.leader(), log.end());
+          }
+          log.commitAll();
+          if (log.servedTruncatedUs == source.scheduler.nowUs()) {
+            source.coverage.count(Coverage.Case.REUSED_EPOCHS);
+          }
+        });
+  }
+
+  private void loseLastBatches(SourceLog log, Runnable elect) {
     long end = log.end();
     long floor = Math.max(Math.max(log.start(), log.endAtCleaning), end - 12);
     List<Long> boundaries = List.copyOf(log.stored().subMap(floor, true, end, false).keySet());
     if (!boundaries.isEmpty()) {
       log.truncateTo(rng.pick(boundaries), source.scheduler.nowUs());
-      log.elect(source.anyBroker(), log.end());
+      elect.run();
       source.log(() -> "%s: truncated from %d".formatted(log, end));
       if (rng.below(2) == 0) {
         fill(log, end + rng.pick(List.of(0, 3)));

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The simulated source: its topics, groups and brokers. Each broker learns of a change of the
@@ -38,12 +40,16 @@ final class SourceCluster {
   final SimScheduler scheduler;
   final MirrorProfile profile;
   final Coverage coverage;
+  final SourcePermissions permissions;
   final SortedMap<String, SourceTopic> topics = new TreeMap<>();
   final SortedMap<String, SourceGroup> groups = new TreeMap<>();
   final List<SourceBroker> brokers = new ArrayList<>();
 
   /** Whether messages are lost and delayed, and metadata is stale. */
   boolean faulty;
+
+  /** Runs before a broker serves a request of the mirror. */
+  Consumer<ApiKeys> beforeRequest = _ -> {};
 
   private final SimRng rng;
   private final Trace trace;
@@ -55,6 +61,7 @@ final class SourceCluster {
     this.scheduler = scheduler;
     this.profile = profile;
     this.coverage = coverage;
+    this.permissions = new SourcePermissions(scheduler, coverage);
     this.trace = trace;
     this.rng = rng;
     for (int id = 0; id < profile.sourceBrokers(); id++) {
@@ -115,6 +122,10 @@ final class SourceCluster {
 
   /** Sends the current metadata to the brokers. */
   void publish() {
+    publish(faulty);
+  }
+
+  void publish(boolean delayed) {
     var all = new TreeMap<String, TopicView>();
     topics.forEach((name, topic) ->
         all.put(
@@ -127,7 +138,7 @@ final class SourceCluster {
         (id, group) -> coordinators.put(id, new Leader(group.coordinator, group.coordinatorEpoch)));
     var view = new View(++version, runningBrokers(), all, coordinators);
     for (SourceBroker broker : brokers) {
-      if (faulty) {
+      if (delayed) {
         scheduler.afterMs(rng.between(0, profile.maxStaleMs()), () -> broker.learn(view));
       } else {
         broker.learn(view);

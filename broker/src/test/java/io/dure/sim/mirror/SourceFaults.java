@@ -1,8 +1,11 @@
 package io.dure.sim.mirror;
 
 import io.dure.sim.SimRng;
+import io.dure.sim.mirror.SourcePermissions.Permission;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Changes the source and injects its faults at random times, until it is stopped. */
 final class SourceFaults {
@@ -44,10 +47,89 @@ final class SourceFaults {
     if (profile.corrupts()) {
       every(1_500, (_, log) -> log.corrupt = true);
     }
+    profile.misbehaviors().forEach(this::begin);
+  }
+
+  private void begin(Misbehavior misbehavior) {
+    switch (misbehavior) {
+      case QUOTAS -> every(1_500, (_, log) -> throttle(source.brokers.get(log.leader())));
+      case POLICY_CHANGES -> every(500, (topic, _) -> changes.changePolicy(topic));
+      case END_GAPS -> every(400, changes::leaveEndGap);
+      case DENIALS -> every(600, (topic, _) -> deny(topic));
+      case RESTORES -> every(2_000, (_, log) -> restore(log));
+      case PENDING_OFFSETS -> every(1_500, (_, log) -> applications.commitSlowly(log));
+      case RECREATIONS -> source.beforeRequest = this::recreateBefore;
+      case LOCAL_COMMITS -> {} // GroupOffsets commits them.
+    }
+  }
+
+  /** Misbehaves once more before the last switch, when no other fault hides the effect. */
+  void misbehaveOnce() {
+    SourceTopic topic = changes.anyTopic();
+    SourceLog log = rng.pick(topic.logs);
+    when(profile.has(Misbehavior.QUOTAS), () -> throttle(source.brokers.get(log.leader())));
+    when(profile.has(Misbehavior.PENDING_OFFSETS), () -> applications.commitSlowly(log));
+    when(
+        profile.has(Misbehavior.END_GAPS),
+        () -> source.topics.values().forEach(it -> changes.leaveEndGap(it, rng.pick(it.logs))));
+  }
+
+  private void throttle(SourceBroker broker) {
+    broker.throttledUntilMs = source.scheduler.nowMs() + rng.between(50, 1_200);
+    source.log(() -> "broker %d throttles until %d".formatted(broker.id, broker.throttledUntilMs));
+  }
+
+  /** Replaces the missing permission. Half of the time, none is missing afterward. */
+  private void deny(SourceTopic topic) {
+    if (rng.below(2) == 0) {
+      source.log(() -> "grants all permissions");
+      source.permissions.grantAll();
+      return;
+    }
+    Permission permission = rng.pick(List.of(Permission.values()));
+    String resource =
+        switch (permission) {
+          case READ_TOPIC, DESCRIBE_TOPIC, DESCRIBE_CONFIGS -> topic.name;
+          case DESCRIBE_GROUP -> SourceApplications.groupOf(topic.name);
+          case DESCRIBE_CLUSTER -> SourceCluster.CLUSTER_ID;
+        };
+    source.log(() -> "denies %s on %s".formatted(permission, resource));
+    source.permissions.deny(new SourcePermissions.Denial(permission, resource));
+  }
+
+  /** Restarts all brokers from a snapshot in which one partition has fewer records. */
+  private void restore(SourceLog log) {
+    source.log(() -> "is restored from a snapshot");
+    for (SourceBroker broker : source.brokers) {
+      broker.restart();
+      broker.state = SourceBroker.Health.DOWN;
+    }
+    changes.restore(log);
+    source.publish(false);
+    source.scheduler.afterMs(
+        rng.between(20, 400), () -> when(source.faulty, () -> setReachable(true)));
+  }
+
+  /** These requests identify a topic only by its name. */
+  private void recreateBefore(ApiKeys api) {
+    boolean isByName =
+        Set.of(ApiKeys.DESCRIBE_CONFIGS, ApiKeys.LIST_OFFSETS, ApiKeys.OFFSET_FETCH).contains(api);
+    if (source.faulty
+        && isByName
+        && profile.release().hasTopicIds()
+        && rng.below(api == ApiKeys.DESCRIBE_CONFIGS ? 12 : 120) == 0) {
+      String name = changes.anyTopic().name;
+      changes.recreate(source.topics.get(name));
+      source.publish(false);
+      SourceTopic topic = source.topics.get(name);
+      applications.commit(topic, rng.pick(topic.logs));
+      source.coverage.count(Coverage.Case.RECREATIONS_BETWEEN_READS);
+    }
   }
 
   void end() {
     source.faulty = false;
+    source.permissions.grantAll();
     source.brokers.forEach(broker -> broker.state = SourceBroker.Health.UP);
     logs().stream()
         .filter(log -> log.corrupt)
@@ -65,7 +147,7 @@ final class SourceFaults {
             return;
           }
           SourceLog log = rng.pick(topic.logs);
-          switch (rng.below(12)) {
+          switch (rng.below(16)) {
             case 0, 1 -> applications.write(log);
             case 2, 3 -> applications.commit(topic, log);
             case 4 -> changes.changeSettings(topic);
@@ -74,6 +156,12 @@ final class SourceFaults {
             case 7 -> when(profile.truncates(), () -> changes.truncate(log));
             case 8 -> when(profile.recreates(), () -> changes.recreate(topic));
             case 9 -> moveCoordinator(source.group(SourceApplications.groupOf(topic.name)));
+            case 10 -> changes.changePolicy(topic);
+            case 11 -> when(profile.has(Misbehavior.DENIALS), () -> deny(topic));
+            case 12 -> when(profile.has(Misbehavior.RESTORES), () -> restore(log));
+            case 13 ->
+                when(
+                    profile.has(Misbehavior.PENDING_OFFSETS), () -> applications.commitSlowly(log));
             default -> {}
           }
         });

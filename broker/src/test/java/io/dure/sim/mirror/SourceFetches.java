@@ -2,6 +2,7 @@ package io.dure.sim.mirror;
 
 import io.dure.log.format.BatchFormat;
 import io.dure.sim.SimRng;
+import io.dure.sim.mirror.SourcePermissions.Permission;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  */
 final class SourceFetches {
   private static final int FIRST_WITH_TOPIC_IDS = 13;
+  private static final int MAX_THROTTLE_MS = 300;
 
   /** A partition as a request identifies it: by name or by topic ID. */
   private record Target(String name, Uuid topicId, int index) {}
@@ -64,7 +66,8 @@ final class SourceFetches {
 
     void complete() {
       if (waiting.remove(this)) {
-        respond.accept(response(request, session));
+        boolean isThrottled = cluster.scheduler.nowMs() < broker.throttledUntilMs;
+        respond.accept(isThrottled ? throttled(request, session) : response(request, session));
       }
     }
   }
@@ -84,6 +87,10 @@ final class SourceFetches {
 
   void evictSessions() {
     sessions.clear();
+  }
+
+  void completeAll() {
+    List.copyOf(waiting).forEach(Fetch::complete);
   }
 
   void wake() {
@@ -148,12 +155,15 @@ final class SourceFetches {
 
   private SourceBroker.Lookup find(Target target, FetchPartition asked) {
     if (target.topicId().equals(Uuid.ZERO_UUID)) {
-      return broker.find(target.name(), target.index(), asked.currentLeaderEpoch());
+      return broker.find(
+          target.name(), target.index(), asked.currentLeaderEpoch(), Permission.READ_TOPIC);
     }
     return broker.view().topics().values().stream()
         .filter(it -> it.topic().id.equals(target.topicId()))
         .findFirst()
-        .map(it -> broker.find(it.topic().name, target.index(), asked.currentLeaderEpoch()))
+        .map(it ->
+            broker.find(
+                it.topic().name, target.index(), asked.currentLeaderEpoch(), Permission.READ_TOPIC))
         .orElse(SourceBroker.Lookup.failed(Errors.UNKNOWN_TOPIC_ID));
   }
 
@@ -199,6 +209,18 @@ final class SourceFetches {
       }
     }
     return asked.fetchOffset() > log.end() ? failed(Errors.OFFSET_OUT_OF_RANGE) : data;
+  }
+
+  /** The response has no partitions. It continues a session, but does not create one. */
+  private FetchResponseData throttled(FetchRequestData request, Session session) {
+    cluster.coverage.count(Coverage.Case.THROTTLED_FETCHES);
+    boolean isIncremental = request.sessionEpoch() > 0;
+    if (!isIncremental) {
+      sessions.remove(session.id);
+    }
+    return new FetchResponseData()
+        .setSessionId(isIncremental ? session.id : 0)
+        .setThrottleTimeMs((int) rng.between(1, MAX_THROTTLE_MS));
   }
 
   private FetchResponseData response(FetchRequestData request, Session session) {
@@ -264,6 +286,9 @@ final class SourceFetches {
       int maxBytes,
       boolean isFirst) {
     var out = new ByteArrayOutputStream();
+    if (asked.fetchOffset() < log.end() && log.stored().higherKey(asked.fetchOffset()) == null) {
+      cluster.coverage.count(Coverage.Case.FETCHES_IN_END_GAPS);
+    }
     for (SourceLog.Stored each : log.stored().tailMap(asked.fetchOffset(), false).values()) {
       byte[] bytes = each.bytes().array().clone();
       int room =

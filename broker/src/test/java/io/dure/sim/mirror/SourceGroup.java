@@ -15,11 +15,9 @@ final class SourceGroup {
   int coordinatorEpoch;
   boolean active;
 
-  /** Whether an open transaction has offsets of the group. */
-  boolean pending;
-
   private final SimScheduler scheduler;
   private final Map<SourceLog, Timeline<Optional<Commit>>> commits = new LinkedHashMap<>();
+  private final Map<SourceLog, Timeline<Optional<Commit>>> pending = new LinkedHashMap<>();
 
   SourceGroup(SimScheduler scheduler, String id, int coordinator) {
     this.scheduler = scheduler;
@@ -29,5 +27,25 @@ final class SourceGroup {
 
   Timeline<Optional<Commit>> of(SourceLog log) {
     return commits.computeIfAbsent(log, _ -> new Timeline<>(scheduler, Optional.empty()));
+  }
+
+  /** Returns the offset that is in the group's open transaction. */
+  Timeline<Optional<Commit>> pendingOf(SourceLog log) {
+    return pending.computeIfAbsent(log, _ -> new Timeline<>(scheduler, Optional.empty()));
+  }
+
+  boolean hasTransaction() {
+    return pending.values().stream().anyMatch(it -> it.current().isPresent());
+  }
+
+  void endTransaction(boolean commit) {
+    pending.forEach((log, offset) -> {
+      if (offset.current().isPresent()) {
+        if (commit) {
+          of(log).set(offset.current());
+        }
+        offset.set(Optional.empty());
+      }
+    });
   }
 }

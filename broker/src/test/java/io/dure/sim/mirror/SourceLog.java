@@ -1,7 +1,9 @@
 package io.dure.sim.mirror;
 
+import io.dure.sim.SimScheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +51,7 @@ final class SourceLog {
   record EpochEnd(int epoch, long end) {}
 
   private final String name;
+  private final Timeline<Long> highWatermarks;
 
   /** By end offset. */
   private final NavigableMap<Long, Stored> stored = new TreeMap<>();
@@ -60,15 +63,18 @@ final class SourceLog {
   private long lastTimestampMs;
   private long start;
   private long end;
-  private long highWatermark;
   private int leader;
   private int epoch;
+  private boolean hasEndedInGap;
 
   /** The end of the offsets that have been compacted. */
   long cleanedEnd;
 
   /** The log end at the last compaction, which depended on the markers up to there. */
   long endAtCleaning;
+
+  /** The highest log end at which the topic has stopped being compacted. */
+  long formerlyCompactedEnd;
 
   /** The end of the batches that have been sent to the mirror. */
   long servedEnd;
@@ -83,11 +89,11 @@ final class SourceLog {
 
   boolean servedCorrupt;
 
-  SourceLog(String name, long start, int leader) {
+  SourceLog(SimScheduler scheduler, String name, long start, int leader) {
     this.name = name;
     this.start = start;
     this.end = start;
-    this.highWatermark = start;
+    this.highWatermarks = new Timeline<>(scheduler, start);
     this.leader = leader;
     epochStarts.put(0, start);
   }
@@ -102,7 +108,17 @@ final class SourceLog {
 
   /** Returns the high watermark, which is below the end only for a moment after an election. */
   long highWatermark() {
-    return highWatermark;
+    return highWatermarks.current();
+  }
+
+  /** Returns the end of the offsets that have been committed at all times since {@code fromUs}. */
+  long committedSince(long fromUs) {
+    return Collections.min(highWatermarks.since(fromUs));
+  }
+
+  /** Returns the highest end that the log has had. */
+  long highestEnd() {
+    return Collections.max(highWatermarks.since(0));
   }
 
   long lastStable() {
@@ -111,7 +127,7 @@ final class SourceLog {
             .mapToLong(it -> it.getFirst().base())
             .min()
             .orElse(end);
-    return Math.clamp(firstOpen, start, highWatermark);
+    return Math.clamp(firstOpen, start, highWatermark());
   }
 
   int leader() {
@@ -164,7 +180,15 @@ final class SourceLog {
     stored.put(batch.end(), Stored.of(written, batch, Optional.empty()));
     transactions.add(batch);
     end = batch.end();
-    highWatermark = end;
+    highWatermarks.set(end);
+  }
+
+  /** Adds offsets whose batches compaction has removed. */
+  void appendGap(int offsets) {
+    end += offsets;
+    endAtCleaning = end;
+    hasEndedInGap = true;
+    highWatermarks.set(end);
   }
 
   /** Starts an epoch, whose leader may not yet know that the last records are committed. */
@@ -172,13 +196,13 @@ final class SourceLog {
     leader = next;
     epoch++;
     corrupt = false;
-    highWatermark = Math.clamp(knownHighWatermark, start, end);
+    highWatermarks.set(Math.clamp(knownHighWatermark, start, end));
     epochStarts.values().removeIf(offset -> offset >= end);
     epochStarts.put(epoch, end);
   }
 
   void commitAll() {
-    highWatermark = end;
+    highWatermarks.set(end);
   }
 
   /** Removes the batches from a batch boundary on. An election must follow. */
@@ -196,9 +220,15 @@ final class SourceLog {
     }
   }
 
+  /** Forgets the epochs that began after the last batch. An election must follow. */
+  void forgetLaterEpochs() {
+    epoch = Math.max(firstEpoch(), last.map(it -> it.epoch).orElse(0));
+    epochStarts.tailMap(epoch, false).clear();
+  }
+
   /** Advances the log start offset, which may be inside a batch. */
   void deleteBefore(long offset) {
-    start = Math.clamp(offset, start, highWatermark);
+    start = Math.clamp(offset, start, highWatermark());
     stored.headMap(start, true).clear();
     List<Integer> older =
         epochStarts.keySet().stream().filter(it -> epochStarts.get(it) <= start).toList();
@@ -219,11 +249,14 @@ final class SourceLog {
 
   /** Returns true if compaction has ever removed a record. */
   boolean hasHoles() {
-    return byTimestamp.values().stream()
-        .anyMatch(it ->
-            it.checksums.size() > 1
-                || it.cleaned
-                || it.previous.filter(before -> before.batch.end() < it.batch.base()).isPresent());
+    return hasEndedInGap
+        || byTimestamp.values().stream()
+            .anyMatch(it ->
+                it.checksums.size() > 1
+                    || it.cleaned
+                    || it.previous
+                        .filter(before -> before.batch.end() < it.batch.base())
+                        .isPresent());
   }
 
   int firstEpoch() {

@@ -39,6 +39,9 @@ final class SourceTopic {
 
   boolean deleted;
 
+  /** Whether the cleanup policy may change. */
+  boolean changesPolicy;
+
   private int compactionsMissed;
 
   SourceTopic(SimScheduler scheduler, String name, Uuid id, Map<String, String> overrides) {
@@ -55,7 +58,27 @@ final class SourceTopic {
   }
 
   boolean isCompacted() {
-    return effective(overrides.current()).get("cleanup.policy").contains("compact");
+    return compacts(overrides.current());
+  }
+
+  static boolean compacts(Map<String, String> overrides) {
+    return overrides.getOrDefault("cleanup.policy", "delete").contains("compact");
+  }
+
+  /** Returns true if the topic has had both policies. Two logs may then be compacted unequally. */
+  boolean hasChangedPolicy() {
+    return overrides.since(0).stream().anyMatch(it -> compacts(it) != isCompacted());
+  }
+
+  boolean mayBeCompacted() {
+    return changesPolicy || isCompacted();
+  }
+
+  /**
+   * Returns the end of the offsets that the source may compact now, or could at an earlier time.
+   */
+  long compactableEnd(SourceLog log) {
+    return isCompacted() ? Long.MAX_VALUE : log.formerlyCompactedEnd;
   }
 
   long deleteRetentionMs() {
@@ -75,7 +98,7 @@ final class SourceTopic {
 
   /** Returns true if tombstones and markers can expire within a run. */
   boolean expiresTombstones() {
-    return isCompacted() && overrides.current().containsKey("delete.retention.ms");
+    return mayBeCompacted() && overrides.current().containsKey("delete.retention.ms");
   }
 
   Acl readAcl() {

@@ -104,13 +104,14 @@ final class SwitchRules {
           openProducers(log.transactions(), log.start()).isEmpty(),
           "no transaction is open after a switch",
           log.transactions().open()::toString);
-      contents.put(log.id, new Contents(List.copyOf(log.batches()), topic.original.isCompacted()));
+      contents.put(log.id, contents(image, log, log.batches()));
     }
     if (source.faulty) {
       source.coverage.count(Coverage.Case.SWITCHES_DURING_FAULTS);
     }
     if (topic.state.phase() == MirrorPhase.FAILED_OVER) {
       topic.logs.forEach(this::checkAborts);
+      topic.logs.forEach(this::checkLoss);
       source.coverage.count(Coverage.Case.FAILED_OVER_TOPICS);
       return;
     }
@@ -126,14 +127,26 @@ final class SwitchRules {
         EXACT,
         () -> topic.state + " was created again or has more partitions");
     Rules.require(
-        all.stream().map(it -> it.state.name()).toList().containsAll(then.required()),
+        then.required().stream()
+            .allMatch(name ->
+                all.stream().anyMatch(it -> it.state.name().equals(name))
+                    || source.permissions.hasHidden(name, then.atUs())),
         EXACT,
         () -> "one of these topics is missing: " + then.required());
-    topic.logs.forEach(log -> checkRecords(log, state.logs().get(log.id.index()), then.atUs()));
+    topic.logs.forEach(
+        log -> checkRecords(image, log, state.logs().get(log.id.index()), then.atUs()));
     var period = new Period(then.atUs(), source.scheduler.nowUs());
     checkSettings(image, topic, period);
     promotions.put(topic.state.id(), period);
     source.coverage.count(Coverage.Case.PROMOTED_TOPICS);
+    source.profile.misbehaviors().forEach(source.coverage::countPromotion);
+  }
+
+  /** A writable topic is compacted by its own settings, which a failover does not copy again. */
+  private static Contents contents(ClusterImage image, CopiedLog log, List<LogBatch> batches) {
+    boolean isCompacted = SourceTopic.compacts(image.topic(log.id.topic()).orElseThrow().configs());
+    return new Contents(
+        batches, isCompacted ? Long.MAX_VALUE : log.topic.original.compactableEnd(log.original));
   }
 
   /** Returns the producers whose open transactions have records at or after {@code start}. */
@@ -142,6 +155,20 @@ final class SwitchRules {
         .filter(it -> it.getValue().getLast().end() > start)
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Checks the time at which a failover says that the copy had all records. */
+  private void checkLoss(CopiedLog log) {
+    CopySeal seal = log.seal().orElseThrow();
+    if (seal.completeAtMs() >= 0 && seal.sourceEnd().filter(it -> it <= seal.end()).isPresent()) {
+      long committed =
+          log.original.committedSince(1_000 * (seal.completeAtMs() - SourceCluster.WALL_ORIGIN_MS));
+      log.require(
+          seal.end() >= committed,
+          "a failover that reports no loss has all records",
+          () -> "%s, but the source had reached offset %d".formatted(seal, committed));
+      source.coverage.count(Coverage.Case.COMPLETE_FAILOVERS);
+    }
   }
 
   private void checkAborts(CopiedLog log) {
@@ -166,7 +193,7 @@ final class SwitchRules {
     reported.forEach(_ -> source.coverage.count(Coverage.Case.ABORTED_TRANSACTIONS));
   }
 
-  private void checkRecords(CopiedLog log, LogState then, long sealedUs) {
+  private void checkRecords(ClusterImage image, CopiedLog log, LogState then, long sealedUs) {
     CopySeal seal = log.seal().orElseThrow();
     if (log.original.truncatedUs < sealedUs && !log.topic.original.deleted) {
       log.require(
@@ -175,7 +202,7 @@ final class SwitchRules {
               && log.isPrefixOf(then.lineage(), log.original.start()),
           EXACT,
           () -> "%s, but the source had [%d,%d)".formatted(seal, then.start(), then.end()));
-      contents.put(log.id, new Contents(then.lineage(), log.topic.original.isCompacted()));
+      contents.put(log.id, contents(image, log, then.lineage()));
     }
   }
 

@@ -24,17 +24,22 @@ final class Timeline<T> {
     return changes.getLast().value();
   }
 
+  /** Returns the values that have been current since a time (inclusive). */
+  List<T> since(long fromUs) {
+    return between(fromUs, Long.MAX_VALUE);
+  }
+
   /** Returns the values that were current at some time in a period; both ends are inclusive. */
   List<T> between(long fromUs, long toUs) {
     List<T> values = new ArrayList<>();
-    for (Change<T> change : changes) {
-      if (change.atUs() < fromUs) {
-        values.clear();
-      }
+    for (Change<T> change : changes.reversed()) {
       if (change.atUs() <= toUs) {
         values.add(change.value());
       }
+      if (change.atUs() < fromUs) {
+        break;
+      }
     }
-    return values;
+    return values.reversed();
   }
 }
