@@ -16,14 +16,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Compares the responses to users with different permissions with those of Apache Kafka, except for
  * the intentional differences in src/test/resources/exchanges/rights/on-purpose.txt. Each request
- * family uses a separate broker. Differences are also written to target/exchanges.
+ * family uses a separate broker, and {@code -Dfamily=REGEX} selects families. Differences are also
+ * written to target/exchanges.
  */
 @Tag("soak")
 class AuthorizationCompatibilityIT {
   @TempDir private Path directory;
 
   static List<AuthorizationFamily> families() throws IOException {
-    return AuthorizationFamily.all();
+    String only = System.getProperty("family", ".*");
+    return AuthorizationFamily.all().stream().filter(it -> it.name().matches(only)).toList();
   }
 
   @ParameterizedTest

@@ -202,9 +202,8 @@ public final class DescribeShareGroupOffsetsHandler
    * reset to 0.
    */
   private static boolean isUnused(Partition partition) {
-    return partition.isLoaded()
-        && partition.logEnd().equals(Optional.of(0L))
-        && partition.status().filter(it -> it.summary().end() == 0).isPresent();
+    return partition.logEnd().equals(Optional.of(0L))
+        && partition.status().filter(it -> it.choseStart() && it.summary().end() == 0).isPresent();
   }
 
   private static DescribeShareGroupOffsetsResponseTopic denied(

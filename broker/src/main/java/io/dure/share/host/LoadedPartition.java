@@ -45,6 +45,7 @@ final class LoadedPartition {
   private final ShareServices services;
   private final ShareKey key;
   private final SharePartition core;
+  private final boolean choseStart;
   private final Fetchers fetchers;
   private final StateWriter writer;
   private final WindowFeed feed;
@@ -58,12 +59,14 @@ final class LoadedPartition {
       ShareKey key,
       SharePartition core,
       long owner,
+      boolean choseStart,
       Fetchers fetchers,
       Reservation memory,
       Runnable onFenced) {
     this.services = services;
     this.key = key;
     this.core = core;
+    this.choseStart = choseStart;
     this.fetchers = fetchers;
     this.lastDeliveryMs = services.clock().nowMs();
     this.writer = new StateWriter(services, key, owner, core, onFenced);
@@ -228,7 +231,8 @@ final class LoadedPartition {
   ShareStatus status() {
     Moment now = services.now();
     Optional<LeaderLog> log = refresh(now);
-    return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)));
+    return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)))
+        .withChoseStart(choseStart);
   }
 
   /** Returns false if the share-partition has outgrown its memory, as after enabling key order. */

@@ -186,10 +186,11 @@ final class SharePartitionHost implements StateLoader.Listener {
   }
 
   @Override
-  public void onLoaded(SharePartition core, long owner) {
+  public void onLoaded(SharePartition core, long owner, boolean choseStart) {
     if (state instanceof State.Loading(Reservation memory)) {
       var partition =
-          new LoadedPartition(services, key, core, owner, fetchers, memory, this::unload);
+          new LoadedPartition(
+              services, key, core, owner, choseStart, fetchers, memory, this::unload);
       state = new State.Loaded(partition, memory);
       while (!tasks.isEmpty()) {
         tasks.removeFirst().run().accept(partition);

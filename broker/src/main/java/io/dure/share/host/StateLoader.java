@@ -34,7 +34,10 @@ final class StateLoader {
     /** The stored state needs a larger reservation than is available now. */
     void onOutOfMemory(long neededBytes);
 
-    void onLoaded(SharePartition core, long owner);
+    /**
+     * @param choseStart whether no start offset was stored
+     */
+    void onLoaded(SharePartition core, long owner, boolean choseStart);
 
     /**
      * @param error empty if the failure is temporary
@@ -124,7 +127,7 @@ final class StateLoader {
     ShareSettings settings = settings();
     Isolation isolation =
         settings.readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
-    LongConsumer start = offset -> finish(ShareSummary.at(offset));
+    LongConsumer start = offset -> finish(ShareSummary.at(offset), true);
     switch (settings.offsetReset()) {
       case OffsetReset.Earliest _ -> locate(new Locate.Earliest(), start);
       case OffsetReset.Latest _ -> locate(new Locate.Latest(isolation), start);
@@ -155,7 +158,7 @@ final class StateLoader {
                 logEnd,
                 stored.end());
           }
-          finish(stored.truncatedTo(logEnd));
+          finish(stored.truncatedTo(logEnd), false);
         });
   }
 
@@ -175,7 +178,7 @@ final class StateLoader {
             });
   }
 
-  private void finish(ShareSummary summary) {
+  private void finish(ShareSummary summary, boolean choseStart) {
     SharePartition core;
     try {
       core = new SharePartition(settings(), summary, pages, services.rng().nextLong());
@@ -190,7 +193,7 @@ final class StateLoader {
     }
     // After an interrupted write, the pages can hold more records than the summary counts.
     if (reserve(core.sizeBytes())) {
-      listener.onLoaded(core, owner);
+      listener.onLoaded(core, owner, choseStart);
     }
   }
 }

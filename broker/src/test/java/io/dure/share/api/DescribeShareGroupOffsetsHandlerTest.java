@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
+import io.dure.rpc.ShareStatus;
+import io.dure.rpc.ShareSummary;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -80,6 +82,16 @@ class DescribeShareGroupOffsetsHandlerTest {
             "jobs-1 -1 -1 NONE",
             "jobs-2 10 -1 LEADER_NOT_AVAILABLE");
     assertThat(describe(0, group("workers"))).hasSize(4);
+  }
+
+  @Test
+  void loadedEmptyPartitionHasAnOffsetOnlyAfterAReset() {
+    fixture.logEnd = 0;
+    var reset = new ShareStatus(ShareSummary.at(0), 0, List.of(), Optional.empty());
+    fixture.loaded.put(fixture.partition(0), reset);
+    fixture.loaded.put(fixture.partition(1), reset.withChoseStart(true));
+
+    assertThat(describe(1, group("workers"))).contains("jobs-0 0 0 NONE", "jobs-1 -1 -1 NONE");
   }
 
   @Test

@@ -43,6 +43,7 @@ final class QueueFixture {
   final List<ShareKey> resumed = new ArrayList<>();
   WireError coordinatorError = WireError.NONE;
   long logStart;
+  long logEnd = 100;
   private final TopicId jobs = cluster.topic("jobs", 3);
 
   QueueFixture() {
@@ -72,7 +73,7 @@ final class QueueFixture {
         (_, respond) -> {
           var state =
               new DescribePartitions.Partition(
-                  logStart, 100, Optional.ofNullable(loaded.get(id)), Optional.empty());
+                  logStart, logEnd, Optional.ofNullable(loaded.get(id)), Optional.empty());
           respond.accept(
               silent.contains(node)
                   ? Optional.empty()
