@@ -59,6 +59,15 @@ public final class GroupKeys {
 
   private GroupKeys() {}
 
+  /**
+   * Returns whether a mirror copies the setting. Those for dead letters are excluded, because the
+   * broker writes dead letters with the permissions of the user that has configured them.
+   */
+  public static boolean isCopied(String key) {
+    return !key.startsWith("errors.deadletterqueue.")
+        && Settings.find(Scope.GROUP, key).filter(it -> !it.is(Setting.Trait.INTERNAL)).isPresent();
+  }
+
   /** Returns why the settings are invalid for a group, or empty if they are valid. */
   public static Optional<String> rejection(Map<String, String> own, Brokers brokers) {
     for (Map.Entry<String, String> config : own.entrySet()) {

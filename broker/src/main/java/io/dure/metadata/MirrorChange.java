@@ -90,6 +90,11 @@ public sealed interface MirrorChange {
   record FollowAcls(UUID mirror, long step, List<Acl> added, List<Acl> removed)
       implements MirrorChange {}
 
+  /** Changes the settings of a group. An empty value removes an override. */
+  @Id(14)
+  record FollowGroup(UUID mirror, long step, String group, Map<String, Optional<String>> settings)
+      implements MirrorChange {}
+
   /**
    * Moves all topics of the switch to the next phase. They become writable only if each of their
    * partitions has a closed seal from this step.
@@ -105,7 +110,7 @@ public sealed interface MirrorChange {
    */
   record Result(short errorCode, Optional<String> message, List<Problem> problems) {}
 
-  /** A topic or setting that could not be copied. */
+  /** A topic or setting that could not be copied, with the name of its topic or group. */
   record Problem(String topic, String message) {}
 
   /** A new state that the leader of {@code leaderEpoch} requests for its partition. */

@@ -28,6 +28,15 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
 
   /** Returns why dead letters cannot be written to the topic now, with the remedy. */
   public Optional<String> deadLetterProblem(String name) {
+    return deadLetterSettingProblem(name)
+        .or(() -> image.topic(name).flatMap(it -> image.mirrors().readOnlyReason(it.id())));
+  }
+
+  /**
+   * Returns why a group cannot name the topic for its dead letters. A mirror's read-only topic is
+   * allowed, so that a queue has its dead-letter topic before it moves to this cluster.
+   */
+  public Optional<String> deadLetterSettingProblem(String name) {
     return nameProblem(name)
         .or(() ->
             image.topic(name).map(this::topicProblem).orElseGet(() -> Optional.of(missing(name))));
@@ -72,9 +81,6 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
       return Optional.of(
           "The topic '%s' is internal. Use another topic for dead letters."
               .formatted(topic.name()));
-    }
-    if (image.mirrors().isReadOnly(topic.id())) {
-      return image.mirrors().readOnlyReason(topic.id());
     }
     if (isCompacted(topic.configs())) {
       return Optional.of(

@@ -54,6 +54,9 @@ public record MirrorFinding(
     GROUP_ACTIVE(Kind.DIFFERENCE),
     /** The group has members in this cluster, so its offsets are not copied. */
     GROUP_ACTIVE_HERE(Kind.DIFFERENCE),
+    GROUP_SETTINGS_NOT_COPIED(Kind.DIFFERENCE),
+    /** A share group would receive up to {@code amount} records that it has completed. */
+    RECORDS_REDELIVERED(Kind.DIFFERENCE),
 
     // ACLs
 

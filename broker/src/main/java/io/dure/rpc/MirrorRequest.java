@@ -59,6 +59,13 @@ public sealed interface MirrorRequest<R> extends TypedRequest<R> {
   record CopyOffsets(String groupId, UUID mirror, long step, Map<PartitionId, CopiedOffset> offsets)
       implements MirrorRequest<PeerRequest.Outcome> {}
 
+  /**
+   * Requests the same for the start offsets of a share group. A negative offset leaves the start to
+   * {@code share.auto.offset.reset}.
+   */
+  @Id(60)
+  record CopyStartOffsets(CopyOffsets copy) implements MirrorRequest<PeerRequest.Outcome> {}
+
   /** A committed offset from the source, without the source's leader epoch. */
   record CopiedOffset(long offset, String metadata) {}
 }

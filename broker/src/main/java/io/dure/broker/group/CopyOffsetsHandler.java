@@ -4,7 +4,9 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
 import io.dure.group.OffsetKey;
+import io.dure.group.share.ShareCommand;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
@@ -14,11 +16,14 @@ import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Stores the group offsets that the coordinator of a mirror has read from the source. A request is
@@ -34,30 +39,57 @@ public final class CopyOffsetsHandler {
   }
 
   public void registerWith(RequestHandlers handlers) {
-    handlers.register(MirrorRequest.CopyOffsets.class, this::handle);
+    handlers.register(
+        MirrorRequest.CopyOffsets.class,
+        (request, respond) ->
+            submit(
+                request.groupId(),
+                command(request, cluster.image()),
+                it -> new PeerRequest.Outcome(it.error().code(), it.message()),
+                respond));
+    handlers.register(
+        MirrorRequest.CopyStartOffsets.class,
+        (request, respond) ->
+            submit(
+                request.copy().groupId(),
+                command(request, cluster.image()),
+                GroupResponse.OfShare::response,
+                respond));
   }
 
-  private void handle(
-      MirrorRequest.CopyOffsets request, Consumer<Optional<PeerRequest.Outcome>> respond) {
-    Optional<GroupCommand.CopyOffsets> command = command(request, cluster.image());
+  private <R extends GroupResponse> void submit(
+      String groupId,
+      Optional<? extends GroupCommand<R>> command,
+      Function<R, PeerRequest.Outcome> outcome,
+      Consumer<Optional<PeerRequest.Outcome>> respond) {
     if (command.isEmpty()) {
       respond.accept(Optional.of(unavailable(WireError.COORDINATOR_NOT_AVAILABLE)));
       return;
     }
     groups.submitDirectly(
-        request.groupId(),
+        groupId,
         command.get(),
         reply ->
             respond.accept(
                 Optional.of(
-                    GroupResponses.either(
-                        reply,
-                        it -> new PeerRequest.Outcome(it.error().code(), it.message()),
-                        CopyOffsetsHandler::unavailable))));
+                    GroupResponses.either(reply, outcome, CopyOffsetsHandler::unavailable))));
   }
 
   private static PeerRequest.Outcome unavailable(WireError error) {
     return new PeerRequest.Outcome(error.code(), Optional.empty());
+  }
+
+  /** Returns the command for a share group, under the same conditions as for other groups. */
+  public static Optional<GroupCommand.OfShare<PeerRequest.Outcome>> command(
+      MirrorRequest.CopyStartOffsets request, ClusterImage image) {
+    MirrorRequest.CopyOffsets copy = request.copy();
+    Map<PartitionId, Long> starts = new HashMap<>();
+    copy.offsets().forEach((partition, it) -> starts.put(partition, it.offset()));
+    return command(copy, image)
+        .map(it ->
+            new ShareCommand.CopyOffsets(
+                it.groupId(), copy.mirror(), it.step(), starts, it.sealed()))
+        .map(it -> new GroupCommand.OfShare<>(it, image));
   }
 
   /** Returns the command, or empty if either the request or the image is outdated. */

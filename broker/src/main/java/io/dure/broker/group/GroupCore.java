@@ -88,7 +88,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
         || command instanceof GroupCommand.FetchAllOffsets
         || command instanceof GroupCommand.CopyOffsets
         || (command instanceof GroupCommand.OfShare<?> share
-            && share.command() instanceof ShareCommand.ListSummaries);
+            && (share.command() instanceof ShareCommand.ListSummaries
+                || share.command() instanceof ShareCommand.CopyOffsets));
   }
 
   @Override

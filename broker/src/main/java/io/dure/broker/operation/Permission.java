@@ -44,8 +44,8 @@ public record Permission(
     return of(ResourceType.TOPIC, "topic", operations);
   }
 
-  public static Permission group(AclOperation operation) {
-    return of(ResourceType.GROUP, "group", operation);
+  public static Permission group(AclOperation... operations) {
+    return of(ResourceType.GROUP, "group", operations);
   }
 
   public static Permission transaction(AclOperation operation) {

@@ -119,7 +119,8 @@ public final class ConfigChanges {
     return rejection.orElse(CommandResult.Result.DONE);
   }
 
-  private CommandResult.Result alter(
+  /** Changes the settings of a resource other than a topic. */
+  public CommandResult.Result alter(
       Command.Alteration alteration,
       ConfigResource resource,
       Optional<Author> author,

@@ -95,6 +95,6 @@ final class ShareSettingChanges {
         ? TopicNames.rejection(name, context)
             .flatMap(CommandResult.Result::message)
             .map(why -> "The dead-letter topic cannot be created. " + why + ". Use another name.")
-        : topics.deadLetterProblem(name);
+        : topics.deadLetterSettingProblem(name);
   }
 }

@@ -49,6 +49,7 @@ public final class MirrorChanges {
       case MirrorChange.Advance c -> on(c, it -> new MirrorSwitches(context, it).advance(c));
       case MirrorChange.FollowTopics c ->
           inStep(c, c.step(), it -> new FollowedTopics(context, it).follow(c.topics()));
+      case MirrorChange.FollowGroup c -> inStep(c, c.step(), _ -> FollowedGroup.follow(context, c));
       case MirrorChange.FollowAcls c ->
           inStep(c, c.step(), it -> new FollowedAcls(context, it).follow(c));
     };

@@ -2,6 +2,7 @@ package io.dure.group.share;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.rpc.PeerRequest;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * A request that concerns share groups. Its response is always part of the same decision.
@@ -55,6 +57,15 @@ public sealed interface ShareCommand<R> {
    */
   record AlterOffsets(String groupId, Map<PartitionId, Long> offsets)
       implements ShareCommand<ShareResponse.OffsetChange> {}
+
+  /**
+   * Stores the start offsets from a mirror's source.
+   *
+   * @param sealed the topics whose promotion makes its final copy in this step
+   */
+  record CopyOffsets(
+      String groupId, UUID mirror, long step, Map<PartitionId, Long> offsets, Set<TopicId> sealed)
+      implements ShareCommand<PeerRequest.Outcome> {}
 
   record DeleteOffsets(String groupId, Set<TopicId> topics)
       implements ShareCommand<ShareResponse.OffsetChange> {}

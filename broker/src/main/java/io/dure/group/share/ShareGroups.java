@@ -56,6 +56,10 @@ public final class ShareGroups {
             membership.removeExpired(context);
             yield offsets.alter(c, context);
           }
+          case ShareCommand.CopyOffsets c -> {
+            membership.removeExpired(context);
+            yield new StartOffsetCopies(table, offsets).copy(c, context);
+          }
           case ShareCommand.DeleteOffsets c -> {
             membership.removeExpired(context);
             yield offsets.delete(c, context);

@@ -78,7 +78,8 @@ public final class MirrorAdminRequests {
   public void addTo(Operations table) {
     AdminChange<MirrorAdminRequest<Changed>, Changed> entry =
         (request, result, _) -> Optional.of(MirrorEntries.describe(request, result));
-    Permission copy = topic(CREATE, WRITE, ALTER, ALTER_CONFIGS, DELETE, READ).and(group(READ));
+    Permission copy =
+        topic(CREATE, WRITE, ALTER, ALTER_CONFIGS, DELETE, READ).and(group(READ, ALTER_CONFIGS));
     Permission recover =
         topic(WRITE)
             .and(topic(DELETE).when("to skip records"))

@@ -57,7 +57,10 @@ final class MirrorPermissions {
       case MirrorChange.Delete _ -> on(plan.topics(), DELETE);
       case MirrorChange.BeginSwitch _ -> on(plan.topics(), WRITE);
       case MirrorChange.CancelPromotion _ -> List.of();
-      case MirrorChange.FollowTopics _, MirrorChange.FollowAcls _, MirrorChange.Advance _ ->
+      case MirrorChange.FollowTopics _,
+          MirrorChange.FollowGroup _,
+          MirrorChange.FollowAcls _,
+          MirrorChange.Advance _ ->
           throw new CheckFailed("only the mirror's coordinator requests this change");
     };
   }
@@ -90,7 +93,9 @@ final class MirrorPermissions {
       }
     }
     for (ResourcePattern groups : covering(ResourceType.GROUP, options.groups())) {
-      required.add(new ManualPermission(READ, groups, it -> !selection.copiesGroup(it)));
+      for (AclOperation operation : List.of(READ, ALTER_CONFIGS)) {
+        required.add(new ManualPermission(operation, groups, it -> !selection.copiesGroup(it)));
+      }
     }
     return required;
   }

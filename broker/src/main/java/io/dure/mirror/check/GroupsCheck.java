@@ -1,11 +1,18 @@
 package io.dure.mirror.check;
 
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
-/** Checks that the groups of the source and their offsets can be read. */
+/** Checks that the groups of the source and their offsets and settings can be copied. */
 final class GroupsCheck {
   private static final int MAX_SAMPLED = 2_000;
   private static final String REMEDY = "Correct the cause, or select other groups with --groups.";
@@ -49,20 +56,8 @@ final class GroupsCheck {
   private void check(List<Source.Group> groups, Runnable done) {
     count = groups.size();
     Findings findings = inspection.findings();
-    var copied = new ArrayList<String>();
-    for (Source.Group group : groups) {
-      if (!inspection.selection().copiesGroup(group.id())) {
-        continue;
-      }
-      if (group.type().equals("share")) {
-        findings.note(
-            "The positions of share groups are not copied.",
-            "Let them process all records on the source, and set their start offsets in this cluster before their members move.",
-            group.id());
-      } else {
-        copied.add(group.id());
-      }
-    }
+    List<Source.Group> copied =
+        groups.stream().filter(it -> inspection.selection().copiesGroup(it.id())).toList();
     if (copied.size() > MAX_SAMPLED) {
       findings.note(
           "The offsets were checked for %d of %d groups.".formatted(MAX_SAMPLED, copied.size()),
@@ -87,7 +82,46 @@ final class GroupsCheck {
                               "The offsets of groups cannot be read: " + reason + ".",
                               REMEDY,
                               group)));
+              checkSettings(
+                  copied.stream()
+                      .filter(it -> it.hasSettings() && withOffsets.contains(it.id()))
+                      .toList(),
+                  done);
+            });
+  }
+
+  private void checkSettings(List<Source.Group> groups, Runnable done) {
+    inspection
+        .source()
+        .groupSettings(
+            groups.stream().map(Source.Group::id).toList(),
+            results -> {
+              groups.forEach(it -> check(it, Objects.requireNonNull(results.get(it.id()))));
               done.run();
             });
+  }
+
+  private void check(Source.Group group, SourceResult<Map<String, Source.SettingValue>> result) {
+    Findings findings = inspection.findings();
+    ClusterImage image = inspection.services().cluster().image();
+    if (group.isShare()) {
+      FeatureLevel.SHARE_GROUPS
+          .rejection(image)
+          .ifPresent(why -> findings.block("Share groups cannot be copied.", why, group.id()));
+    }
+    result.handle(
+        all -> {
+          for (String omitted :
+              CopiedGroupSettings.of(group, all)
+                  .omitted(image.configs().of(ConfigResource.group(group.id())))) {
+            findings.note(
+                "A group setting is not copied: " + omitted,
+                "It blocks a promotion until this cluster has it too, or you accept the difference.",
+                group.id());
+          }
+        },
+        reason ->
+            findings.block(
+                "The settings of groups cannot be read: " + reason + ".", REMEDY, group.id()));
   }
 }

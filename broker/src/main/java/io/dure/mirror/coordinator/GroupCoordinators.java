@@ -49,6 +49,7 @@ final class GroupCoordinators {
   static void send(
       Round round,
       MirrorRequest.CopyOffsets request,
+      boolean isShare,
       Consumer<Optional<PeerRequest.Outcome>> done) {
     ClusterImage image = round.image();
     Coordinators.partitionFor(image, InternalTopics.OFFSETS, request.groupId())
@@ -58,7 +59,7 @@ final class GroupCoordinators {
             leader ->
                 round.request(
                     leader,
-                    request,
+                    isShare ? new MirrorRequest.CopyStartOffsets(request) : request,
                     round.timing().requestTimeoutMs(),
                     outcome -> done.accept(outcome.filter(GroupCoordinators::isDecided))),
             () -> done.accept(Optional.empty()));

@@ -2,18 +2,26 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.HeapSize;
 import io.dure.broker.request.InternalTopics;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
-import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.MirrorRequest.CopiedOffset;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** One read of the groups that a mirror copies, with their offsets for certain partitions. */
+/**
+ * One read of the groups that a mirror copies, with their settings and their offsets for certain
+ * partitions.
+ */
 final class GroupReader {
   private static final int GROUPS_PER_QUERY = 500;
 
@@ -25,7 +33,7 @@ final class GroupReader {
 
   private final Round round;
   private final Set<SourcePartition> partitions;
-  private final Map<String, Boolean> active = new TreeMap<>();
+  private final Map<String, List<SourcePartition>> byTopic;
   private final Map<String, SourceGroups.Positions> groups = new TreeMap<>();
   private final Map<String, String> unreadable = new TreeMap<>();
   private Optional<String> incomplete = Optional.empty();
@@ -34,6 +42,7 @@ final class GroupReader {
   private GroupReader(Round round, Set<SourcePartition> partitions) {
     this.round = round;
     this.partitions = partitions;
+    this.byTopic = partitions.stream().collect(Collectors.groupingBy(SourcePartition::topic));
     this.remainingBytes = round.services().memory().heapBytes() / HEAP_DIVISOR;
   }
 
@@ -77,41 +86,94 @@ final class GroupReader {
   }
 
   private void readOffsets(List<Source.Group> listed, Runnable done) {
-    listed.stream()
-        .filter(it -> !it.type().equals("share") && round.selection().copiesGroup(it.id()))
-        .forEach(it -> active.put(it.id(), it.active()));
     Tasks.run(
-        Tasks.chunks(List.copyOf(active.keySet()), GROUPS_PER_QUERY),
+        Tasks.chunks(
+            listed.stream().filter(it -> round.selection().copiesGroup(it.id())).toList(),
+            GROUPS_PER_QUERY),
         1,
-        (ids, next) -> {
+        (chunk, next) -> {
           if (remainingBytes < 0) {
             next.run();
-            return;
+          } else {
+            round.source().groupOffsets(chunk, round.guard(it -> readSettings(chunk, it, next)));
           }
-          round
-              .source()
-              .groupOffsets(
-                  ids,
-                  round.guard(results -> {
-                    results.forEach((id, result) ->
-                        result.handle(it -> add(id, it), reason -> unreadable.put(id, reason)));
-                    next.run();
-                  }));
         },
         done);
   }
 
-  private void add(String id, Source.GroupOffsets offsets) {
+  private void readSettings(
+      List<Source.Group> chunk,
+      Map<String, SourceResult<Source.GroupOffsets>> offsets,
+      Runnable done) {
+    List<String> ids =
+        chunk.stream().filter(Source.Group::hasSettings).map(Source.Group::id).toList();
+    Consumer<Map<String, SourceResult<Map<String, Source.SettingValue>>>> addAll =
+        settings -> {
+          for (Source.Group group : chunk) {
+            SourceResult<CopiedGroupSettings> own =
+                settings
+                    .getOrDefault(group.id(), new SourceResult.Ok<>(Map.of()))
+                    .map(it -> CopiedGroupSettings.of(group, it));
+            Objects.requireNonNull(offsets.get(group.id()))
+                .handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
+          }
+          done.run();
+        };
+    if (ids.isEmpty()) {
+      addAll.accept(Map.of());
+    } else {
+      round.source().groupSettings(ids, round.guard(addAll));
+    }
+  }
+
+  /**
+   * Returns the start offsets for the copy of a share group. Where the source has stored none, the
+   * copy starts no later than the source would. An offset is later capped at the end of the copy.
+   */
+  private Map<SourcePartition, CopiedOffset> startOffsets(
+      Source.Group group, Source.GroupOffsets offsets, SourceResult<CopiedGroupSettings> settings) {
+    // Members may already hold records from a start that is not stored.
+    long unset =
+        !group.active() && settings instanceof SourceResult.Ok<CopiedGroupSettings>(var known)
+            ? (known.startsAtEnd() ? Long.MAX_VALUE : -1)
+            : 0;
+    Map<SourcePartition, CopiedOffset> starts = new HashMap<>();
+    // A partition that was added to one of the group's topics starts at its beginning.
+    offsets.committed().keySet().stream()
+        .map(SourcePartition::topic)
+        .distinct()
+        .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+        .forEach(it -> starts.put(it, new CopiedOffset(0, "")));
+    offsets
+        .committed()
+        .forEach((id, it) -> starts.put(id, it.offset() < 0 ? new CopiedOffset(unset, "") : it));
+    return starts;
+  }
+
+  private void add(
+      Source.Group listed,
+      Source.GroupOffsets offsets,
+      SourceResult<CopiedGroupSettings> settings) {
     new SourceGroups.Positions(
-            active.getOrDefault(id, false), offsets.committed(), offsets.pending())
+            listed.isShare(),
+            listed.active(),
+            listed.isShare() ? startOffsets(listed, offsets, settings) : offsets.committed(),
+            offsets.pending(),
+            offsets.lags(),
+            settings)
         .of(partitions)
         .ifPresent(group -> {
-          remainingBytes -= (long) OFFSET_BYTES * group.pending().size();
-          for (MirrorRequest.CopiedOffset offset : group.committed().values()) {
+          remainingBytes -= (long) OFFSET_BYTES * (group.pending().size() + group.lags().size());
+          if (settings instanceof SourceResult.Ok<CopiedGroupSettings>(var known)) {
+            known
+                .values()
+                .forEach((key, value) -> remainingBytes -= HeapSize.of(key) + HeapSize.of(value));
+          }
+          for (CopiedOffset offset : group.committed().values()) {
             remainingBytes -= OFFSET_BYTES + HeapSize.of(offset.metadata());
           }
           if (remainingBytes >= 0) {
-            groups.put(id, group);
+            groups.put(listed.id(), group);
           } else {
             incomplete =
                 Optional.of(

@@ -17,9 +17,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Sends the group offsets of a mirror's source to the group coordinators of this cluster. */
+/**
+ * Sends the group offsets of a mirror's source to the group coordinators of this cluster, and then
+ * copies the settings of the groups.
+ */
 final class OffsetSync {
   private static final int OFFSETS_PER_REQUEST = 200;
   private static final int CONCURRENT_REQUESTS = 64;
@@ -30,7 +35,7 @@ final class OffsetSync {
    *
    * @param topics the topics of its partitions, of which a switch covers all or none
    */
-  private record Batch(MirrorRequest.CopyOffsets request, List<String> topics) {}
+  private record Batch(MirrorRequest.CopyOffsets request, boolean isShare, List<String> topics) {}
 
   /** The requests of the last run that succeeded. Equal requests are not sent again. */
   private Map<Batch, PeerRequest.Outcome> stored = Map.of();
@@ -96,11 +101,29 @@ final class OffsetSync {
         ATTEMPTS,
         () -> {
           List<MirrorFinding> problems = new ArrayList<>(source.failures());
+          source
+              .groups()
+              .forEach((id, it) -> redelivery(id, it, copies, ends).ifPresent(problems::add));
+          Set<String> rejected = new HashSet<>();
           for (Batch batch : batches) {
+            String id = batch.request().groupId();
             Optional<PeerRequest.Outcome> outcome = Optional.ofNullable(outcomes.get(batch));
+            WireError error =
+                outcome
+                    .map(it -> WireError.of(it.errorCode()))
+                    .orElse(WireError.COORDINATOR_NOT_AVAILABLE);
+            // The start offsets of an active share group advance all the time, which is reported.
+            if (error == WireError.FENCED_STATE_EPOCH
+                && batch.isShare()
+                && Objects.requireNonNull(source.groups().get(id)).active()) {
+              continue;
+            }
             problem(batch, outcome).ifPresent(problems::add);
+            if (error != WireError.NONE) {
+              rejected.add(id);
+            }
             if (outcome.isEmpty()) {
-              incomplete.add(batch.request().groupId());
+              incomplete.add(id);
             }
           }
           outcomes.values().removeIf(it -> it.errorCode() != WireError.NONE.code());
@@ -108,8 +131,42 @@ final class OffsetSync {
           if (source.incomplete().isEmpty()) {
             onListed(round.startMs(), source.groups().size(), incomplete);
           }
-          done.accept(problems);
+          GroupSettingsSync.run(
+              round,
+              source.of(copies.keySet()),
+              rejected,
+              more -> done.accept(Stream.concat(problems.stream(), more.stream()).toList()));
         });
+  }
+
+  /**
+   * Counts the records after the start offsets that a share group has completed. That requires a
+   * source at rest, so only the partitions of a promotion are considered.
+   */
+  private static Optional<MirrorFinding> redelivery(
+      String id,
+      SourceGroups.Positions group,
+      Map<SourcePartition, MirrorTopics.Partition> copies,
+      Map<PartitionId, Long> ends) {
+    long records = 0;
+    Set<String> topics = new TreeSet<>();
+    for (var lag : group.lags().entrySet()) {
+      MirrorTopics.Partition copy = copies.get(lag.getKey());
+      if (copy != null && copy.switching() && !group.active()) {
+        long start = Objects.requireNonNull(group.committed().get(lag.getKey())).offset();
+        long completed = Objects.requireNonNull(ends.get(copy.id())) - start - lag.getValue();
+        if (completed > 0) {
+          records += completed;
+          topics.add(lag.getKey().topic());
+        }
+      }
+    }
+    String message =
+        "Share group %s has completed up to %d record(s) after one that still waits, and would receive them again. Let its workers complete the earlier records on the source."
+            .formatted(Messages.quoted(id), records);
+    return Optional.of(
+            Code.RECORDS_REDELIVERED.of(id, message).withAmount(records).in(List.copyOf(topics)))
+        .filter(it -> it.amount() > 0);
   }
 
   private void onListed(long atMs, int groups, Set<String> incomplete) {
@@ -145,6 +202,7 @@ final class OffsetSync {
         batches.add(
             new Batch(
                 new MirrorRequest.CopyOffsets(groupId, mirror.id(), mirror.step(), offsets),
+                group.isShare(),
                 chunk.stream().map(it -> it.source().topic()).distinct().toList()));
       }
     }
@@ -182,6 +240,7 @@ final class OffsetSync {
                     GroupCoordinators.send(
                         round,
                         batch.request(),
+                        batch.isShare(),
                         outcome -> {
                           outcome.ifPresent(it -> outcomes.put(batch, it));
                           next.run();

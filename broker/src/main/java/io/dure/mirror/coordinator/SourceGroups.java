@@ -1,5 +1,8 @@
 package io.dure.mirror.coordinator;
 
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.CopiedGroupSettings;
+import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
@@ -26,15 +29,20 @@ record SourceGroups(
     Optional<String> incomplete) {
 
   /**
-   * The offsets of one group.
+   * The offsets and settings of one group.
    *
    * @param active whether the group has members
+   * @param committed for a share group, the start offsets that its copy gets
    * @param pending the partitions whose offsets an open transaction may change
+   * @param lags see {@link Source.GroupOffsets}
    */
   record Positions(
+      boolean isShare,
       boolean active,
       Map<SourcePartition, MirrorRequest.CopiedOffset> committed,
-      Set<SourcePartition> pending) {
+      Set<SourcePartition> pending,
+      Map<SourcePartition, Long> lags,
+      SourceResult<CopiedGroupSettings> settings) {
 
     /** Returns the offsets for the given partitions, or empty if there are none. */
     Optional<Positions> of(Set<SourcePartition> partitions) {
@@ -42,9 +50,11 @@ record SourceGroups(
       offsets.keySet().removeIf(it -> !partitions.contains(it));
       Set<SourcePartition> open = new HashSet<>(pending);
       open.removeIf(it -> !partitions.contains(it));
+      Map<SourcePartition, Long> remaining = new HashMap<>(lags);
+      remaining.keySet().retainAll(offsets.keySet());
       return offsets.isEmpty() && open.isEmpty()
           ? Optional.empty()
-          : Optional.of(new Positions(active, offsets, open));
+          : Optional.of(new Positions(isShare, active, offsets, open, remaining, settings));
     }
   }
 

@@ -16,6 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -23,7 +27,10 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** One read of the committed offsets of a source's groups. Confined to the home event loop. */
+/**
+ * One read of the committed offsets of a source's groups, or the start offsets of its share groups.
+ * Confined to the home event loop.
+ */
 final class GroupOffsetsQuery {
   /** Small, because one group can have offsets for thousands of partitions. */
   private static final int GROUPS_PER_REQUEST = 20;
@@ -32,6 +39,8 @@ final class GroupOffsetsQuery {
   private static final int MAX_RESULT_BYTES = 64 << 20;
   private static final int OFFSET_BYTES = 120;
   private static final String PERMISSION = "DESCRIBE on the group";
+
+  private record Target(Endpoint coordinator, boolean isShare) {}
 
   private final SourceRequests requests;
   private final SourceCoordinators coordinators;
@@ -44,23 +53,35 @@ final class GroupOffsetsQuery {
   }
 
   void run(
-      Collection<String> groups, Consumer<Map<String, SourceResult<Source.GroupOffsets>>> done) {
+      Collection<Source.Group> groups,
+      Consumer<Map<String, SourceResult<Source.GroupOffsets>>> done) {
+    var isShare = new LinkedHashMap<String, Boolean>();
+    groups.forEach(it -> isShare.put(it.id(), it.isShare()));
     coordinators.find(
-        groups,
+        isShare.keySet(),
         found -> {
-          var byCoordinator = new LinkedHashMap<Endpoint, List<String>>();
+          var byCoordinator = new LinkedHashMap<Target, List<String>>();
           found.forEach((group, coordinator) -> {
             results.put(group, SourceErrors.omitted());
             coordinator.handle(
-                it -> byCoordinator.computeIfAbsent(it, _ -> new ArrayList<>()).add(group),
+                it ->
+                    byCoordinator
+                        .computeIfAbsent(
+                            new Target(it, isShare.getOrDefault(group, false)),
+                            _ -> new ArrayList<>())
+                        .add(group),
                 reason -> fail(group, reason));
           });
           var parts = new CompletionCounter(() -> done.accept(results));
-          byCoordinator.forEach((coordinator, its) ->
+          byCoordinator.forEach((target, its) ->
               Batches.send(
                   its,
                   GROUPS_PER_REQUEST,
-                  (batch, sent) -> requests.ask(coordinator, query(batch), sent),
+                  (batch, sent) ->
+                      requests.ask(
+                          target.coordinator(),
+                          target.isShare() ? shareQuery(batch) : query(batch),
+                          sent),
                   this::fail,
                   parts));
           parts.close();
@@ -70,6 +91,61 @@ final class GroupOffsetsQuery {
   private void fail(String group, String reason) {
     coordinators.forget(group);
     results.put(group, new SourceResult.Failed<>(reason));
+  }
+
+  private void add(String group, SourceResult<Source.GroupOffsets> offsets) {
+    offsets.handle(_ -> results.put(group, offsets), reason -> fail(group, reason));
+  }
+
+  private SourceRequests.Query<Integer> shareQuery(List<String> batch) {
+    var request = new DescribeShareGroupOffsetsRequestData();
+    batch.forEach(id ->
+        request
+            .groups()
+            .add(new DescribeShareGroupOffsetsRequestGroup().setGroupId(id).setTopics(null)));
+    return new SourceRequests.Query<>(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        0,
+        1,
+        _ -> request,
+        response -> {
+          var unanswered = new HashSet<>(batch);
+          for (var group : ((DescribeShareGroupOffsetsResponseData) response.body()).groups()) {
+            if (unanswered.remove(group.groupId())) {
+              add(group.groupId(), startOffsets(group));
+            }
+          }
+          return new SourceResult.Ok<>(batch.size());
+        });
+  }
+
+  private SourceResult<Source.GroupOffsets> startOffsets(
+      DescribeShareGroupOffsetsResponseGroup group) {
+    if (group.errorCode() != WireError.NONE.code()) {
+      return SourceErrors.failure(group.errorCode(), PERMISSION);
+    }
+    var starts = new LinkedHashMap<SourcePartition, CopiedOffset>();
+    var lags = new LinkedHashMap<SourcePartition, Long>();
+    for (var topic : group.topics()) {
+      resultBytes += topic.topicName().length() + 2L * OFFSET_BYTES * topic.partitions().size();
+      if (resultBytes > MAX_RESULT_BYTES) {
+        return SourceErrors.tooMuch("group offsets");
+      }
+      for (var partition : topic.partitions()) {
+        if (partition.errorCode() != WireError.NONE.code()) {
+          return SourceErrors.failure(partition.errorCode(), PERMISSION + " and its topics");
+        }
+        if (partition.partitionIndex() < 0 || !MetadataQuery.isTopicName(topic.topicName())) {
+          return SourceErrors.invalid("an invalid partition");
+        }
+        var id = new SourcePartition(topic.topicName(), partition.partitionIndex());
+        starts.put(id, new CopiedOffset(Math.max(-1, partition.startOffset()), ""));
+        if (partition.startOffset() >= 0) {
+          lags.put(id, Math.max(0, partition.lag()));
+        }
+      }
+    }
+    return new SourceResult.Ok<>(new Source.GroupOffsets(starts, Set.of(), lags));
   }
 
   /** Version 7 is the first with RequireStable, and version 10 omits the names of topics. */
@@ -101,9 +177,7 @@ final class GroupOffsetsQuery {
     for (OffsetFetchResponseGroup group :
         batched ? body.groups() : List.of(asGroup(batch.getFirst(), body))) {
       if (unanswered.remove(group.groupId())) {
-        SourceResult<Source.GroupOffsets> offsets = offsets(group);
-        offsets.handle(
-            _ -> results.put(group.groupId(), offsets), reason -> fail(group.groupId(), reason));
+        add(group.groupId(), offsets(group));
       }
     }
     return new SourceResult.Ok<>(batched ? batch.size() : 1);

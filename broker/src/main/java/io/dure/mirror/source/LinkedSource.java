@@ -63,7 +63,7 @@ final class LinkedSource implements Source {
   public void settings(
       Collection<String> topics,
       Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
-    new SettingsQuery()
+    new SettingsQuery(SettingsQuery.Resource.TOPIC)
         .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), topics, done);
   }
 
@@ -74,8 +74,16 @@ final class LinkedSource implements Source {
 
   @Override
   public void groupOffsets(
-      Collection<String> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
     new GroupOffsetsQuery(requests, coordinators).run(groups, done);
+  }
+
+  @Override
+  public void groupSettings(
+      Collection<String> groups,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    new SettingsQuery(SettingsQuery.Resource.GROUP)
+        .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), groups, done);
   }
 
   @Override

@@ -17,14 +17,23 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** One read of the settings of a source's topics. Confined to the home event loop. */
+/** One read of the settings of a source's topics or groups. Confined to the home event loop. */
 final class SettingsQuery {
   private static final int TOPICS_PER_REQUEST = 200;
-  private static final byte TOPIC_RESOURCE = 2;
-  private static final byte SET_ON_TOPIC = 1;
   private static final int MAX_RESULT_BYTES = 64 << 20;
   private static final int ENTRY_BYTES = 150;
 
+  /**
+   * A type of resource.
+   *
+   * @param override the config source of a value that is set on the resource itself
+   */
+  record Resource(String name, byte type, int override) {
+    static final Resource TOPIC = new Resource("topic", (byte) 2, 1);
+    static final Resource GROUP = new Resource("group", (byte) 32, 8);
+  }
+
+  private final Resource resource;
   private final Map<String, SourceResult<Map<String, Source.SettingValue>>> results =
       new LinkedHashMap<>();
 
@@ -33,6 +42,10 @@ final class SettingsQuery {
       new HashMap<>();
 
   private long resultBytes;
+
+  SettingsQuery(Resource resource) {
+    this.resource = resource;
+  }
 
   void run(
       SourceBrokers.Sender sender,
@@ -51,14 +64,14 @@ final class SettingsQuery {
     home.execute(parts::close);
   }
 
-  private static SourceRequests.Query<DescribeConfigsResponseData> query(List<String> batch) {
+  private SourceRequests.Query<DescribeConfigsResponseData> query(List<String> batch) {
     var request = new DescribeConfigsRequestData();
     for (String topic : batch) {
       request
           .resources()
           .add(
               new DescribeConfigsRequestData.DescribeConfigsResource()
-                  .setResourceType(TOPIC_RESOURCE)
+                  .setResourceType(resource.type())
                   .setResourceName(topic)
                   .setConfigurationKeys(null));
     }
@@ -73,7 +86,7 @@ final class SettingsQuery {
   private int read(List<String> batch, DescribeConfigsResponseData response) {
     var unanswered = new HashSet<>(batch);
     for (var result : response.results()) {
-      if (result.resourceType() == TOPIC_RESOURCE && unanswered.remove(result.resourceName())) {
+      if (result.resourceType() == resource.type() && unanswered.remove(result.resourceName())) {
         results.put(result.resourceName(), settings(result));
       }
     }
@@ -83,7 +96,7 @@ final class SettingsQuery {
   private SourceResult<Map<String, Source.SettingValue>> settings(
       DescribeConfigsResponseData.DescribeConfigsResult result) {
     if (result.errorCode() != WireError.NONE.code()) {
-      return SourceErrors.failure(result.errorCode(), "DESCRIBE_CONFIGS on the topic");
+      return SourceErrors.failure(result.errorCode(), "DESCRIBE_CONFIGS on the " + resource.name());
     }
     var settings = new TreeMap<String, Source.SettingValue>();
     long bytes = 0;
@@ -91,7 +104,8 @@ final class SettingsQuery {
       if (setting.value() != null) {
         settings.put(
             setting.name(),
-            new Source.SettingValue(setting.value(), setting.configSource() == SET_ON_TOPIC));
+            new Source.SettingValue(
+                setting.value(), setting.configSource() == resource.override()));
         bytes += (long) ENTRY_BYTES + setting.name().length() + setting.value().length();
       }
     }
@@ -99,7 +113,7 @@ final class SettingsQuery {
     if (shared == null) {
       resultBytes += bytes;
       if (resultBytes > MAX_RESULT_BYTES) {
-        return SourceErrors.tooMuch("topic settings");
+        return SourceErrors.tooMuch(resource.name() + " settings");
       }
       shared = Collections.unmodifiableMap(settings);
       distinct.put(shared, shared);

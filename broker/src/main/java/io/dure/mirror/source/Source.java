@@ -78,7 +78,16 @@ public interface Source {
    * @param type the group type in lower case, such as {@code classic} or {@code share}
    * @param active whether it has members
    */
-  record Group(String id, String type, boolean active) {}
+  record Group(String id, String type, boolean active) {
+    public boolean isShare() {
+      return type.equals("share");
+    }
+
+    /** Returns whether settings of the group itself apply to it. */
+    public boolean hasSettings() {
+      return !type.equals("classic");
+    }
+  }
 
   /** Lists the groups of all brokers in {@code metadata}. Fails unless each broker responds. */
   void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done);
@@ -86,15 +95,29 @@ public interface Source {
   /**
    * The offsets of a group.
    *
+   * @param committed for a share group, the start offsets; -1 if the source has stored none yet
    * @param pending the partitions for which an open transaction has offsets, and whose committed
    *     offsets are therefore unknown
+   * @param lags for each start offset, the records that are known not to be completed
    */
   record GroupOffsets(
-      Map<SourcePartition, MirrorRequest.CopiedOffset> committed, Set<SourcePartition> pending) {}
+      Map<SourcePartition, MirrorRequest.CopiedOffset> committed,
+      Set<SourcePartition> pending,
+      Map<SourcePartition, Long> lags) {
+    public GroupOffsets(
+        Map<SourcePartition, MirrorRequest.CopiedOffset> committed, Set<SourcePartition> pending) {
+      this(committed, pending, Map.of());
+    }
+  }
 
   /** Reads all offsets of groups. The result has an entry for each group, even an unknown one. */
   void groupOffsets(
-      Collection<String> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done);
+      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done);
+
+  /** Reads the effective settings of groups. The result has an entry for each group. */
+  void groupSettings(
+      Collection<String> groups,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
 
   /**
    * The ACLs of the source.

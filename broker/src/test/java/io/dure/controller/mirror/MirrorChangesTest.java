@@ -14,6 +14,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.ProducerIdRange;
+import io.dure.metadata.ShareTopics;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.format.ImageSnapshot;
 import io.dure.model.MirrorOptions;
@@ -183,12 +184,14 @@ class MirrorChangesTest {
     String reason = "read-only copy in mirror 'old'";
 
     assertThat(mirror.execute(grow).toString()).contains("POLICY_VIOLATION", reason);
-    assertThat(mirror.execute(deadLetters).toString()).contains("INVALID_CONFIG", reason);
+    assertThat(mirror.execute(deadLetters).toString()).contains("NONE");
+    assertThat(new ShareTopics(cluster.image, Map.of()).deadLetterProblem("dlq.a").orElseThrow())
+        .contains(reason);
     assertThat(mirror.deleteTopic("dlq.a").toString()).contains("POLICY_VIOLATION", reason);
     mirror.promote();
 
     assertThat(mirror.execute(grow).toString()).contains("NONE");
-    assertThat(mirror.execute(deadLetters).toString()).contains("NONE");
+    assertThat(new ShareTopics(cluster.image, Map.of()).deadLetterProblem("dlq.a")).isEmpty();
     assertThat(mirror.deleteTopic("dlq.a").isDone()).isTrue();
   }
 

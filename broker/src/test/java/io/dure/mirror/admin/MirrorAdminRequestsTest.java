@@ -201,6 +201,8 @@ class MirrorAdminRequestsTest {
     acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "shop*");
     assertThat(create("a", List.of(), "shop.*")).contains("GROUP_AUTHORIZATION_FAILED", "'app'");
     acl(PermissionType.ALLOW, AclOperation.READ, ResourceType.GROUP, "app");
+    assertThat(create("a", List.of(), "shop.*")).contains("ALTER_CONFIGS", "'app'");
+    acl(PermissionType.ALLOW, AclOperation.ALTER_CONFIGS, ResourceType.GROUP, "app");
 
     for (String wider :
         List.of("pay", "sho.*", "shop?.*", "shop{0}.*", "shop|pay", "shop(?i)", "shop\\Q\\E?")) {
@@ -256,6 +258,7 @@ class MirrorAdminRequestsTest {
   void newOptionsRequirePermissionsOnWhatTheySelectAndOnExistingCopies() {
     acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "a*");
     acl(PermissionType.ALLOW, AclOperation.READ, ResourceType.GROUP, "app");
+    acl(PermissionType.ALLOW, AclOperation.ALTER_CONFIGS, ResourceType.GROUP, "app");
     assertThat(select("a.*")).contains("TOPIC_AUTHORIZATION_FAILED", "'orders'");
 
     acl(PermissionType.ALLOW, AclOperation.ALL, ResourceType.TOPIC, "orders");

@@ -35,10 +35,12 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -127,7 +129,7 @@ class SourceCheckTest {
     for (var resource : request.resources()) {
       var result =
           new DescribeConfigsResponseData.DescribeConfigsResult()
-              .setResourceType((byte) 2)
+              .setResourceType(resource.resourceType())
               .setResourceName(resource.resourceName())
               .setErrorCode(denied.contains(resource.resourceName()) ? DENIED : 0);
       values.forEach((key, value) ->
@@ -340,15 +342,6 @@ class SourceCheckTest {
                             .setResourceName("orders")
                             .setAcls(List.of(acl)))));
     link.on(
-        ApiKeys.LIST_GROUPS,
-        _ ->
-            new ListGroupsResponseData()
-                .setGroups(
-                    List.of(
-                        new ListGroupsResponseData.ListedGroup()
-                            .setGroupId("jobs\n")
-                            .setGroupType("Share"))));
-    link.on(
         ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
         _ ->
             new DescribeUserScramCredentialsResponseData()
@@ -370,10 +363,25 @@ class SourceCheckTest {
     assertThat(findings())
         .contains(
             "!The source has ACLs, but this cluster has no authorizer",
-            "share groups are not copied. Affected: jobs\\n.",
             "Affected: bob.",
             "Affected: user=<default>.");
     assertThat(report().users()).containsExactly("bob");
+  }
+
+  @Test
+  void shareGroupThatCannotBeCopiedBlocks() {
+    link.shareGroup("jobs\n", "orders", new DescribeShareGroupOffsetsResponsePartition());
+    denied.add("jobs\n");
+    assertThat(findings())
+        .contains("!Share groups cannot be copied", "DESCRIBE_CONFIGS on the group", "jobs\\n");
+    var disabled =
+        new DescribeShareGroupOffsetsResponseGroup()
+            .setGroupId("jobs\n")
+            .setErrorCode(WireError.UNSUPPORTED_VERSION.code());
+    link.on(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        _ -> new DescribeShareGroupOffsetsResponseData().setGroups(List.of(disabled)));
+    assertThat(findings()).contains("!The offsets of groups cannot be read");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
-import io.dure.console.node.GroupReader.Group;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
@@ -34,6 +33,7 @@ final class FakeSource implements Source {
   final Map<SourcePartition, SourceRange> ranges = new HashMap<>();
   final Map<String, Group> groups = new TreeMap<>();
   final Map<String, GroupOffsets> groupOffsets = new TreeMap<>();
+  final Map<String, Map<String, SettingValue>> groupSettings = new TreeMap<>();
   final List<Acl> acls = new ArrayList<>();
 
   /** The topics that only the second broker knows. The first answers all other queries. */
@@ -158,9 +158,19 @@ final class FakeSource implements Source {
 
   @Override
   public void groupOffsets(
-      Collection<String> ids, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+      Collection<Group> listed, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
     Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
-    ids.forEach(id -> results.put(id, result("groupOffsets", groupOffsets.get(id))));
+    listed.forEach(it -> results.put(it.id(), result("groupOffsets", groupOffsets.get(it.id()))));
+    reply(done, results);
+  }
+
+  @Override
+  public void groupSettings(
+      Collection<String> ids, Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
+    ids.forEach(id ->
+        results.put(
+            id, result("groupSettings", Map.copyOf(groupSettings.getOrDefault(id, Map.of())))));
     reply(done, results);
   }
 

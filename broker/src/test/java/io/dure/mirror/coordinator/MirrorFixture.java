@@ -134,6 +134,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
                     .map(this::<GroupResponse.Copied>call)
                     .map(copied ->
                         new PeerRequest.Outcome(copied.error().code(), copied.message()))));
+    handlers.register(
+        MirrorRequest.CopyStartOffsets.class,
+        (it, done) ->
+            done.accept(
+                CopyOffsetsHandler.command(it, image()).map(each -> call(each).response())));
     change(
         new MirrorChange.Create(
             MIRROR, "old", "source", new MirrorSource("127.0.0.1:1", Map.of()), options));

@@ -17,6 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -80,6 +86,27 @@ public final class ScriptedLink implements SourceLink {
 
   public void on(ApiKeys api, Function<Sent, ApiMessage> script) {
     scripts.put(api, script);
+  }
+
+  /** Makes a share group with these partitions of one topic the only group. */
+  public void shareGroup(
+      String id, String topic, DescribeShareGroupOffsetsResponsePartition... partitions) {
+    var listed = new ListGroupsResponseData.ListedGroup().setGroupId(id).setGroupType("Share");
+    on(ApiKeys.LIST_GROUPS, _ -> new ListGroupsResponseData().setGroups(List.of(listed)));
+    var coordinator =
+        new FindCoordinatorResponseData.Coordinator().setKey(id).setHost("127.0.0.1").setPort(2);
+    on(
+        ApiKeys.FIND_COORDINATOR,
+        _ -> new FindCoordinatorResponseData().setCoordinators(List.of(coordinator)));
+    var offsets =
+        new DescribeShareGroupOffsetsResponseTopic()
+            .setTopicName(topic)
+            .setPartitions(List.of(partitions));
+    var group =
+        new DescribeShareGroupOffsetsResponseGroup().setGroupId(id).setTopics(List.of(offsets));
+    on(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        _ -> new DescribeShareGroupOffsetsResponseData().setGroups(List.of(group)));
   }
 
   public List<Sent> sent(ApiKeys api) {

@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -199,7 +200,9 @@ class SourceTest {
   }
 
   private Map<String, SourceResult<Source.GroupOffsets>> groupOffsets(List<String> groups) {
-    return await(done -> source.groupOffsets(groups, done));
+    return await(done ->
+        source.groupOffsets(
+            groups.stream().map(it -> new Source.Group(it, "classic", false)).toList(), done));
   }
 
   private static final List<String> GROUPS =
@@ -290,6 +293,32 @@ class SourceTest {
                 Map.of(new SourcePartition("t", 0), new CopiedOffset(5, "")),
                 Set.of(new SourcePartition("t", 2))));
     assertThat(link.sent).hasSize(4);
+  }
+
+  @Test
+  void startOffsetsOfAShareGroupAreKnownOnlyIfEveryPartitionIs() {
+    var started = new DescribeShareGroupOffsetsResponsePartition().setStartOffset(5).setLag(3);
+    var unset =
+        new DescribeShareGroupOffsetsResponsePartition().setPartitionIndex(1).setStartOffset(-1);
+    link.shareGroup("jobs", "t", started, unset);
+    Consumer<Consumer<SourceResult<Source.GroupOffsets>>> query =
+        done ->
+            source.groupOffsets(
+                List.of(new Source.Group("jobs", "share", false)),
+                it -> done.accept(it.get("jobs")));
+    var first = new SourcePartition("t", 0);
+    assertThat(value(await(query)))
+        .isEqualTo(
+            new Source.GroupOffsets(
+                Map.of(
+                    first,
+                    new CopiedOffset(5, ""),
+                    new SourcePartition("t", 1),
+                    new CopiedOffset(-1, "")),
+                Set.of(),
+                Map.of(first, 3L)));
+    unset.setErrorCode(WireError.LEADER_NOT_AVAILABLE.code());
+    assertThat(reason(await(query))).contains("LEADER_NOT_AVAILABLE");
   }
 
   @Test

@@ -1,0 +1,50 @@
+package io.dure.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves a queue from one cluster to another, with unmodified share consumers. */
+class MirrorQueuesIT {
+  @TempDir private Path directory;
+
+  @Test
+  void waitingRecordsAreDeliveredAfterThePromotion() throws Exception {
+    try (var pair = new MirrorPair(directory);
+        var before = new ShareQueue(pair.source.address(), "orders");
+        var after = new ShareQueue(pair.target.address(), "orders")) {
+      before.configure("share.ordering=key");
+      before.create();
+      before.enableDeadLetters();
+      before.send("a1", "b1");
+      try (var worker = before.consumer()) {
+        ShareQueue.accept(worker, 2);
+      }
+      before.awaitCompleted(2);
+      before.send("a2", "a3", "b2");
+
+      assertThat(pair.target.ok("mirror check --from " + pair.source.address()))
+          .contains("errors.deadletterqueue.topic.name=dlq.orders");
+      pair.target.ok("mirror create old --from " + pair.source.address());
+      ShareQueue.until(
+          "the dead-letter topic to be reported",
+          () -> pair.target.run("mirror status old").out().contains("name=dlq.orders"));
+      pair.target.ok(
+          "config set group orders errors.deadletterqueue.topic.name=dlq.orders"
+              + " errors.deadletterqueue.copy.record.enable=true");
+      pair.target.ok("mirror promote old --yes");
+
+      var worker = after.consumer();
+      var first = ShareQueue.hold(worker);
+      assertThat(first).as("in key order").map(it -> it.value()).containsExactly("a2", "b2");
+      worker.acknowledge(first.getFirst(), AcknowledgeType.REJECT);
+      worker.acknowledge(first.getLast(), AcknowledgeType.ACCEPT);
+      ShareQueue.commit(worker);
+      assertThat(ShareQueue.accept(worker, 1)).hasToString("[a3#1]");
+      after.awaitDeadLetter("a2");
+    }
+  }
+}
