@@ -91,7 +91,8 @@ final class AdminExamples {
       onCopy(ALTER_CONFIGS),
       onCopy(DELETE),
       onCopy(READ),
-      group(READ)
+      group(READ),
+      group(ALTER_CONFIGS)
     };
     var createNew = new ResourcePermission(CREATE, ResourceType.TOPIC, "new");
     return List.of(
