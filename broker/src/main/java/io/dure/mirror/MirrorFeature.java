@@ -30,7 +30,7 @@ public final class MirrorFeature implements BrokerFeature {
                 broker.partitions(),
                 new Sources(links, broker.home(), timing),
                 broker.settings(),
-                broker.authorizer().isPresent(),
+                broker.authorizer(),
                 broker.memory(),
                 timing,
                 broker.rng(),

@@ -31,6 +31,8 @@ public record MirrorFinding(
 
     /** The source no longer has the topic that was copied. */
     TOPIC_GONE(Kind.OBSTACLE),
+    /** The mirror's user may no longer describe the topic. */
+    TOPIC_DENIED(Kind.OBSTACLE),
     PARTITIONS_MISSING(Kind.OBSTACLE),
     /** A selected topic has no copy. */
     TOPIC_NOT_COPIED(Kind.DIFFERENCE),
@@ -62,6 +64,14 @@ public record MirrorFinding(
 
     /** The ACLs cannot be read or stored. */
     ACLS_NOT_COPIED(Kind.DIFFERENCE),
+    /** This cluster has no authorizer, or cannot represent some ACLs. */
+    ACLS_NOT_ENFORCED(Kind.DIFFERENCE),
+    /** This cluster would deny the principal what an ACL of the source allows. */
+    ACCESS_DENIED(Kind.DIFFERENCE),
+    /** No ACL of either cluster lets an application use the topic or group. */
+    NO_ACL(Kind.DIFFERENCE),
+    /** The source has deleted ACLs that remain, because moved applications may use them. */
+    ACLS_KEPT(Kind.NOTE),
     /** {@code amount} ACLs are deliberately narrowed, omitted or retained. */
     ACLS_ADAPTED(Kind.NOTE);
 

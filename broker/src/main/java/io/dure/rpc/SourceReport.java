@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The result of checking whether a cluster can be mirrored.
  *
- * @param version the Kafka releases that the source's API versions suggest
+ * @param version the Kafka releases that the source's API versions suggest, or {@code Dure}
  * @param topics the topics that would be copied, sorted by name
  * @param groups the number of groups that the source lists
  * @param acls the number of ACLs that would be copied; empty if they cannot be read

@@ -49,6 +49,14 @@ public final class AclSet {
     this.size = size;
   }
 
+  public static AclSet of(Collection<Acl> acls) {
+    AclSet set = EMPTY;
+    for (Acl acl : acls) {
+      set = set.with(acl);
+    }
+    return set;
+  }
+
   public int size() {
     return size;
   }
@@ -101,7 +109,7 @@ public final class AclSet {
   }
 
   /** Returns whether any ACL of any principal covers the resource. */
-  boolean hasAclFor(ResourceType type, String resource) {
+  public boolean hasAclFor(ResourceType type, String resource) {
     return !byPattern.covering(type, resource).isEmpty();
   }
 

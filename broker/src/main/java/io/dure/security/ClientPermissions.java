@@ -96,7 +96,7 @@ public final class ClientPermissions {
    * Returns a resource name that this pattern covers and that as few longer patterns as possible
    * cover.
    */
-  private static String resourceOf(ResourcePattern pattern) {
+  public static String resourceOf(ResourcePattern pattern) {
     return switch (pattern.patternType()) {
       case LITERAL -> pattern.name();
       case PREFIXED -> pattern.name() + UNUSED_SUFFIX;

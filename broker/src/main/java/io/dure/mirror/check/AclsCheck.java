@@ -1,17 +1,20 @@
 package io.dure.mirror.check;
 
 import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.AccessComparison;
 import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
+import io.dure.model.MirrorFinding;
 import io.dure.security.Acl;
 import io.dure.security.AclSet;
+import io.dure.security.Authorizer;
 import io.dure.security.ResourceType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks which ACLs of the source would be copied. */
+/** Checks which ACLs would be copied, and which applications this cluster would deny. */
 final class AclsCheck {
   private final Inspection inspection;
   private final Findings findings;
@@ -31,22 +34,27 @@ final class AclsCheck {
     inspection
         .source()
         .acls(result -> {
-          if (!(result instanceof SourceResult.Ok<Source.Acls>(Source.Acls acls))
-              || acls.enabled()) {
-            findings.note(
-                "The source hides the topics and groups that the mirror's user may not describe. This check cannot detect them, and they are not copied.",
-                "Compare the numbers of topics and groups with those that an administrator of the source sees.");
+          result.handle(acls -> check(acls, groups), this::onUnreadable);
+          if (result instanceof SourceResult.Ok<Source.Acls>(Source.Acls acls) && acls.enabled()) {
+            new AuthorizerCheck(inspection, acls.acls()).run(done);
+          } else {
+            done.run();
           }
-          if (inspection.options().copyAcls()) {
-            result.handle(
-                acls -> check(acls, groups),
-                reason ->
-                    findings.block(
-                        "The ACLs cannot be read: " + reason + ".",
-                        "Correct the cause, or omit the ACLs with --no-acls."));
-          }
-          done.run();
         });
+  }
+
+  private void onUnreadable(String reason) {
+    report(
+        "The ACLs cannot be read: "
+            + reason
+            + ". It is unknown which topics and groups the source hides, which applications this cluster would deny, and which ACLs can be added safely.",
+        "Correct the cause, or omit the ACLs with --no-acls. If the source denies access, this command is safe:\n"
+            + new AclCommands(inspection).grantCluster());
+  }
+
+  /** Reports a difference in access, which the operator has taken over with --no-acls. */
+  private void report(String message, String remedy, String... subjects) {
+    findings.add(inspection.options().copyAcls(), message, remedy, subjects);
   }
 
   private void check(Source.Acls source, List<String> groups) {
@@ -59,6 +67,34 @@ final class AclsCheck {
             inspection.selection(),
             inspection.options().wideAcls(),
             new CopiedAcls.Resources(names, groups, true, List.of(), local));
+    AclSet acls = inspection.image().acls();
+    if (inspection.options().copyAcls()) {
+      acls = checkCopy(source, rules);
+    }
+    Authorizer here = inspection.services().authorizer().orElse(null);
+    if (here != null) {
+      new AccessComparison(rules, here, acls).findings(source.acls()).forEach(this::report);
+    } else if (source.acls().stream().anyMatch(rules::isRelevant)) {
+      report(
+          "The source has ACLs, but this cluster has no authorizer. The ACLs are not copied, and every client can access the copied topics.",
+          "Set authorizer.class.name on this cluster, or omit the ACLs with --no-acls.");
+    }
+  }
+
+  private void report(MirrorFinding found) {
+    if (found.code() == MirrorFinding.Code.NO_ACL) {
+      report(
+          "This cluster would deny the applications of %s that have no ACL. On the source, they depend on allow.everyone.if.no.acl.found, on super.users, or on the absence of an authorizer."
+              .formatted(found.topics().isEmpty() ? "groups" : "topics"),
+          "Grant these applications access in this cluster with acl add, also to their transactional IDs.",
+          found.name());
+    } else {
+      report(found.message(), "");
+    }
+  }
+
+  /** Returns the ACLs that this cluster would have. */
+  private AclSet checkCopy(Source.Acls source, CopiedAcls rules) {
     for (Acl acl : source.acls()) {
       if (CopiedAcls.isFence(acl)) {
         findings.note(
@@ -73,21 +109,18 @@ final class AclsCheck {
       }
     }
     for (String acl : source.unsupported()) {
-      findings.note(
+      findings.block(
           "This cluster cannot represent some ACLs, which are not copied.",
           "Replace them with other ACLs if they are needed.",
           acl);
     }
-    boolean enforced = inspection.services().hasAuthorizer();
+    boolean enforced = inspection.services().authorizer().isPresent();
     CopiedAcls.Changes changes = rules.changes(source.acls(), AclSet.EMPTY, AclSet.EMPTY);
     count = Optional.of(enforced ? changes.copied() : 0);
     if (enforced) {
       check(changes);
-    } else if (source.acls().stream().anyMatch(rules::isRelevant)) {
-      findings.block(
-          "The source has ACLs, but this cluster has no authorizer. The ACLs are not copied, and every client can access the copied topics.",
-          "Set authorizer.class.name on this cluster, or omit the ACLs with --no-acls.");
     }
+    return changes.applyTo(inspection.image().acls());
   }
 
   private void check(CopiedAcls.Changes changes) {

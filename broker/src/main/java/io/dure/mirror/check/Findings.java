@@ -39,7 +39,7 @@ final class Findings {
     add(false, message, remedy, subjects);
   }
 
-  private void add(boolean blocking, String message, String remedy, String... subjects) {
+  void add(boolean blocking, String message, String remedy, String... subjects) {
     String shortened =
         message.length() > MAX_MESSAGE_CHARS
             ? message.substring(0, MAX_MESSAGE_CHARS) + "..."

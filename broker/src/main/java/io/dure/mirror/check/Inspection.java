@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /**
  * The state that the parts of one check share. Confined to the home event loop.
  *
+ * @param version see {@link SourceVersion}
  * @param topics the topics that would be copied, sorted by name
  * @param sampleUntilMs the monotonic time after which no further partition is sampled
  */
@@ -29,6 +30,7 @@ record Inspection(
     MirrorServices services,
     Source source,
     SourceMetadata metadata,
+    String version,
     MirrorOptions options,
     MirrorSelection selection,
     List<SourceMetadata.Topic> topics,
@@ -42,6 +44,7 @@ record Inspection(
       MirrorServices services,
       Source source,
       SourceMetadata metadata,
+      String version,
       MirrorOptions options,
       long sampleUntilMs) {
     MirrorSelection selection = MirrorSelection.of(options);
@@ -58,7 +61,7 @@ record Inspection(
       topics = topics.subList(0, MAX_TOPICS);
     }
     return new Inspection(
-        services, source, metadata, options, selection, topics, sampleUntilMs, findings);
+        services, source, metadata, version, options, selection, topics, sampleUntilMs, findings);
   }
 
   ClusterImage image() {

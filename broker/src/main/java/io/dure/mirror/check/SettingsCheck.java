@@ -109,7 +109,9 @@ final class SettingsCheck {
     for (String key : verdict.copied().omitted()) {
       findings.note(
           "The setting %s is not copied.".formatted(SourceErrors.quote(key)),
-          "If this cluster supports the setting and the topics need it, set it on the copies.",
+          Settings.find(Scope.TOPIC, key)
+              .map(it -> it.warning().orElse("If the topics need it, set it on the copies") + ".")
+              .orElse("This cluster does not have this setting."),
           topic);
     }
     checkValues(topic, verdict.copied().values());

@@ -46,8 +46,9 @@ public final class SourceCheck {
             Optional.empty(),
             visit.then(metadata -> {
               var inspection =
-                  Inspection.of(services, visit.source, metadata, options, sampleUntilMs);
-              var survey = new Survey(inspection, identity.version());
+                  Inspection.of(
+                      services, visit.source, metadata, identity.version(), options, sampleUntilMs);
+              var survey = new Survey(inspection);
               visit.atLimit = () -> new SourceResult.Ok<>(survey.report());
               survey.run(() -> visit.finish(visit.atLimit));
             })));

@@ -14,8 +14,11 @@ final class SourceVersion {
       new SourceRequests.Query<>(
           ApiKeys.API_VERSIONS,
           0,
-          0,
-          _ -> new ApiVersionsRequestData(),
+          4,
+          _ ->
+              new ApiVersionsRequestData()
+                  .setClientSoftwareName("dure")
+                  .setClientSoftwareVersion("1"),
           response -> new SourceResult.Ok<>(of((ApiVersionsResponseData) response.body())));
 
   private SourceVersion() {}
@@ -24,6 +27,9 @@ final class SourceVersion {
     int fetch = max(versions, ApiKeys.FETCH);
     if (fetch < 12 || max(versions, ApiKeys.METADATA) < 10) {
       return Optional.empty();
+    }
+    if (versions.supportedFeatures().stream().anyMatch(it -> it.name().startsWith("dure."))) {
+      return Optional.of("Dure");
     }
     return Optional.of(
         switch (fetch) {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class Survey {
   private final Inspection inspection;
-  private final String version;
+
   private final SettingsCheck settings;
   private final SizeCheck sizes;
   private final RecordsCheck records;
@@ -24,9 +24,9 @@ final class Survey {
   private final AccountsCheck accounts;
   private final Set<String> unfinished = new LinkedHashSet<>();
 
-  Survey(Inspection inspection, String version) {
+  Survey(Inspection inspection) {
     this.inspection = inspection;
-    this.version = version;
+
     this.settings = new SettingsCheck(inspection);
     this.sizes = new SizeCheck(inspection);
     this.records = new RecordsCheck(inspection);
@@ -61,14 +61,14 @@ final class Survey {
     for (String part : unfinished) {
       inspection
           .findings()
-          .note(
+          .block(
               "Parts of the check did not finish within its time limit.",
               "Check fewer topics at a time with --topics, or raise the client's quota on the source.",
               part);
     }
     return new SourceReport(
         inspection.metadata().clusterId(),
-        version,
+        inspection.version(),
         inspection.metadata().brokers().size(),
         inspection.topics().stream().map(this::describe).toList(),
         groups.count(),

@@ -5,11 +5,13 @@ import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.AccessComparison;
 import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.security.Acl;
+import io.dure.security.Authorizer;
 import io.dure.security.PermissionType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,9 +43,11 @@ final class AclSync {
     return problems;
   }
 
-  /** Returns whether the last run failed, or did not know of a topic that needs its ACLs. */
+  /** Returns whether the last run failed, delays a promotion, or did not know of a topic. */
   boolean isOutdated(TopicComparison comparison) {
-    return problems.stream().anyMatch(MirrorFinding::blocking)
+    boolean switching = comparison.topics().mirror().activeSwitch().isPresent();
+    return hasFailed(problems)
+        || (switching && problems.stream().anyMatch(MirrorFinding::blocking))
         || !topics.containsAll(comparison.followed().keySet());
   }
 
@@ -52,7 +56,7 @@ final class AclSync {
    * cluster could then allow what the source denies.
    */
   boolean mayLackDenials(Round round) {
-    if (problems.stream().noneMatch(MirrorFinding::blocking)) {
+    if (!hasFailed(problems)) {
       return false;
     }
     List<Acl> owned = new ArrayList<>();
@@ -103,15 +107,20 @@ final class AclSync {
             round.guard(result ->
                 result.handle(
                     acls -> copy(round, comparison, acls, finish),
-                    reason -> finish.accept(unreadable(round, reason)))));
+                    reason -> finish.accept(List.of(unreadable(round.mirror(), reason))))));
   }
 
-  private static List<MirrorFinding> unreadable(Round round, String reason) {
-    return round.services().hasAuthorizer()
-        ? List.of(
-            Code.ACLS_NOT_COPIED.of(
-                "", Messages.because("The ACLs of the source cannot be read", reason)))
-        : List.of();
+  private static boolean hasFailed(List<MirrorFinding> findings) {
+    return findings.stream().anyMatch(it -> it.code() == Code.ACLS_NOT_COPIED);
+  }
+
+  private static MirrorFinding unreadable(MirrorImage mirror, String reason) {
+    return Code.ACLS_NOT_COPIED.of(
+        "",
+        "%s To continue without them, run: %s --no-acls"
+            .formatted(
+                Messages.because("The ACLs of the source cannot be read", reason),
+                Messages.command("alter", mirror)));
   }
 
   private void copy(
@@ -120,28 +129,31 @@ final class AclSync {
       Source.Acls source,
       Consumer<List<MirrorFinding>> done) {
     CopiedAcls rules = rules(round, comparison);
-    if (!round.services().hasAuthorizer()) {
+    Authorizer here = round.services().authorizer().orElse(null);
+    if (here == null) {
       done.accept(
           source.acls().stream().noneMatch(rules::isRelevant)
               ? List.of()
               : List.of(
-                  Code.ACLS_ADAPTED.of(
+                  Code.ACLS_NOT_ENFORCED.of(
                       "",
                       "The ACLs of the source are not copied, because this cluster has no"
                           + " authorizer. Every client can read the copied topics. Enable the"
                           + " authorizer on all brokers.")));
       return;
     }
+    ClusterImage image = round.image();
     if (!source.enabled()) {
       // A source whose authorizer was turned off has not deleted its ACLs.
-      done.accept(List.of());
+      done.accept(new AccessComparison(rules, here, image.acls()).findings(List.of()));
       return;
     }
-    ClusterImage image = round.image();
     CopiedAcls.Changes changes =
         rules.changes(source.acls(), image.acls(), image.mirrors().aclsOf(round.mirror()));
     List<MirrorFinding> found = omitted(rules, source);
     found.addAll(limitations(round.mirror(), changes));
+    found.addAll(
+        new AccessComparison(rules, here, changes.applyTo(image.acls())).findings(source.acls()));
     sourceDenies =
         source.acls().stream()
             .anyMatch(it -> it.permission() == PermissionType.DENY && rules.isRelevant(it));
@@ -156,7 +168,7 @@ final class AclSync {
   /** After a failure, only revocations are sent: any other change may rely on the failed one. */
   private void send(
       Round round, MirrorChange.FollowAcls request, List<MirrorFinding> found, Runnable next) {
-    if (found.stream().anyMatch(MirrorFinding::blocking)
+    if (hasFailed(found)
         && request.removed().stream().noneMatch(it -> it.permission() == PermissionType.ALLOW)) {
       next.run();
       return;
@@ -207,6 +219,13 @@ final class AclSync {
               "%d ACL(s) of the source are copied only for the mirror's topics and groups, and none for transactional IDs: %s. If applications need the rest, create these ACLs in this cluster, or run: %s"
                   .formatted(changes.narrowed().size(), examples(changes.narrowed()), option)));
     }
+    if (!changes.deleted().isEmpty()) {
+      found.add(
+          Code.ACLS_KEPT.of(
+              "",
+              "%d ACL(s) were deleted on the source, but remain here because applications of promoted topics may use them: %s. Remove those that are not needed."
+                  .formatted(changes.deleted().size(), examples(changes.deleted()))));
+    }
     if (!changes.retained().isEmpty()) {
       found.add(
           Code.ACLS_ADAPTED.of(
@@ -237,7 +256,7 @@ final class AclSync {
     }
     for (String acl : source.unsupported()) {
       omitted.add(
-          Code.ACLS_ADAPTED.of(
+          Code.ACLS_NOT_ENFORCED.of(
               "", Messages.because("An ACL is not supported and is not copied", acl)));
     }
     return omitted;

@@ -115,7 +115,7 @@ final class FinalCheck {
         groups -> {
           copiedGroups = groups;
           List<String> blockers = new ArrayList<>(Blockers.ofGroups(groups, allowActiveGroups));
-          blockers.addAll(sync.aclBlockers());
+          blockers.addAll(sync.aclBlockers(round));
           if (blockers.isEmpty()) {
             new OffsetSync()
                 .run(

@@ -120,8 +120,8 @@ final class MirrorCoordinator {
   private void readMetadata(Consumer<SourceMetadata> done, Consumer<List<String>> failed) {
     round
         .source()
-        .metadata(
-            Optional.empty(),
+        .metadataExpecting(
+            round.topics().readOnly().keySet(),
             round.guard(result ->
                 result.handle(
                     metadata -> {

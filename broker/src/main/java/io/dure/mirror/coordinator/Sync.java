@@ -70,7 +70,7 @@ final class Sync {
                 problems -> {
                   topicProblems = problems;
                   List<String> blockers = new ArrayList<>(round.topics().blockers(problems));
-                  blockers.addAll(aclBlockers());
+                  blockers.addAll(aclBlockers(round));
                   done.accept(blockers);
                 });
     if (thorough || acls.isOutdated(comparison)) {
@@ -112,7 +112,7 @@ final class Sync {
                       problems -> {
                         offsetProblems = problems;
                         List<String> blockers = new ArrayList<>(earlierBlockers);
-                        blockers.addAll(aclBlockers());
+                        blockers.addAll(aclBlockers(round));
                         blockers.addAll(comparison.blockers());
                         blockers.addAll(round.topics().blockers(problems));
                         done.accept(new Findings(blockers, groups, progress));
@@ -137,11 +137,8 @@ final class Sync {
         groups -> acls.onGroups(round, comparison, groups, all, () -> done.accept(groups)));
   }
 
-  List<String> aclBlockers() {
-    return acls.problems().stream()
-        .filter(MirrorFinding::blocking)
-        .map(MirrorFinding::message)
-        .toList();
+  List<String> aclBlockers(Round round) {
+    return round.topics().blockers(acls.problems());
   }
 
   /** Returns whether the source's offsets for the partition refer to other records. */

@@ -4,6 +4,7 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourceMetadata;
+import io.dure.mirror.source.SourceMetadata.Absence;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ record TopicComparison(
         .readOnly()
         .forEach((name, topic) -> {
           Optional<SourceMetadata.Topic> found = Optional.ofNullable(source.topics().get(name));
+          if (found.isEmpty() && source.absent().get(name) != Absence.NONEXISTENT) {
+            problems.add(hidden(name, source));
+            return;
+          }
           difference(topics, topic, found)
               .ifPresentOrElse(
                   it -> problems.add(Code.TOPIC_GONE.ofTopic(name, it)),
@@ -74,6 +79,16 @@ record TopicComparison(
     return new TopicComparison(topics, followed, problems);
   }
 
+  private static MirrorFinding hidden(String topic, SourceMetadata source) {
+    return source.absent().containsKey(topic)
+        ? Code.TOPIC_DENIED.ofTopic(
+            topic,
+            "The mirror's user may no longer describe topic '%s' on the source. Grant it READ and DESCRIBE_CONFIGS on that topic; mirror check prints the command."
+                .formatted(topic))
+        : Code.TOPIC_GONE.ofTopic(
+            topic, "A broker of the source does not list topic '%s'.".formatted(topic));
+  }
+
   /** Returns why a read-only topic no longer follows the source, if it does not. */
   private static Optional<String> difference(
       MirrorTopics topics, MirroredTopic topic, Optional<SourceMetadata.Topic> source) {
@@ -85,9 +100,7 @@ record TopicComparison(
         "To copy the topic again, run: %s --recopy --topics %s. %s"
             .formatted(Messages.command("resume", topics.mirror()), name, keep);
     if (source.isEmpty()) {
-      return Optional.of(
-          "Topic '%s' was deleted on the source, or the mirror's user may no longer describe it. %s"
-              .formatted(name, keep));
+      return Optional.of("Topic '%s' was deleted on the source. %s".formatted(name, keep));
     }
     if (topic.isReplacedBy(source.get().id())) {
       return Optional.of(

@@ -50,6 +50,7 @@ public final class CopiedAcls {
    * @param copied the number of ACLs that follow the source afterwards
    * @param narrowed the source's ACLs that this cluster has only in part, or not at all
    * @param retained the mirror's wildcard and prefix ACLs that remain although it would narrow them
+   * @param deleted the ACLs that the source has deleted, and that remain for moved applications
    * @param tooMany whether {@link #MAX_ACLS} is exceeded, in which case nothing is added
    */
   public record Changes(
@@ -58,7 +59,20 @@ public final class CopiedAcls {
       int copied,
       List<Acl> narrowed,
       List<Acl> retained,
-      boolean tooMany) {}
+      List<Acl> deleted,
+      boolean tooMany) {
+    /** Returns the ACLs of this cluster after these changes. */
+    public AclSet applyTo(AclSet local) {
+      AclSet result = local;
+      for (Acl acl : added) {
+        result = result.with(acl);
+      }
+      for (Acl acl : removed) {
+        result = result.without(acl);
+      }
+      return result;
+    }
+  }
 
   private final MirrorSelection selection;
   private final boolean wide;
@@ -109,6 +123,23 @@ public final class CopiedAcls {
     };
   }
 
+  /** Returns the topics and groups that are copied. */
+  Set<ResourcePattern> resources() {
+    return copied;
+  }
+
+  /** Returns the names of the copied resources that the pattern covers. */
+  Stream<String> copiedBy(ResourcePattern pattern) {
+    return covered(pattern, copied).map(ResourcePattern::name);
+  }
+
+  /** Returns whether the pattern may cover a group or transactional ID that moves here. */
+  boolean mayMove(ResourcePattern pattern) {
+    return pattern.type() == ResourceType.TRANSACTIONAL_ID
+        || (pattern.type() == ResourceType.GROUP
+            && (!pattern.isSingle() || selection.copiesGroup(pattern.name())));
+  }
+
   /** Returns whether the pattern covers a copied topic, or only topics that would be copied. */
   public boolean follows(ResourcePattern topics) {
     return coversAny(topics, copied)
@@ -128,16 +159,33 @@ public final class CopiedAcls {
     boolean truncated = wanted.size() > MAX_ACLS;
     List<Acl> removed = new ArrayList<>();
     List<Acl> kept = new ArrayList<>();
+    List<Acl> deleted = new ArrayList<>();
     owned.forEach(acl -> {
-      if (!wanted.contains(acl) && !isPromotedOnly(acl.resource())) {
-        boolean keep =
-            truncated || mayBeNeeded(acl.resource())
-                ? onSource.contains(acl) || general.stream().anyMatch(it -> implies(it, acl))
-                : onSource.contains(acl) && acl.permission() == PermissionType.DENY;
-        (keep ? kept : removed).add(acl);
+      ResourcePattern pattern = acl.resource();
+      if (wanted.contains(acl) || isPromotedOnly(pattern)) {
+        return;
+      }
+      boolean exists = onSource.contains(acl) || general.stream().anyMatch(it -> implies(it, acl));
+      if (mayHaveMoved(pattern) && (exists || pattern.type() != ResourceType.TOPIC)) {
+        (exists ? kept : deleted).add(acl);
+      } else if (mayHaveMoved(pattern)) {
+        // The promoted topics get their own ACLs, after which the deletion applies to the others.
+        List<Acl> own =
+            covered(pattern, promoted).map(acl::on).filter(it -> !local.contains(it)).toList();
+        own.stream().takeWhile(_ -> wanted.size() <= MAX_ACLS).forEach(wanted::add);
+        (own.isEmpty() ? removed : deleted).add(acl);
+      } else if (truncated || (pattern.type() == ResourceType.GROUP && !allGroups)) {
+        (exists ? kept : removed).add(acl);
+      } else {
+        (onSource.contains(acl) && acl.permission() == PermissionType.DENY ? kept : removed)
+            .add(acl);
       }
     });
-    wanted.addAll(limited(denials(onSource, Stream.concat(wanted.stream(), kept.stream()))));
+    // A new denial for a moved group, which keeps its members off the source, is not copied.
+    Stream<Acl> following =
+        Stream.concat(kept.stream(), deleted.stream())
+            .filter(it -> !it.resource().isSingle() || !mayHaveMoved(it.resource()));
+    wanted.addAll(limited(denials(onSource, Stream.concat(wanted.stream(), following))));
     removed.removeIf(wanted::contains);
     boolean tooMany = wanted.size() > MAX_ACLS;
     return new Changes(
@@ -150,6 +198,7 @@ public final class CopiedAcls {
             .filter(it -> isRelevant(it) && !wanted.contains(it) && !local.contains(it))
             .toList(),
         kept.stream().filter(it -> !wide && !it.resource().isSingle()).toList(),
+        deleted,
         tooMany);
   }
 
@@ -186,11 +235,11 @@ public final class CopiedAcls {
     return general.resource().includes(acl.resource()) && general.on(acl.resource()).equals(acl);
   }
 
-  /** Returns whether an application that has moved, or a group that is not known, may use it. */
-  private boolean mayBeNeeded(ResourcePattern pattern) {
+  /** Returns whether an application of a promoted topic may use the resources. */
+  private boolean mayHaveMoved(ResourcePattern pattern) {
     return pattern.type() == ResourceType.TOPIC
         ? coversAny(pattern, promoted)
-        : !promoted.isEmpty() || (pattern.type() == ResourceType.GROUP && !allGroups);
+        : !promoted.isEmpty();
   }
 
   /** The ACLs of promoted topics belong to this cluster, and no longer follow the source. */

@@ -4,6 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.broker.request.Ids;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.link.SourceSettings;
+import io.dure.mirror.source.SourceMetadata.Absence;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,11 +28,11 @@ final class MetadataQuery {
   private static final int MAX_BROKERS = 1_000;
   private static final Pattern TOPIC_NAME = Pattern.compile("(?!\\.{1,2}$)[\\w.-]{1,249}");
   private static final Pattern CLUSTER_ID = Pattern.compile("[ -~]{1,255}");
-  private static final Set<WireError> ABSENT =
-      Set.of(
-          WireError.UNKNOWN_TOPIC_OR_PARTITION,
-          WireError.TOPIC_AUTHORIZATION_FAILED,
-          WireError.INVALID_TOPIC_EXCEPTION);
+  private static final Map<WireError, Absence> ABSENT =
+      Map.of(
+          WireError.UNKNOWN_TOPIC_OR_PARTITION, Absence.NONEXISTENT,
+          WireError.INVALID_TOPIC_EXCEPTION, Absence.NONEXISTENT,
+          WireError.TOPIC_AUTHORIZATION_FAILED, Absence.DENIED);
 
   private MetadataQuery() {}
 
@@ -94,16 +95,13 @@ final class MetadataQuery {
       }
       brokers.put(broker.nodeId(), endpoint.get());
     }
-    return topics(response, brokers)
-        .map(topics -> new SourceMetadata(clusterId, Collections.unmodifiableMap(brokers), topics));
-  }
-
-  private static SourceResult<Map<String, SourceMetadata.Topic>> topics(
-      MetadataResponseData response, Map<Integer, Endpoint> brokers) {
+    var absent = new TreeMap<String, Absence>();
     var topics = new TreeMap<String, SourceMetadata.Topic>();
     for (MetadataResponseTopic topic : response.topics()) {
       WireError error = WireError.of(topic.errorCode());
-      if (ABSENT.contains(error)) {
+      Absence absence = ABSENT.get(error);
+      if (absence != null) {
+        absent.put(String.valueOf(topic.name()), absence);
         continue;
       }
       if (!isTopicName(topic.name()) || topics.containsKey(topic.name())) {
@@ -129,6 +127,11 @@ final class MetadataQuery {
           new SourceMetadata.Topic(
               topic.name(), Ids.topic(topic.topicId()), topic.isInternal(), List.copyOf(leaders)));
     }
-    return new SourceResult.Ok<>(Collections.unmodifiableMap(topics));
+    return new SourceResult.Ok<>(
+        new SourceMetadata(
+            clusterId,
+            Collections.unmodifiableMap(brokers),
+            Collections.unmodifiableMap(topics),
+            Map.copyOf(absent)));
   }
 }

@@ -7,6 +7,8 @@ import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.security.Authorizer;
+import java.util.Optional;
 
 /**
  * The dependencies of the components of mirrors on one broker.
@@ -18,7 +20,7 @@ public record MirrorServices(
     Partitions partitions,
     Sources sources,
     BrokerSettings settings,
-    boolean hasAuthorizer,
+    Optional<Authorizer> authorizer,
     MemoryBudgets memory,
     MirrorTiming timing,
     Rng rng,

@@ -6,6 +6,7 @@ import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest;
 import io.dure.security.Acl;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,29 @@ public interface Source {
    * @param topics empty for all topics
    */
   void metadata(Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done);
+
+  /** Reads the metadata of all topics, and asks why those among {@code expected} are absent. */
+  default void metadataExpecting(
+      Set<String> expected, Consumer<SourceResult<SourceMetadata>> done) {
+    metadata(
+        Optional.empty(),
+        result -> {
+          if (!(result instanceof SourceResult.Ok<SourceMetadata>(SourceMetadata all))
+              || all.topics().keySet().containsAll(expected)) {
+            done.accept(result);
+            return;
+          }
+          var missing = new HashSet<>(expected);
+          missing.removeAll(all.topics().keySet());
+          metadata(
+              Optional.of(missing),
+              named ->
+                  done.accept(
+                      named.map(it ->
+                          new SourceMetadata(
+                              all.clusterId(), all.brokers(), all.topics(), it.absent()))));
+        });
+  }
 
   /**
    * Reads the metadata from the given broker.

@@ -10,9 +10,24 @@ import java.util.Optional;
  * The brokers and topics of a source cluster, as known to one of its brokers.
  *
  * @param topics by name. Topics that do not exist or that the mirror may not describe are omitted
+ * @param absent the omitted topics that were requested by name
  */
 public record SourceMetadata(
-    String clusterId, Map<Integer, Endpoint> brokers, Map<String, Topic> topics) {
+    String clusterId,
+    Map<Integer, Endpoint> brokers,
+    Map<String, Topic> topics,
+    Map<String, Absence> absent) {
+
+  /** Why a topic is omitted. A source does not reveal whether a denied topic exists. */
+  public enum Absence {
+    NONEXISTENT,
+    DENIED
+  }
+
+  public SourceMetadata(
+      String clusterId, Map<Integer, Endpoint> brokers, Map<String, Topic> topics) {
+    this(clusterId, brokers, topics, Map.of());
+  }
 
   /**
    * A topic of the source.

@@ -95,7 +95,7 @@ class MirrorAdminRequestsTest {
             new FakePartitions(),
             new Sources(links, cluster.loop, MirrorTiming.DEFAULTS),
             settings,
-            false,
+            Optional.empty(),
             MemoryBudgets.ofHeap(1L << 30),
             MirrorTiming.DEFAULTS,
             new FakeRng(),

@@ -1,5 +1,8 @@
 package io.dure.mirror.check;
 
+import static io.dure.security.ResourceType.GROUP;
+import static io.dure.security.ResourceType.TOPIC;
+import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.FakeCluster;
@@ -15,6 +18,8 @@ import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.SourceReport;
+import io.dure.security.Authorizer;
+import io.dure.security.ResourcePattern;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -43,6 +49,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -56,7 +64,7 @@ class SourceCheckTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final ScriptedLink link = new ScriptedLink(cluster.loop);
-  private boolean hasAuthorizer;
+  private Optional<Authorizer> authorizer = Optional.empty();
   private final Map<String, String> overrides = new HashMap<>();
   private final Set<String> denied = new HashSet<>();
   private MirrorOptions options = MirrorOptions.DEFAULTS;
@@ -82,14 +90,14 @@ class SourceCheckTest {
         new FakePartitions(),
         new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
         BrokerSettings.DEFAULT,
-        hasAuthorizer,
+        authorizer,
         MemoryBudgets.ofHeap(1L << 30),
         MirrorTiming.DEFAULTS,
         new FakeRng(),
         cluster.loop);
   }
 
-  private void versions(int metadata) {
+  private ApiVersionsResponseData versions(int metadata) {
     var response = new ApiVersionsResponseData();
     Map.of(ApiKeys.METADATA, metadata, ApiKeys.FETCH, 12, ApiKeys.OFFSET_FETCH, 7)
         .forEach((api, max) ->
@@ -100,6 +108,7 @@ class SourceCheckTest {
                         .setApiKey(api.id)
                         .setMaxVersion(max.shortValue())));
     link.on(ApiKeys.API_VERSIONS, _ -> response);
+    return response;
   }
 
   private static ApiMessage offsets(ListOffsetsRequestData request) {
@@ -230,6 +239,153 @@ class SourceCheckTest {
   }
 
   @Test
+  void dureIsRecognizedByItsFeatures() {
+    versions(11)
+        .supportedFeatures()
+        .add(new ApiVersionsResponseData.SupportedFeatureKey().setName("dure.version"));
+
+    grant(ResourcePattern.literal(GROUP, "jobs"));
+    assertThat(report().version()).isEqualTo("Dure");
+    assertThat(commands()).anyMatch(it -> it.endsWith("Describe DescribeConfigs --group=jobs"));
+  }
+
+  @Test
+  void remedyForAnOmittedSettingDependsOnItsEffectHere() {
+    overrides.putAll(Map.of("remote.storage.enable", "true", "min.insync.replicas", "2", "x", "1"));
+
+    assertThat(report().findings())
+        .map(SourceReport.Finding::remedy)
+        .contains(
+            "If the topics need it, set it on the copies.",
+            "This cluster does not have this setting.")
+        .anyMatch(it -> it.contains("tiered storage is not supported"));
+  }
+
+  /** Makes the source an authorizer with an ACL that lets Ann read each pattern. */
+  private void grant(ResourcePattern... patterns) {
+    var response = new DescribeAclsResponseData();
+    for (ResourcePattern pattern : patterns) {
+      var acl =
+          new DescribeAclsResponseData.AclDescription()
+              .setPrincipal("User:ann")
+              .setHost("*")
+              .setOperation((byte) 2)
+              .setPermissionType((byte) 3);
+      response
+          .resources()
+          .add(
+              new DescribeAclsResponseData.DescribeAclsResource()
+                  .setResourceType((byte) pattern.type().code())
+                  .setPatternType((byte) pattern.patternType().code())
+                  .setResourceName(pattern.name())
+                  .setAcls(List.of(acl)));
+    }
+    link.on(ApiKeys.DESCRIBE_ACLS, _ -> response);
+    authorizer = Optional.of(new Authorizer(Set.of("User:admin"), false));
+  }
+
+  /** Answers the requests for named topics with an error. */
+  private void answerByName(WireError error) {
+    link.on(
+        ApiKeys.METADATA,
+        sent -> {
+          var names = ((MetadataRequestData) sent.body()).topics();
+          MetadataResponseData response = link.metadata.duplicate();
+          Stream.ofNullable(names)
+              .flatMap(List::stream)
+              .forEach(it ->
+                  response
+                      .topics()
+                      .add(
+                          new MetadataResponseData.MetadataResponseTopic()
+                              .setName(it.name())
+                              .setErrorCode(error.code())));
+          return response;
+        });
+  }
+
+  /** Returns the arguments of the commands that the check prints. */
+  private List<String> commands() {
+    return report().findings().stream()
+        .flatMap(it -> it.remedy().lines())
+        .filter(it -> it.startsWith("kafka-acls.sh --bootstrap-server 127.0.0.1:1 "))
+        .map(it -> it.substring(it.indexOf("--add ") + 6).replace("--operation ", ""))
+        .toList();
+  }
+
+  @Test
+  void commandsCloseNoResourceOfASourceThatMayAllowEveryone() {
+    link.topic("pay", 1);
+    grant(ResourcePattern.prefixed(TOPIC, "pa"), ResourcePattern.literal(GROUP, "a b"));
+    answerByName(WireError.UNKNOWN_TOPIC_OR_PARTITION);
+    for (boolean silent : List.of(false, true)) {
+      link.ignored =
+          it ->
+              silent
+                  && it.body() instanceof MetadataRequestData request
+                  && request.topics() != null
+                  && !request.topics().isEmpty();
+      assertThat(commands())
+          .containsExactly(
+              "--allow-principal User:mirror Read DescribeConfigs --resource-pattern-type prefixed --topic=pa",
+              "--allow-principal User:mirror Describe --group='a b'",
+              "--allow-principal 'User:*' All --topic=orders",
+              "--deny-principal 'User:*' Write --topic=orders --topic=pay");
+    }
+  }
+
+  @Test
+  void commandsUseWildcardsOnASourceThatDeniesByDefault() {
+    grant();
+    answerByName(WireError.TOPIC_AUTHORIZATION_FAILED);
+
+    assertThat(commands())
+        .containsExactly(
+            "--allow-principal User:mirror Read DescribeConfigs --topic='*'",
+            "--allow-principal User:mirror Describe --group='*'",
+            "--allow-principal User:mirror Describe --transactional-id='*'",
+            "--allow-principal User:mirror Describe DescribeConfigs --cluster",
+            "--deny-principal 'User:*' Write --topic='*'");
+    options = new MirrorOptions(List.of("orders"), List.of(), List.of(), true, 1 << 20, false);
+    assertThat(commands().getLast()).endsWith("Write --topic=orders");
+  }
+
+  @Test
+  void denialByAWildcardAclDoesNotProveThatTheSourceDeniesByDefault() {
+    grant(ResourcePattern.literal(TOPIC, "*"));
+    answerByName(WireError.TOPIC_AUTHORIZATION_FAILED);
+
+    assertThat(commands()).noneMatch(it -> it.contains("--group") || it.contains("--cluster"));
+  }
+
+  @Test
+  void applicationsThatWouldBeDeniedAreReported() {
+    link.topic("pay", 1);
+    grant(ResourcePattern.literal(TOPIC, "pay"), ResourcePattern.prefixed(TRANSACTIONAL_ID, "pay"));
+    assertThat(findings())
+        .containsPattern("!This cluster would deny the applications of topics .* Affected: orders.")
+        .containsPattern("!User:ann would be denied .* PREFIXED TRANSACTIONAL_ID pay")
+        .contains(
+            "false in this cluster, and possibly true on the source", "not reveal its super.users");
+
+    overrides.putAll(
+        Map.of("super.users", "User:admin; User:etl", "allow.everyone.if.no.acl.found", "true"));
+    options = new MirrorOptions(List.of("pay"), List.of(), List.of(), true, 1 << 20, true);
+    assertThat(findings())
+        .contains("and true on the source", "other super.users. Affected: User:etl.")
+        .doesNotContain("!");
+  }
+
+  @Test
+  void sourceWithoutAnAuthorizerIsComparedToo() {
+    authorizer = Optional.of(new Authorizer(Set.of(), false));
+    assertThat(findings()).containsPattern("!This cluster would deny .* Affected: orders.");
+
+    authorizer = Optional.of(new Authorizer(Set.of(), true));
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
   void unusableSourcesAreRejected() {
     versions(9);
     assertThat(identify()).contains("older than Kafka 2.8");
@@ -291,7 +447,7 @@ class SourceCheckTest {
             "DESCRIBE_CONFIGS on the topic",
             "!The ACLs cannot be read",
             " The sizes of topics cannot be read",
-            " The source hides");
+            "unknown which topics and groups the source hides");
     assertThat(report().topics().getFirst().sizeBytes()).isEmpty();
     options = new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20, false);
     assertThat(findings()).doesNotContain("!");
@@ -299,7 +455,7 @@ class SourceCheckTest {
 
   @Test
   void wildcardAclIsReportedWithAndWithoutTheOption() {
-    hasAuthorizer = true;
+    authorizer = Optional.of(new Authorizer(Set.of(), false));
     var acl =
         new DescribeAclsResponseData.AclDescription()
             .setPrincipal("User:*")
@@ -415,7 +571,7 @@ class SourceCheckTest {
             services().partitions(),
             new Sources((_, _) -> link, cluster.loop, new MirrorTiming(1, 1, 1, 1, 60_000, 1)),
             services().settings(),
-            false,
+            Optional.empty(),
             services().memory(),
             services().timing(),
             services().rng(),

@@ -39,6 +39,9 @@ final class FakeSource implements Source {
   /** The topics that only the second broker knows. The first answers all other queries. */
   final Set<String> unknownToFirst = new HashSet<>();
 
+  /** The topics that the mirror may not describe. */
+  final Set<String> denied = new HashSet<>();
+
   /** The names of the queries that fail. */
   final Set<String> failing = new HashSet<>();
 
@@ -118,8 +121,21 @@ final class FakeSource implements Source {
     if (broker.equals(FIRST)) {
       known.keySet().removeAll(unknownToFirst);
     }
+    known.keySet().removeAll(denied);
+    var absent = new TreeMap<String, SourceMetadata.Absence>();
+    for (String name : names.orElse(Set.of())) {
+      if (!known.containsKey(name)) {
+        absent.put(
+            name,
+            denied.contains(name)
+                ? SourceMetadata.Absence.DENIED
+                : SourceMetadata.Absence.NONEXISTENT);
+      }
+    }
     reply(
-        done, result("metadata", new SourceMetadata("source", Map.of(1, FIRST, 2, SECOND), known)));
+        done,
+        result(
+            "metadata", new SourceMetadata("source", Map.of(1, FIRST, 2, SECOND), known, absent)));
   }
 
   @Override

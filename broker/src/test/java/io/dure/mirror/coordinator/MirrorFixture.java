@@ -47,6 +47,7 @@ import io.dure.rpc.Verification;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.security.Authorizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -54,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -93,6 +95,10 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   MirrorFixture(MirrorOptions options, boolean hasAuthorizer) {
+    this(options, Optional.of(new Authorizer(Set.of(), true)).filter(_ -> hasAuthorizer));
+  }
+
+  MirrorFixture(MirrorOptions options, Optional<Authorizer> authorizer) {
     var rng = new FakeRng();
     coordinators =
         new MirrorCoordinators(
@@ -101,7 +107,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
                 null,
                 null,
                 BrokerSettings.DEFAULT,
-                hasAuthorizer,
+                authorizer,
                 MemoryBudgets.ofHeap(128 << 20),
                 TIMING,
                 rng,

@@ -138,7 +138,7 @@ final class CopyFixture implements MirrorLogs {
         fake(Partitions.class, Map.of("mirrorLogs", _ -> this, "deleteRecords", this::trim)),
         new Sources((_, _) -> link, loop, MirrorTiming.DEFAULTS),
         BrokerSettings.DEFAULT,
-        false,
+        Optional.empty(),
         MemoryBudgets.ofHeap(128 << 20),
         MirrorTiming.DEFAULTS,
         new FakeRng(),

@@ -94,11 +94,23 @@ class CopiedAclsTest {
         boolean wide = random.nextBoolean();
         CopiedAcls rules = rules(wide, COPIED, hasPromoted ? List.of("moved") : List.of());
         CopiedAcls.Changes changes = rules.changes(source, local, local);
-        local = changed(local, changes.added(), changes.removed());
+        local = changes.applyTo(local);
+        if (hasPromoted) {
+          // A wide ACL is removed only after the promoted topic has received its own.
+          changes = rules.changes(source, local, local);
+          local = changes.applyTo(local);
+        }
 
         AclSet original = changed(AclSet.EMPTY, source, List.of());
         for (ResourceType type : List.of(TOPIC, GROUP)) {
           for (String name : NAMES) {
+            var resource = ResourcePattern.literal(type, name);
+            boolean mayHaveMoved = hasPromoted && type == GROUP;
+            if (mayHaveMoved
+                && (changes.deleted().stream().anyMatch(it -> it.resource().includes(resource))
+                    || (!COPIED.contains(name) && local.contains(read(ALLOW, resource))))) {
+              continue;
+            }
             boolean expected = allows(original, type, name);
             boolean allowed = allows(local, type, name);
             assertThat(

@@ -24,6 +24,7 @@ import io.dure.mirror.source.Sources;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.security.Authorizer;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.node.FaultyCluster;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -82,7 +84,7 @@ final class Brokers implements FaultyCluster.Listener {
                   partitions,
                   new Sources(factory, sim.loop(), MirrorProfile.TIMING),
                   BrokerSettings.DEFAULT,
-                  source.profile.hasAcls(),
+                  Optional.of(new Authorizer(Set.of(), true)).filter(_ -> source.profile.hasAcls()),
                   memory,
                   MirrorProfile.TIMING,
                   rng.split(),
