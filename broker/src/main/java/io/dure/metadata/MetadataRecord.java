@@ -55,6 +55,10 @@ public sealed interface MetadataRecord {
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
       case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
       case MirrorChanged r when r.mirror().options().wideAcls() -> FeatureLevel.RELEASE_0_2;
+      case MirrorChanged r
+          when !r.mirror().remaining().isEmpty()
+              || r.mirror().activeSwitch().filter(it -> !it.accepted().isEmpty()).isPresent() ->
+          FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
     };
   }

@@ -78,7 +78,9 @@ public final class MetadataSize {
                 List.of(mirror.name(), mirror.sourceClusterId(), mirror.source().bootstrap()),
                 options.topics(),
                 options.excludedTopics(),
-                options.groups())
+                options.groups(),
+                mirror.activeSwitch().map(MirrorImage.Switch::accepted).orElse(List.of()),
+                mirror.remaining().stream().map(it -> it.name() + it.message()).toList())
             .flatMap(List::stream)
             .mapToLong(text -> ENTRY_BYTES + ofText(text))
             .sum()

@@ -4,6 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
@@ -61,7 +62,8 @@ public sealed interface MirrorChange {
       long step,
       boolean failover,
       Optional<List<TopicId>> topics,
-      boolean allowActiveGroups)
+      boolean allowActiveGroups,
+      @Tag(1) List<String> accepted)
       implements MirrorChange {}
 
   @Id(6)
@@ -98,9 +100,12 @@ public sealed interface MirrorChange {
   /**
    * Moves all topics of the switch to the next phase. They become writable only if each of their
    * partitions has a closed seal from this step.
+   *
+   * @param remaining the findings with which the topics become writable
    */
   @Id(9)
-  record Advance(UUID mirror, long step, MirrorPhase phase) implements MirrorChange {}
+  record Advance(UUID mirror, long step, MirrorPhase phase, @Tag(1) List<MirrorFinding> remaining)
+      implements MirrorChange {}
 
   /**
    * The result of a change.

@@ -1,10 +1,14 @@
 package io.dure.metadata;
 
+import io.dure.codec.Tag;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A mirror, which copies topics from another cluster.
@@ -18,6 +22,7 @@ import java.util.UUID;
  *     {@linkplain MirrorPhase#isSwitching is switching}, which all have the same phase
  * @param finished whether a switch of the whole mirror has completed. A finished mirror copies
  *     nothing, and only watches the source for further writes
+ * @param remaining the findings with which topics have become writable
  */
 public record MirrorImage(
     String name,
@@ -28,7 +33,8 @@ public record MirrorImage(
     boolean paused,
     long step,
     Optional<Switch> activeSwitch,
-    boolean finished) {
+    boolean finished,
+    @Tag(1) List<MirrorFinding> remaining) {
 
   /**
    * A promotion or failover.
@@ -37,16 +43,53 @@ public record MirrorImage(
    * @param whole whether it covers all topics, including those that appear on the source before a
    *     promotion completes
    * @param allowActiveGroups whether groups with members on the source do not block a promotion
+   * @param accepted the differences that do not block a promotion, as {@code CODE} or {@code
+   *     CODE:NAME}
    */
-  public record Switch(MirrorPhase phase, boolean whole, boolean allowActiveGroups) {}
+  public record Switch(
+      MirrorPhase phase, boolean whole, boolean allowActiveGroups, @Tag(1) List<String> accepted) {
+    public boolean accepts(MirrorFinding.Code code, String name) {
+      boolean isActivity =
+          code == MirrorFinding.Code.GROUP_ACTIVE || code == MirrorFinding.Code.GROUP_ACTIVE_HERE;
+      return code.kind() == MirrorFinding.Kind.DIFFERENCE
+          && ((allowActiveGroups && isActivity)
+              || accepted.contains(code.name())
+              || accepted.contains(code + ":" + name));
+    }
+  }
 
   public MirrorImage with(MirrorSource nextSource, MirrorOptions nextOptions, boolean pause) {
     return new MirrorImage(
-        name, id, sourceClusterId, nextSource, nextOptions, pause, step, activeSwitch, finished);
+        name,
+        id,
+        sourceClusterId,
+        nextSource,
+        nextOptions,
+        pause,
+        step,
+        activeSwitch,
+        finished,
+        remaining);
   }
 
   public MirrorImage nextStep(Optional<Switch> nextSwitch, boolean finish) {
     return new MirrorImage(
-        name, id, sourceClusterId, source, options, paused, step + 1, nextSwitch, finish);
+        name,
+        id,
+        sourceClusterId,
+        source,
+        options,
+        paused,
+        step + 1,
+        nextSwitch,
+        finish,
+        remaining);
+  }
+
+  /** Adds to the findings that remain. */
+  public MirrorImage leaving(List<MirrorFinding> findings) {
+    var all = MirrorFinding.limited(Stream.concat(findings.stream(), remaining.stream()).toList());
+    return new MirrorImage(
+        name, id, sourceClusterId, source, options, paused, step, activeSwitch, finished, all);
   }
 }

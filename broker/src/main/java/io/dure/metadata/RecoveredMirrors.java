@@ -38,7 +38,8 @@ public final class RecoveredMirrors {
                   true,
                   step,
                   mirror.activeSwitch().filter(it -> it.phase() == MirrorPhase.FAILING_OVER),
-                  false)));
+                  false,
+                  mirror.remaining())));
       for (MirroredTopic topic : image.mirrors().topicsOf(mirror)) {
         if (topic.phase() == MirrorPhase.FAILING_OVER) {
           keepSeals(image, topic, mirror.step(), step, records);

@@ -1,5 +1,7 @@
 package io.dure.model;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -15,6 +17,9 @@ import java.util.List;
 public record MirrorFinding(
     Code code, String name, long amount, List<String> topics, String message) {
 
+  /** The maximum length of a list of findings in a response or in the metadata log. */
+  public static final int MAX_ENTRIES = 100;
+
   /** The effect of a finding on a promotion. */
   public enum Kind {
     /** Blocks a promotion, and cannot be accepted. */
@@ -27,6 +32,39 @@ public record MirrorFinding(
 
   /** The kinds of findings. Their names appear in JSON, in commands and in the metadata log. */
   public enum Code {
+    // The mirror
+
+    MIRROR_PAUSED(Kind.OBSTACLE),
+    SOURCE_UNREACHABLE(Kind.OBSTACLE),
+    SOURCE_NOT_IDLE(Kind.OBSTACLE),
+    /** The controller has not confirmed the next phase. */
+    PHASE_REJECTED(Kind.OBSTACLE),
+    /** A reading is {@code amount} ms old, or is missing. */
+    READING_OLD(Kind.DIFFERENCE),
+    /** The source has changed since the topic became writable. */
+    SOURCE_CHANGED(Kind.NOTE),
+    /** Ends a list from which {@code amount} findings are omitted. */
+    MORE(Kind.NOTE),
+
+    // Partitions
+
+    /** The partition cannot be read from the source, or cannot be compared with it. */
+    PARTITION_UNKNOWN(Kind.OBSTACLE),
+    /** Copying has stopped at offset {@code amount}. */
+    PARTITION_STOPPED(Kind.OBSTACLE),
+    NO_LEADER(Kind.OBSTACLE),
+    NOT_SEALED(Kind.OBSTACLE),
+    SOURCE_WRITTEN(Kind.OBSTACLE),
+    /** An open transaction has records in the partition, or offsets for the group. */
+    OPEN_TRANSACTION(Kind.OBSTACLE),
+    /** The copy lacks the last {@code amount} offsets. */
+    LAG(Kind.OBSTACLE),
+    /** The copy has {@code amount} offsets beyond the source's end. */
+    COPY_AHEAD(Kind.OBSTACLE),
+    /** The copy has yet to delete the records before offset {@code amount}. */
+    DELETION_PENDING(Kind.OBSTACLE),
+    RECORDS_DIFFER(Kind.OBSTACLE),
+
     // Topics
 
     /** The source no longer has the topic that was copied. */
@@ -47,7 +85,7 @@ public record MirrorFinding(
 
     /** The groups of the source, or the offsets of the named one, cannot be read. */
     GROUPS_UNKNOWN(Kind.DIFFERENCE),
-    /** The group's coordinator in this cluster has not responded. */
+    /** The group's offsets have yet to be stored in this cluster. */
     OFFSETS_PENDING(Kind.OBSTACLE),
     OFFSETS_NOT_COPIED(Kind.DIFFERENCE),
     /** The group has committed a later offset in this cluster, so it would skip records. */
@@ -112,6 +150,29 @@ public record MirrorFinding(
 
   public MirrorFinding withAmount(long value) {
     return new MirrorFinding(code, name, value, topics, message);
+  }
+
+  public MirrorFinding saying(String text) {
+    return new MirrorFinding(code, name, amount, topics, text);
+  }
+
+  /** Returns at most {@link #MAX_ENTRIES} distinct findings, with the blocking ones first. */
+  public static List<MirrorFinding> limited(List<MirrorFinding> findings) {
+    List<MirrorFinding> all =
+        findings.stream()
+            .filter(it -> it.code != Code.MORE)
+            .distinct()
+            .sorted(Comparator.comparing(it -> !it.blocking()))
+            .toList();
+    long omitted =
+        findings.stream().filter(it -> it.code == Code.MORE).mapToLong(it -> it.amount).sum();
+    if (omitted == 0 && all.size() <= MAX_ENTRIES) {
+      return all;
+    }
+    List<MirrorFinding> shown = new ArrayList<>(all.stream().limit(MAX_ENTRIES - 1).toList());
+    omitted += all.size() - shown.size();
+    shown.add(Code.MORE.of("", omitted + " more are not shown.").withAmount(omitted));
+    return shown;
   }
 
   /** Returns whether the finding blocks a promotion that it concerns, unless it is accepted. */

@@ -50,7 +50,12 @@ public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {
 
   /** Starts a promotion or a failover, which the cluster completes without further requests. */
   @Id(156)
-  record SwitchMirror(String name, List<String> topics, boolean failover, boolean allowActiveGroups)
+  record SwitchMirror(
+      String name,
+      List<String> topics,
+      boolean failover,
+      boolean allowActiveGroups,
+      @Tag(1) List<String> accepted)
       implements MirrorAdminRequest<Changed> {}
 
   @Id(157)

@@ -1,8 +1,10 @@
 package io.dure.rpc;
 
 import io.dure.base.NodeId;
+import io.dure.codec.Tag;
 import io.dure.model.CopySeal;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param finished whether the whole mirror has been promoted or failed over
  * @param sync empty if the coordinator did not respond
  * @param topics sorted by name
+ * @param remaining the findings with which topics have become writable
  */
 public record MirrorReport(
     String name,
@@ -25,7 +28,8 @@ public record MirrorReport(
     Optional<MirrorPhase> switchPhase,
     boolean finished,
     Optional<SyncStatus> sync,
-    List<Topic> topics) {
+    List<Topic> topics,
+    @Tag(1) List<MirrorFinding> remaining) {
 
   /** A topic that the mirror has created, with its partitions by index. */
   public record Topic(String name, MirrorPhase phase, List<Partition> partitions) {}

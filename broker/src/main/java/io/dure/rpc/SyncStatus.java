@@ -1,5 +1,7 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
+import io.dure.model.MirrorFinding;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +18,9 @@ import java.util.Optional;
  *     unknown or the mirror has finished
  * @param grown the writable partitions for which the source has further records. After a failover,
  *     these include the lag that was lost
+ * @param blockerCodes the findings whose messages are {@code blockers}
+ * @param problemCodes the findings whose messages are {@code problems}
+ * @param grownAgeMs the time since the source's ends of all writable partitions were last read
  */
 public record SyncStatus(
     Optional<String> sourceProblem,
@@ -25,10 +30,13 @@ public record SyncStatus(
     int groups,
     Optional<Long> offsetsAgeMs,
     int acls,
-    List<Growth> grown) {
+    List<Growth> grown,
+    @Tag(1) List<MirrorFinding> blockerCodes,
+    @Tag(2) List<MirrorFinding> problemCodes,
+    @Tag(3) Optional<Long> grownAgeMs) {
 
   /** The maximum length of each list. */
-  public static final int MAX_ENTRIES = 100;
+  public static final int MAX_ENTRIES = MirrorFinding.MAX_ENTRIES;
 
   /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */
   public record Growth(String topic, int partition, long copiedEnd, long sourceEnd) {}

@@ -61,7 +61,8 @@ final class AdminExamples {
               true,
               MirrorOptions.DEFAULT_BYTES_PER_SECOND,
               false));
-  private static final SwitchMirror PROMOTE = new SwitchMirror("old", List.of(), false, false);
+  private static final SwitchMirror PROMOTE =
+      new SwitchMirror("old", List.of(), false, false, List.of());
 
   /**
    * A request and exactly the permissions that it requires.

@@ -192,7 +192,8 @@ public final class FakeNode
                 false,
                 0,
                 Optional.empty(),
-                false)),
+                false,
+                List.of())),
         new MetadataRecord.MirroredTopicChanged(
             new MirroredTopic(topicId(topic), topic, id, TopicId.ZERO, phase)));
   }

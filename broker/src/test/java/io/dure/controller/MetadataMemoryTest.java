@@ -124,7 +124,8 @@ class MetadataMemoryTest {
     assertThat(MetadataSize.of(cluster.image)).isBetween(LIMIT * 3L / 4, LIMIT * 7L / 8);
     assertThat(cluster.image.partitionCount()).isBetween(50, 80);
     assertRejected(createMirror(new UUID(4, 2), "new"));
-    var failover = new MirrorChange.BeginSwitch(mirror, 0, true, Optional.empty(), false);
+    var failover =
+        new MirrorChange.BeginSwitch(mirror, 0, true, Optional.empty(), false, List.of());
     assertThat(cluster.execute(new Command.ChangeMirror(failover)))
         .isInstanceOf(CommandResult.MirrorChanged.class);
   }

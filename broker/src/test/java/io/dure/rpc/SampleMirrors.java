@@ -24,7 +24,17 @@ public final class SampleMirrors {
       List<String> problems,
       List<SyncStatus.Growth> grown) {
     return new SyncStatus(
-        sourceProblem, Optional.of(1_000L), blockers, problems, 2, Optional.of(4_000L), 3, grown);
+        sourceProblem,
+        Optional.of(1_000L),
+        blockers,
+        problems,
+        2,
+        Optional.of(4_000L),
+        3,
+        grown,
+        List.of(),
+        List.of(),
+        Optional.of(0L));
   }
 
   public static SyncStatus unreachable() {
@@ -44,7 +54,8 @@ public final class SampleMirrors {
         Optional.empty(),
         finished,
         Optional.of(sync),
-        List.of(topics));
+        List.of(topics),
+        List.of());
   }
 
   public static MirrorReport paused(MirrorReport it) {
@@ -57,7 +68,8 @@ public final class SampleMirrors {
         it.switchPhase(),
         it.finished(),
         it.sync(),
-        it.topics());
+        it.topics(),
+        List.of());
   }
 
   public static MirrorReport.Topic topic(

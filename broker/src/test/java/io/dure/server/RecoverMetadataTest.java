@@ -86,7 +86,8 @@ class RecoverMetadataTest {
             false,
             0,
             Optional.empty(),
-            false);
+            false,
+            List.of());
     ClusterImage image =
         ClusterImage.EMPTY.apply(List.of(new MetadataRecord.MirrorChanged(mirror)), 1);
     try (FileDisk disk = FileDisk.open(directory)) {
@@ -110,7 +111,8 @@ class RecoverMetadataTest {
                   true,
                   1_000_000,
                   Optional.empty(),
-                  false));
+                  false,
+                  List.of()));
     }
   }
 

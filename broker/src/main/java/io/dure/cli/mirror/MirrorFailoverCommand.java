@@ -41,7 +41,8 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     var change =
         new TopicSwitch(
             admin,
-            new MirrorAdminRequest.SwitchMirror(target.name, topics.patterns, true, false),
+            new MirrorAdminRequest.SwitchMirror(
+                target.name, topics.patterns, true, false, List.of()),
             before,
             TopicPatterns.names(topics.select(before)));
     boolean wasComplete = change.isComplete();

@@ -46,6 +46,13 @@ final class MirrorPromoteCommand implements Callable<Integer> {
           "Do not wait for the consumers on the source to stop. They may read records again.")
   boolean allowActiveGroups;
 
+  @Option(
+      names = "--accept",
+      paramLabel = "CODE[:NAME]",
+      description =
+          "Promote despite a difference that the command reports; may be repeated. Replaces what the promotion in progress accepts.")
+  List<String> accepted = List.of();
+
   @Option(names = "--cancel", description = "Cancel the promotion in progress; copying continues.")
   boolean cancel;
 
@@ -60,7 +67,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         new TopicSwitch(
             admin,
             new MirrorAdminRequest.SwitchMirror(
-                target.name, topics.patterns, false, allowActiveGroups),
+                target.name, topics.patterns, false, allowActiveGroups, accepted),
             mirror,
             TopicPatterns.names(topics.select(mirror)));
     List<String> awaited = TopicPatterns.names(TopicPatterns.readOnly(change.topics()));
@@ -86,9 +93,9 @@ final class MirrorPromoteCommand implements Callable<Integer> {
   }
 
   private int cancel() throws ExecutionException, InterruptedException {
-    if (!topics.isAll() || allowActiveGroups) {
+    if (!topics.isAll() || allowActiveGroups || !accepted.isEmpty()) {
       throw new CommandException(
-          "--cancel applies to the whole promotion; omit --topics and --allow-active-groups");
+          "--cancel applies to the whole promotion; omit --topics, --accept and --allow-active-groups");
     }
     MirrorAdminRequest.Changed changed =
         target.connect().call(new MirrorAdminRequest.CancelPromotion(target.name));

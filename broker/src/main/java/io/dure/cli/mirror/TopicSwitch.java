@@ -46,8 +46,9 @@ final class TopicSwitch {
     this.request = request;
     this.selected = Set.copyOf(selected);
     this.last = current;
-    // A report does not show whether active groups are allowed, so that option is always sent.
-    this.isRequested = isInProgress() && !request.allowActiveGroups();
+    // A report does not show what a promotion allows or accepts, so these options are always sent.
+    this.isRequested =
+        isInProgress() && !request.allowActiveGroups() && request.accepted().isEmpty();
   }
 
   /** Returns the most recent report. */

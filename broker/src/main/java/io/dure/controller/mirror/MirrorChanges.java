@@ -106,7 +106,8 @@ public final class MirrorChanges {
                 false,
                 0,
                 Optional.empty(),
-                false)));
+                false,
+                List.of())));
     return append(MemoryBudget.Growth.NEW, records);
   }
 

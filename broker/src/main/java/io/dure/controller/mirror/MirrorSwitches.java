@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -13,6 +14,7 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,6 +40,10 @@ final class MirrorSwitches {
   }
 
   CommandResult begin(MirrorChange.BeginSwitch change) {
+    Optional<String> invalid = MirrorValidation.ofAccepted(change.accepted());
+    if (invalid.isPresent()) {
+      return MirrorResults.invalid(invalid.get());
+    }
     Optional<Set<TopicId>> named = change.topics().map(Set::copyOf);
     List<MirroredTopic> requested =
         topics.stream().filter(it -> named.map(ids -> ids.contains(it.id())).orElse(true)).toList();
@@ -61,7 +67,7 @@ final class MirrorSwitches {
       return isActive(change, covered) ? MirrorResults.DONE : failoverInProgress();
     }
     MirrorPhase phase = change.failover() ? MirrorPhase.FAILING_OVER : MirrorPhase.CATCHING_UP;
-    var next = new MirrorImage.Switch(phase, whole, change.allowActiveGroups());
+    var next = new MirrorImage.Switch(phase, whole, change.allowActiveGroups(), change.accepted());
     return move(mirror.nextStep(Optional.of(next), false), covered, phase);
   }
 
@@ -72,6 +78,7 @@ final class MirrorSwitches {
         .filter(it -> isIn(MirrorPhase.FAILING_OVER) == change.failover())
         .filter(it -> it.whole() == change.topics().isEmpty())
         .filter(it -> change.failover() || it.allowActiveGroups() == change.allowActiveGroups())
+        .filter(it -> it.accepted().equals(change.accepted()))
         .filter(_ -> switching().equals(covered))
         .isPresent();
   }
@@ -127,13 +134,17 @@ final class MirrorSwitches {
     }
     MirrorImage.Switch active = mirror.activeSwitch().orElseThrow();
     if (!phase.isWritable()) {
-      var next = new MirrorImage.Switch(phase, active.whole(), active.allowActiveGroups());
+      var next =
+          new MirrorImage.Switch(
+              phase, active.whole(), active.allowActiveGroups(), active.accepted());
       return move(mirror.nextStep(Optional.of(next), false), switching(), phase);
     }
+    List<MirrorFinding> remaining =
+        FeatureLevel.RELEASE_0_2.isReached(context.image()) ? change.remaining() : List.of();
+    MirrorImage next = mirror.nextStep(Optional.empty(), active.whole()).leaving(remaining);
     return obstacle(phase)
         .map(MirrorResults::invalid)
-        .orElseGet(
-            () -> move(mirror.nextStep(Optional.empty(), active.whole()), switching(), phase));
+        .orElseGet(() -> move(next, switching(), phase));
   }
 
   private boolean isRepeated(MirrorChange.Advance change) {

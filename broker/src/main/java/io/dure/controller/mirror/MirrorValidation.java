@@ -1,6 +1,7 @@
 package io.dure.controller.mirror;
 
 import io.dure.controller.state.TopicNames;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.text.LinearPattern;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * rejection, which never contains a setting of the source.
  */
 final class MirrorValidation {
+  private static final int MAX_ACCEPTED_CHARS = 1_000;
   private static final int MAX_NAME_CHARS = 64;
   private static final int MAX_CLUSTER_ID_CHARS = 255;
 
@@ -84,5 +86,25 @@ final class MirrorValidation {
     return options.bytesPerSecond() > 0
         ? Optional.empty()
         : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
+  }
+
+  /** Checks the differences that a promotion accepts, each as {@code CODE} or {@code CODE:NAME}. */
+  static Optional<String> ofAccepted(List<String> accepted) {
+    if (accepted.size() > MirrorFinding.MAX_ENTRIES
+        || accepted.stream().anyMatch(it -> it.length() > MAX_ACCEPTED_CHARS)) {
+      return Optional.of(
+          "Too many or too long names are accepted. Accept their code without a name.");
+    }
+    List<String> codes =
+        Stream.of(MirrorFinding.Code.values())
+            .filter(it -> it.kind() == MirrorFinding.Kind.DIFFERENCE)
+            .map(Enum::name)
+            .toList();
+    return accepted.stream()
+        .filter(it -> !codes.contains(it.split(":", 2)[0]))
+        .findFirst()
+        .map(it ->
+            "'%s' cannot be accepted. A promotion can accept: %s."
+                .formatted(it, String.join(", ", codes)));
   }
 }

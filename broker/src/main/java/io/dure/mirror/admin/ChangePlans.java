@@ -138,7 +138,8 @@ record ChangePlans(boolean mayEraseTopics) {
                     mirror.step(),
                     request.failover(),
                     whole ? Optional.empty() : Optional.of(ids(topics)),
-                    request.allowActiveGroups()),
+                    request.allowActiveGroups(),
+                    request.accepted()),
                 names(topics),
                 mirrors -> isPast(mirror, mirrors)));
   }

@@ -41,12 +41,13 @@ final class MirrorEntries {
       case DeleteMirror it ->
           "deleted mirror " + it.name() + " and erased " + topics(affected.orElse(List.of()));
       case SwitchMirror it ->
-          "started the %s of %smirror %s%s"
+          "started the %s of %smirror %s%s%s"
               .formatted(
                   it.failover() ? "failover" : "promotion",
                   it.topics().isEmpty() ? "" : topics(affected.orElse(it.topics())) + " of ",
                   it.name(),
-                  it.allowActiveGroups() ? ", allowing active groups" : "");
+                  it.allowActiveGroups() ? ", allowing active groups" : "",
+                  it.accepted().isEmpty() ? "" : ", accepting " + String.join(", ", it.accepted()));
       case CancelPromotion it -> "canceled the promotion of mirror " + it.name();
     };
   }

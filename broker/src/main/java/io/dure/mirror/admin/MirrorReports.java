@@ -146,7 +146,8 @@ final class MirrorReports {
         mirror.activeSwitch().map(MirrorImage.Switch::phase),
         mirror.finished(),
         Optional.ofNullable(findings.get(mirror.id())),
-        topics);
+        topics,
+        mirror.remaining());
   }
 
   private MirrorReport.Partition partition(

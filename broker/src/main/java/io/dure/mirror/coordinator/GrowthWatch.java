@@ -9,6 +9,8 @@ import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.SyncStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -33,7 +36,17 @@ final class GrowthWatch {
       new TreeMap<>(
           Comparator.comparing(SourcePartition::topic).thenComparingInt(SourcePartition::index));
 
-  private List<String> problems = List.of();
+  private List<MirrorFinding> problems = List.of();
+
+  /** The last round that read every partition. */
+  private Optional<Round> complete = Optional.empty();
+
+  /** Returns the age of the last complete reading, unless topics may have switched since. */
+  Optional<Long> ageMs(Round now) {
+    return complete
+        .filter(it -> it.mirror().step() == now.mirror().step())
+        .map(it -> now.nowMs() - it.startMs());
+  }
 
   List<SyncStatus.Growth> grown() {
     return differences.values().stream()
@@ -42,13 +55,13 @@ final class GrowthWatch {
         .toList();
   }
 
-  List<String> problems() {
+  List<MirrorFinding> problems() {
     return problems;
   }
 
   void run(Round round, SourceMetadata metadata, Runnable done) {
     MirrorTopics topics = round.topics();
-    List<String> found = new ArrayList<>();
+    List<MirrorFinding> found = new ArrayList<>();
     Map<SourcePartition, Long> copiedEnds = new LinkedHashMap<>();
     new TreeMap<>(metadata.topics())
         .forEach((name, source) -> {
@@ -57,14 +70,18 @@ final class GrowthWatch {
             if (round.mirror().finished()
                 && round.selection().copiesTopic(name, source.internal())) {
               found.add(
-                  "Topic %s exists on the source and was not copied. Move its clients to this cluster."
-                      .formatted(Messages.quoted(name)));
+                  Code.SOURCE_CHANGED.ofTopic(
+                      name,
+                      "Topic %s exists on the source and was not copied. Move its clients to this cluster."
+                          .formatted(Messages.quoted(name))));
             }
           } else if (topic.isReplacedBy(source.id())) {
             found.add(
-                ("Topic '%s' was created again on the source, and its new records are not copied. Move"
-                        + " its producers to this cluster.")
-                    .formatted(name));
+                Code.SOURCE_CHANGED.ofTopic(
+                    name,
+                    ("Topic '%s' was created again on the source, and its new records are not copied. Move"
+                            + " its producers to this cluster.")
+                        .formatted(name)));
           } else if (topics.image().topic(topic.id()).isPresent()) {
             for (int index = 0; index < source.leaders().size(); index++) {
               MirroredPartition state =
@@ -78,6 +95,9 @@ final class GrowthWatch {
         ends -> {
           compare(round.mirror(), copiedEnds, ends, found);
           problems = found;
+          if (found.stream().noneMatch(it -> it.code() == Code.PARTITION_UNKNOWN)) {
+            complete = Optional.of(round);
+          }
           done.run();
         };
     if (copiedEnds.isEmpty()) {
@@ -94,7 +114,7 @@ final class GrowthWatch {
       MirrorImage mirror,
       Map<SourcePartition, Long> copiedEnds,
       Map<SourcePartition, SourceResult<Long>> ends,
-      List<String> found) {
+      List<MirrorFinding> found) {
     boolean hadGrown = !grown().isEmpty();
     copiedEnds.forEach((partition, copiedEnd) ->
         Objects.requireNonNull(ends.get(partition))
@@ -109,13 +129,23 @@ final class GrowthWatch {
                             partition.topic(), partition.index(), copiedEnd, end));
                   }
                 },
-                reason -> found.add(Blockers.unreadable(partition, reason))));
+                reason ->
+                    found.add(
+                        Code.PARTITION_UNKNOWN.ofPartition(
+                            partition.topic(),
+                            partition.index(),
+                            Messages.because(
+                                "Partition %s cannot be read from the source".formatted(partition),
+                                reason)))));
     differences.forEach((partition, it) -> {
       if (it.sourceEnd() < it.copiedEnd()) {
         found.add(
-            ("Partition %s was copied up to offset %d, but now ends at %d on the source. The source"
-                    + " has lost records, so new writes to it may go unnoticed.")
-                .formatted(partition, it.copiedEnd(), it.sourceEnd()));
+            Code.SOURCE_CHANGED.ofPartition(
+                partition.topic(),
+                partition.index(),
+                ("Partition %s was copied up to offset %d, but now ends at %d on the source. The source"
+                        + " has lost records, so new writes to it may go unnoticed.")
+                    .formatted(partition, it.copiedEnd(), it.sourceEnd())));
       }
     });
     if (!hadGrown && !grown().isEmpty()) {

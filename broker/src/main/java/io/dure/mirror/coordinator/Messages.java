@@ -1,10 +1,9 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.metadata.MirrorImage;
-import io.dure.rpc.SyncStatus;
+import io.dure.model.MirrorFinding;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The wording that the problems and blockers of a mirror share. */
@@ -29,17 +28,18 @@ final class Messages {
     return "%s mirror %s %s".formatted(ProgramName.DURE, action, mirror.name());
   }
 
-  /** Returns at most {@link SyncStatus#MAX_ENTRIES} distinct messages that are safe to print. */
-  static List<String> limited(List<String> messages) {
-    List<String> distinct = messages.stream().distinct().toList();
-    int shown =
-        distinct.size() > SyncStatus.MAX_ENTRIES ? SyncStatus.MAX_ENTRIES - 1 : distinct.size();
-    List<String> limited = new ArrayList<>();
-    distinct.subList(0, shown).forEach(message -> limited.add(printable(message)));
-    if (shown < distinct.size()) {
-      limited.add("%d more are not shown.".formatted(distinct.size() - shown));
-    }
-    return limited;
+  /** Returns a limited number of findings that are safe to print, to send and to store. */
+  static List<MirrorFinding> limited(List<MirrorFinding> findings) {
+    return MirrorFinding.limited(
+        findings.stream()
+            .map(it ->
+                new MirrorFinding(
+                    it.code(),
+                    PrintableText.escape(shortened(it.name(), MAX_MESSAGE_CHARS)),
+                    it.amount(),
+                    List.of(),
+                    printable(it.message())))
+            .toList());
   }
 
   static String printable(String message) {

@@ -9,8 +9,6 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.source.SourcePartition;
-import io.dure.model.MirrorFinding;
-import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,26 +55,6 @@ record MirrorTopics(
   /** Returns whether the mirror has created a topic with this name. */
   boolean contains(String name) {
     return readOnly.containsKey(name) || switched.containsKey(name);
-  }
-
-  /** Returns whether the switch in progress covers the topic, which may have yet to be created. */
-  boolean isSwitching(String name) {
-    MirroredTopic topic = readOnly.get(name);
-    return topic == null
-        ? mirror.activeSwitch().filter(MirrorImage.Switch::whole).isPresent()
-        : topic.phase().isSwitching();
-  }
-
-  /** Returns the messages of the findings that block the promotion in progress. */
-  List<String> blockers(List<MirrorFinding> findings) {
-    boolean allowActive =
-        mirror.activeSwitch().filter(MirrorImage.Switch::allowActiveGroups).isPresent();
-    return findings.stream()
-        .filter(it -> it.blocking() && it.code() != Code.OFFSETS_AHEAD)
-        .filter(it -> !allowActive || it.code() != Code.GROUP_ACTIVE_HERE)
-        .filter(it -> it.topics().isEmpty() || it.topics().stream().anyMatch(this::isSwitching))
-        .map(MirrorFinding::message)
-        .toList();
   }
 
   /** Returns the copy of a read-only topic. */

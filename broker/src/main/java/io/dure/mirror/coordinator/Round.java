@@ -8,6 +8,7 @@ import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -71,6 +72,11 @@ final class Round {
   /** Returns the mirror's topics in the current image. */
   MirrorTopics topics() {
     return MirrorTopics.of(image(), mirror);
+  }
+
+  /** Returns whether a promotion or failover is in this phase. */
+  boolean isIn(MirrorPhase phase) {
+    return mirror.activeSwitch().filter(it -> it.phase() == phase).isPresent();
   }
 
   long startMs() {

@@ -2,6 +2,7 @@ package io.dure.mirror.coordinator;
 
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorTiming;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import java.util.List;
 
@@ -13,15 +14,16 @@ final class SealAttempts {
   private long delayMs;
   private long notBeforeMs = Long.MIN_VALUE;
   private long failedStep = -1;
-  private List<String> blockers = List.of();
+  private List<MirrorFinding> blockers = List.of();
 
-  void onFailed(long step, List<String> reasons, long nowMs, MirrorTiming timing) {
+  void onFailed(long step, List<MirrorFinding> reasons, long nowMs, MirrorTiming timing) {
     if (step != failedStep) {
       delayMs = Math.min(timing.slowSyncMs(), 2 * Math.max(delayMs, timing.switchMs()));
     }
     failedStep = step;
     notBeforeMs = nowMs + delayMs;
-    blockers = reasons.stream().map(it -> "The last attempt failed. " + it).toList();
+    blockers =
+        reasons.stream().map(it -> it.saying("The last attempt failed. " + it.message())).toList();
   }
 
   /** Returns whether the mirror is still in the promotion whose attempts have failed. */
@@ -34,12 +36,12 @@ final class SealAttempts {
         .isPresent();
   }
 
-  boolean allowsAttempt(long nowMs) {
-    return nowMs >= notBeforeMs;
+  long notBeforeMs() {
+    return notBeforeMs;
   }
 
   /** Returns the reasons why the last attempt failed. */
-  List<String> blockers() {
+  List<MirrorFinding> blockers() {
     return blockers;
   }
 }

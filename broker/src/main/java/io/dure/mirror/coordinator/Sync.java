@@ -2,12 +2,15 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.metadata.MirrorImage;
+import io.dure.mirror.core.Promotion;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.SyncStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,24 +27,52 @@ final class Sync {
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
   private final OffsetSync offsets = new OffsetSync();
+  private final GrowthWatch watch = new GrowthWatch();
+  private long nextThoroughMs = Long.MIN_VALUE;
+  private Optional<Long> contactMs = Optional.empty();
+  private Optional<String> sourceProblem = Optional.empty();
   private List<MirrorFinding> topicProblems = List.of();
   private List<MirrorFinding> offsetProblems = List.of();
+  private List<MirrorFinding> copyProblems = List.of();
+  private Optional<Long> endedMs = Optional.empty();
 
-  /**
-   * The findings of one run.
-   *
-   * @param blockers the failures that block the promotion in progress
-   */
-  record Findings(
-      List<String> blockers, SourceGroups groups, Map<PartitionId, CopyProgress> progress) {}
+  /** What one run has read. Its findings are the {@link #problems}. */
+  record Findings(SourceGroups groups, Map<PartitionId, CopyProgress> progress) {}
 
-  /**
-   * Copies what has changed.
-   *
-   * @param thorough whether all settings and ACLs are read, and all offsets are sent
-   */
-  void run(Round round, SourceMetadata metadata, boolean thorough, Consumer<Findings> done) {
+  /** Makes the next run thorough. */
+  void onMirrorChanged() {
+    nextThoroughMs = Long.MIN_VALUE;
+  }
+
+  void readMetadata(Round round, Consumer<SourceMetadata> done, Consumer<String> failed) {
+    Consumer<SourceMetadata> received =
+        metadata -> {
+          contactMs = Optional.of(round.nowMs());
+          sourceProblem = Optional.empty();
+          done.accept(metadata);
+        };
+    Consumer<String> remember = reason -> sourceProblem = Optional.of(reason);
+    round
+        .source()
+        .metadataExpecting(
+            round.topics().readOnly().keySet(),
+            round.guard(it -> it.handle(received, remember.andThen(failed))));
+  }
+
+  /** Compares the source with the topics that have become writable. */
+  void watch(Round round, SourceMetadata metadata, Runnable done) {
+    watch.run(round, metadata, done);
+  }
+
+  /** Copies what has changed. A thorough run reads all settings and ACLs, and sends all offsets. */
+  void run(Round round, SourceMetadata metadata, Consumer<Findings> done) {
+    watch(round, metadata, () -> copy(round, metadata, done));
+  }
+
+  private void copy(Round round, SourceMetadata metadata, Consumer<Findings> done) {
+    boolean thorough = round.startMs() >= nextThoroughMs;
     if (thorough) {
+      nextThoroughMs = round.startMs() + round.timing().slowSyncMs();
       offsets.resendAll();
     }
     TopicComparison before = TopicComparison.of(round.topics(), round.selection(), metadata);
@@ -49,18 +80,16 @@ final class Sync {
         round,
         before,
         thorough,
-        blockers ->
+        () ->
             copyOffsets(
                 round,
                 TopicComparison.of(round.topics(), round.selection(), metadata),
                 metadata,
-                blockers,
                 done));
   }
 
-  /** Copies the ACLs and then the topics that they protect, and passes on the blockers. */
-  void copyTopicsAndAcls(
-      Round round, TopicComparison comparison, boolean thorough, Consumer<List<String>> done) {
+  /** Copies the ACLs and then the topics that they protect. */
+  void copyTopicsAndAcls(Round round, TopicComparison comparison, boolean thorough, Runnable done) {
     Runnable copyTopics =
         () ->
             topics.run(
@@ -69,9 +98,7 @@ final class Sync {
                 thorough,
                 problems -> {
                   topicProblems = problems;
-                  List<String> blockers = new ArrayList<>(round.topics().blockers(problems));
-                  blockers.addAll(aclBlockers(round));
-                  done.accept(blockers);
+                  done.run();
                 });
     if (thorough || acls.isOutdated(comparison)) {
       acls.run(round, comparison, copyTopics);
@@ -81,11 +108,7 @@ final class Sync {
   }
 
   private void copyOffsets(
-      Round round,
-      TopicComparison comparison,
-      SourceMetadata metadata,
-      List<String> earlierBlockers,
-      Consumer<Findings> done) {
+      Round round, TopicComparison comparison, SourceMetadata metadata, Consumer<Findings> done) {
     List<MirrorTopics.Partition> partitions =
         comparison.topics().partitions().stream()
             .filter(
@@ -111,11 +134,16 @@ final class Sync {
                       ends,
                       problems -> {
                         offsetProblems = problems;
-                        List<String> blockers = new ArrayList<>(earlierBlockers);
-                        blockers.addAll(aclBlockers(round));
-                        blockers.addAll(comparison.blockers());
-                        blockers.addAll(round.topics().blockers(problems));
-                        done.accept(new Findings(blockers, groups, progress));
+                        copyProblems = new ArrayList<>(comparison.differences());
+                        comparison
+                            .topics()
+                            .partitions()
+                            .forEach(it ->
+                                Optional.ofNullable(progress.get(it.id()))
+                                    .map(CopyProgress::findings)
+                                    .ifPresent(copyProblems::addAll));
+                        endedMs = Optional.of(round.nowMs());
+                        done.accept(new Findings(groups, progress));
                       });
                 }));
   }
@@ -137,10 +165,6 @@ final class Sync {
         groups -> acls.onGroups(round, comparison, groups, all, () -> done.accept(groups)));
   }
 
-  List<String> aclBlockers(Round round) {
-    return round.topics().blockers(acls.problems());
-  }
-
   /** Returns whether the source's offsets for the partition refer to other records. */
   private static boolean hasDiverged(MirrorTopics.Partition partition) {
     return partition
@@ -152,7 +176,7 @@ final class Sync {
   }
 
   /** Asks the leaders for their progress. A partition whose leader does not respond is omitted. */
-  private static void readProgress(
+  static void readProgress(
       Round round,
       List<MirrorTopics.Partition> partitions,
       Consumer<Map<PartitionId, CopyProgress>> done) {
@@ -180,23 +204,51 @@ final class Sync {
         () -> done.accept(progress));
   }
 
-  List<String> problems() {
-    return Stream.of(topicProblems, acls.problems(), offsetProblems)
+  /** Returns the findings of the last {@link #copyTopicsAndAcls} and {@link #readGroups}. */
+  List<MirrorFinding> topicAndAclProblems() {
+    return Stream.concat(topicProblems.stream(), acls.problems().stream()).toList();
+  }
+
+  List<MirrorFinding> problems() {
+    return Stream.of(topicAndAclProblems(), copyProblems, offsetProblems)
         .flatMap(List::stream)
-        .map(MirrorFinding::message)
         .toList();
   }
 
-  int groupCount() {
-    return offsets.groupCount();
+  /** Returns the monotonic time at which the last run ended. */
+  Optional<Long> endedMs() {
+    return endedMs;
   }
 
-  int aclCount() {
-    return acls.copied();
-  }
-
-  /** See {@link OffsetSync#copiedAtMs}. */
-  Optional<Long> offsetsCopiedAtMs() {
-    return offsets.copiedAtMs();
+  SyncStatus status(Round round, List<MirrorFinding> waitingFor) {
+    MirrorImage mirror = round.mirror();
+    long nowMs = round.nowMs();
+    List<MirrorFinding> found = new ArrayList<>(watch.problems());
+    if (!mirror.finished()) {
+      found.addAll(problems());
+      // A topic's own problem explains why it lacks partitions.
+      Set<String> explained =
+          topicProblems.stream().map(MirrorFinding::name).collect(Collectors.toSet());
+      found.removeIf(it ->
+          it.code() == MirrorFinding.Code.PARTITIONS_MISSING && explained.contains(it.name()));
+      if (sourceProblem.isEmpty() && !mirror.paused() && mirror.activeSwitch().isEmpty()) {
+        Promotion.unknownPass(endedMs.map(it -> nowMs - it), round.timing().maxReadingAgeMs())
+            .ifPresent(found::add);
+      }
+    }
+    List<MirrorFinding> blockers = Messages.limited(waitingFor);
+    List<MirrorFinding> problems = Messages.limited(found);
+    return new SyncStatus(
+        sourceProblem.filter(_ -> !mirror.paused()).map(Messages::printable),
+        contactMs.map(it -> nowMs - it),
+        blockers.stream().map(MirrorFinding::message).toList(),
+        problems.stream().map(MirrorFinding::message).toList(),
+        offsets.groupCount(),
+        offsets.copiedAtMs().filter(_ -> !mirror.finished()).map(it -> nowMs - it),
+        acls.copied(),
+        watch.grown(),
+        blockers,
+        problems,
+        watch.ageMs(round));
   }
 }

@@ -5,6 +5,8 @@ import io.dure.base.PartitionId;
 import io.dure.base.Rng;
 import io.dure.metadata.PartitionImage;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.Verification;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ final class TailCheck {
   private static final int ATTEMPTS = 3;
 
   private final Round round;
-  private final List<String> blockers = new ArrayList<>();
+  private final List<MirrorFinding> blockers = new ArrayList<>();
 
   private TailCheck(Round round) {
     this.round = round;
@@ -27,7 +29,7 @@ final class TailCheck {
 
   /** Passes the blockers to {@code done}. No further partition is compared after the first. */
   static void run(
-      Round round, List<MirrorTopics.Partition> partitions, Consumer<List<String>> done) {
+      Round round, List<MirrorTopics.Partition> partitions, Consumer<List<MirrorFinding>> done) {
     var check = new TailCheck(round);
     Tasks.run(
         partitions,
@@ -79,14 +81,17 @@ final class TailCheck {
         });
   }
 
-  private String blocker(SourcePartition partition, Verification result) {
-    return result.state() == Verification.State.DIFFERENT
-        ? Messages.because(
+  private MirrorFinding blocker(SourcePartition partition, Verification result) {
+    if (result.state() != Verification.State.DIFFERENT) {
+      String text = "Partition %s cannot be compared with the source".formatted(partition);
+      return Code.PARTITION_UNKNOWN.ofPartition(
+          partition.topic(), partition.index(), Messages.because(text, result.detail()));
+    }
+    String text =
+        Messages.because(
                 "Partition %s differs from the source".formatted(partition), result.detail())
             + " To copy the topic again, cancel the promotion and run: %s --recopy --topics %s"
-                .formatted(Messages.command("resume", round.mirror()), partition.topic())
-        : Messages.because(
-            "Partition %s cannot be compared with the source".formatted(partition),
-            result.detail());
+                .formatted(Messages.command("resume", round.mirror()), partition.topic());
+    return Code.RECORDS_DIFFER.ofPartition(partition.topic(), partition.index(), text);
   }
 }

@@ -123,16 +123,15 @@ record TopicComparison(
     return new TopicComparison(topics, existing, problems);
   }
 
-  /** Returns the differences that block the promotion in progress. */
-  List<String> blockers() {
-    List<String> blockers = new ArrayList<>(topics.blockers(problems));
+  /** Returns the problems, and the topics that lack partitions. */
+  List<MirrorFinding> differences() {
+    List<MirrorFinding> found = new ArrayList<>(problems);
     followed.forEach((name, topic) -> {
-      if (topics.isSwitching(name) && !topic.hasAllPartitions()) {
-        blockers.add(
-            "Topic %s has partitions on the source that have not been created here yet."
-                .formatted(Messages.quoted(name)));
+      if (!topic.hasAllPartitions()) {
+        String text = "Topic %s has partitions on the source that have not been created here yet.";
+        found.add(Code.PARTITIONS_MISSING.ofTopic(name, text.formatted(Messages.quoted(name))));
       }
     });
-    return blockers;
+    return found;
   }
 }

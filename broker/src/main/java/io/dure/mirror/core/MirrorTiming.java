@@ -14,4 +14,9 @@ public record MirrorTiming(
     int syncMs, int slowSyncMs, int switchMs, int quietMs, int requestTimeoutMs, int checkpointMs) {
   public static final MirrorTiming DEFAULTS =
       new MirrorTiming(5_000, 30_000, 500, 3_000, 15_000, 60_000);
+
+  /** Returns the age above which a reading of the source counts as unknown. */
+  public long maxReadingAgeMs() {
+    return 20L * requestTimeoutMs;
+  }
 }

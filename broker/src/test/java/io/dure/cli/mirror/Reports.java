@@ -20,7 +20,17 @@ final class Reports {
 
   static SyncStatus sync(Optional<String> sourceProblem, List<SyncStatus.Growth> grown) {
     return new SyncStatus(
-        sourceProblem, Optional.of(100L), List.of(), List.of(), 2, Optional.of(4_000L), 0, grown);
+        sourceProblem,
+        Optional.of(100L),
+        List.of(),
+        List.of(),
+        2,
+        Optional.of(4_000L),
+        0,
+        grown,
+        List.of(),
+        List.of(),
+        Optional.of(0L));
   }
 
   /** Returns a mirror that is finished if all of its topics are writable. */
@@ -41,7 +51,8 @@ final class Reports {
             .findFirst(),
         finished,
         Optional.of(sync),
-        List.of(topics));
+        List.of(topics),
+        List.of());
   }
 
   static MirrorReport.Topic topic(

@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 
 class TopicSwitchTest implements TopicSwitch.Observer {
   private static final Changed ACCEPTED = new Changed(List.of("a"));
-  private static final SwitchMirror PROMOTE = new SwitchMirror("old", List.of(), false, false);
-  private static final SwitchMirror FAIL_OVER = new SwitchMirror("old", List.of(), true, false);
+  private static final SwitchMirror PROMOTE =
+      new SwitchMirror("old", List.of(), false, false, List.of());
+  private static final SwitchMirror FAIL_OVER =
+      new SwitchMirror("old", List.of(), true, false, List.of());
 
   private final List<String> failures = new ArrayList<>();
 
@@ -66,7 +68,7 @@ class TopicSwitchTest implements TopicSwitch.Observer {
   @Test
   void failoverOrNewOptionReplacesPromotionInProgress() throws Exception {
     for (SwitchMirror request :
-        List.of(FAIL_OVER, new SwitchMirror("old", List.of(), false, true))) {
+        List.of(FAIL_OVER, new SwitchMirror("old", List.of(), false, true, List.of()))) {
       var admin = ScriptedAdmin.of(ACCEPTED, in(request.failover() ? FAILED_OVER : PROMOTED));
 
       assertThat(await(admin, request, in(CATCHING_UP))).isTrue();

@@ -74,7 +74,10 @@ class MirrorApiTest {
             2,
             Optional.of(4_000L),
             1,
-            grown);
+            grown,
+            List.of(),
+            List.of(),
+            Optional.of(0L));
     node.mirror =
         mirror(
             sync,

@@ -125,11 +125,11 @@ final class TestMirror {
   MirrorChange.BeginSwitch begin(boolean failover, String... topics) {
     Optional<List<TopicId>> ids =
         Optional.of(Stream.of(topics).map(this::id).toList()).filter(it -> !it.isEmpty());
-    return new MirrorChange.BeginSwitch(ID, step(), failover, ids, false);
+    return new MirrorChange.BeginSwitch(ID, step(), failover, ids, false, List.of());
   }
 
   MirrorChange.Advance advance(MirrorPhase phase) {
-    return new MirrorChange.Advance(ID, step(), phase);
+    return new MirrorChange.Advance(ID, step(), phase, List.of());
   }
 
   MirrorChange.Alter pause(boolean paused) {

@@ -156,8 +156,9 @@ class MetadataCodecTest {
                       List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33, false),
                   true,
                   3,
-                  Optional.of(new MirrorImage.Switch(MirrorPhase.SEALING, true, false)),
-                  false)),
+                  Optional.of(new MirrorImage.Switch(MirrorPhase.SEALING, true, false, List.of())),
+                  false,
+                  List.of())),
           new MetadataRecord.MirrorRemoved("old"),
           new MetadataRecord.MirrorIdRetired(MIRROR),
           new MetadataRecord.MirroredTopicChanged(

@@ -155,7 +155,7 @@ class MirrorAdminRequestsTest {
   }
 
   private String promote(String... topics) {
-    return change(new SwitchMirror("old", List.of(topics), false, false));
+    return change(new SwitchMirror("old", List.of(topics), false, false, List.of()));
   }
 
   private String recover(MirrorRecovery recovery, String... topics) {
@@ -232,7 +232,7 @@ class MirrorAdminRequestsTest {
                 recover(MirrorRecovery.SKIP_DELETED),
                 recover(MirrorRecovery.RETRY),
                 promote(),
-                change(new SwitchMirror("old", List.of("orders"), true, false)),
+                change(new SwitchMirror("old", List.of("orders"), true, false, List.of())),
                 change(new AlterMirror("old", Optional.of(SOURCE), rate, none, same)),
                 change(new AlterMirror("old", Optional.empty(), rate, Optional.of(false), same)),
                 verify("orders", 0).toString()))
@@ -400,7 +400,7 @@ class MirrorAdminRequestsTest {
     controller.registerWith(handlers);
     var overtaking =
         new MirrorChange.BeginSwitch(
-            mirror().id(), mirror().step(), false, Optional.empty(), false);
+            mirror().id(), mirror().step(), false, Optional.empty(), false, List.of());
     cluster.controllerRequests =
         new ControllerRequestHandler(
             (_, respond) -> {
@@ -414,7 +414,7 @@ class MirrorAdminRequestsTest {
             },
             new FakeRng());
 
-    assertThat(change(new SwitchMirror("old", List.of(), true, false)))
+    assertThat(change(new SwitchMirror("old", List.of(), true, false, List.of())))
         .isEqualTo("[a-b, a.b, orders]");
     assertThat(mirror().activeSwitch().map(MirrorImage.Switch::phase))
         .contains(MirrorPhase.FAILING_OVER);

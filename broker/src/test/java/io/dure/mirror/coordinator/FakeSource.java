@@ -2,6 +2,7 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
+import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;

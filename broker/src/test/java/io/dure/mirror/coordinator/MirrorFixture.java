@@ -190,7 +190,8 @@ final class MirrorFixture implements Cluster, BrokerRequests {
             mirror().step(),
             failover,
             Optional.of(ids).filter(it -> !it.isEmpty()),
-            allowActiveGroups));
+            allowActiveGroups,
+            List.of()));
   }
 
   void setPaused(boolean paused) {
@@ -249,6 +250,19 @@ final class MirrorFixture implements Cluster, BrokerRequests {
     loses =
         request -> {
           if (type.isInstance(request)) {
+            loses = _ -> false;
+            action.run();
+          }
+          return false;
+        };
+  }
+
+  /** Runs the action once, when the final check has read the groups and stores their offsets. */
+  void duringFinalCopy(Runnable action) {
+    loses =
+        request -> {
+          if (request instanceof MirrorRequest.CopyOffsets
+              && !mirror().activeSwitch().orElseThrow().phase().isCopying()) {
             loses = _ -> false;
             action.run();
           }

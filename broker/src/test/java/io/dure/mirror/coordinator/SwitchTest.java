@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.metadata.MirrorChange;
+import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
@@ -188,7 +189,7 @@ class SwitchTest {
   @Test
   void activeGroupsCanBeAllowed() {
     source.setActive("app", true);
-    node.before(MirrorRequest.Verify.class, () -> source.commit("app", "orders", 9));
+    node.duringFinalCopy(() -> source.commit("app", "orders", 9));
     node.begin(false, true);
 
     assertPromoted();
@@ -208,7 +209,7 @@ class SwitchTest {
 
   @Test
   void recordWrittenDuringTheFinalCheckIsCopied() {
-    node.before(MirrorRequest.Verify.class, () -> source.writeTo("orders", 1, 21));
+    node.duringFinalCopy(() -> source.writeTo("orders", 1, 21));
     node.promote();
 
     assertPromoted();
@@ -217,7 +218,7 @@ class SwitchTest {
 
   @Test
   void offsetCommittedDuringTheFinalCheckIsCopied() {
-    node.before(MirrorRequest.Verify.class, () -> source.commit("app", "orders", 9));
+    node.duringFinalCopy(() -> source.commit("app", "orders", 9));
     node.promote();
 
     assertPromoted();
@@ -226,7 +227,7 @@ class SwitchTest {
 
   @Test
   void groupCreatedDuringTheFinalCheckIsCopied() {
-    node.before(MirrorRequest.Verify.class, () -> source.commit("new", "orders", 9));
+    node.duringFinalCopy(() -> source.commit("new", "orders", 9));
     node.promote();
 
     assertPromoted();
@@ -235,7 +236,7 @@ class SwitchTest {
 
   @Test
   void partitionAddedDuringTheFinalCheckIsCopied() {
-    node.before(MirrorRequest.Verify.class, () -> source.addPartition("orders", 4));
+    node.duringFinalCopy(() -> source.addPartition("orders", 4));
     node.promote();
 
     assertPromoted();
@@ -318,7 +319,14 @@ class SwitchTest {
 
     source.commit("app", "orders", 9);
     node.isController = true;
-    node.before(MirrorRequest.Verify.class, () -> node.deliver(late));
+    node.loses =
+        request -> {
+          if (request instanceof MirrorRequest.Change(MirrorChange.Advance it)
+              && it.phase() == MirrorPhase.PROMOTED) {
+            node.deliver(late);
+          }
+          return false;
+        };
 
     assertPromoted();
     assertThat(offset("app")).isEqualTo(9);
@@ -421,7 +429,7 @@ class SwitchTest {
     var current = Optional.of(new SourceMetadata.Leader(FakeSource.SECOND, 2));
 
     assertThat(
-            FinalCheck.withLatestLeaders(
+            SwitchReader.withLatestLeaders(
                 metadata(List.of(old, current, current)),
                 metadata(List.of(current, old, Optional.empty()))))
         .isEqualTo(metadata(List.of(current, current, current)));

@@ -369,7 +369,8 @@ class SourceTest {
         false,
         0,
         Optional.empty(),
-        false);
+        false,
+        List.of());
   }
 
   @Test

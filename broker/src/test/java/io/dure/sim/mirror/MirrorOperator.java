@@ -129,7 +129,9 @@ final class MirrorOperator {
   }
 
   private void beginSwitch(MirrorImage mirror, boolean failover, Optional<List<TopicId>> topics) {
-    send(new MirrorChange.BeginSwitch(id, mirror.step(), failover, topics, rng.below(3) == 0));
+    send(
+        new MirrorChange.BeginSwitch(
+            id, mirror.step(), failover, topics, rng.below(3) == 0, List.of("OFFSETS_AHEAD")));
   }
 
   private void cancel(MirrorImage mirror) {

@@ -1,5 +1,6 @@
 package io.dure.mirror.coordinator;
 
+import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
@@ -11,8 +12,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The log start offset, high watermark and last stable offset of a source's partition. */
-record SourceRange(long start, long highWatermark, long lastStable) {
+/** Reads the {@link SourceRange} of partitions. */
+final class RangeReader {
+  private RangeReader() {}
+
   /**
    * Looks up the offsets, in the order of the components, so that a last stable offset below the
    * high watermark proves an open transaction. The result has an entry for each partition.

@@ -1,12 +1,12 @@
-package io.dure.mirror.coordinator;
+package io.dure.mirror.core;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /** Tracks since when values that are read from the source have been unchanged. */
-final class QuietPeriod<K, V> {
+public final class QuietPeriod<K, V> {
   /** The state of a value. */
-  enum State {
+  public enum State {
     /** The value has not been observed for long enough. */
     UNCONFIRMED,
     CHANGING,
@@ -18,7 +18,7 @@ final class QuietPeriod<K, V> {
   private Map<K, Observed<V>> observed = Map.of();
 
   /** Records values that were read no later than {@code nowMs}, and forgets all other keys. */
-  void observe(Map<K, V> values, long nowMs) {
+  public void observe(Map<K, V> values, long nowMs) {
     Map<K, Observed<V>> next = new HashMap<>();
     values.forEach((key, value) -> {
       Observed<V> before = observed.get(key);
@@ -32,7 +32,7 @@ final class QuietPeriod<K, V> {
   }
 
   /** Returns whether the value has been the same since {@code sinceMs} (inclusive). */
-  State state(K key, long sinceMs) {
+  public State state(K key, long sinceMs) {
     Observed<V> found = observed.get(key);
     if (found == null) {
       return State.UNCONFIRMED;

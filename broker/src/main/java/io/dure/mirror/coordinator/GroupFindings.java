@@ -1,0 +1,53 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the groups that have offsets for the partitions of a promotion. */
+final class GroupFindings {
+  private GroupFindings() {}
+
+  static MirrorFinding committing(String group) {
+    String text = "Group %s still commits offsets on the source. Stop its consumers.";
+    return Code.GROUP_ACTIVE.of(group, text.formatted(Messages.quoted(group)));
+  }
+
+  static List<MirrorFinding> of(SourceGroups source) {
+    List<MirrorFinding> found = new ArrayList<>(source.failures());
+    source
+        .groups()
+        .forEach((id, group) -> {
+          if (group.active()) {
+            String text =
+                "Group %s has members on the source. Stop its consumers and wait until their sessions have ended.";
+            found.add(Code.GROUP_ACTIVE.of(id, text.formatted(Messages.quoted(id))));
+          }
+          if (!group.pending().isEmpty()) {
+            String text =
+                "Group %s has offsets in an open transaction on the source. Stop its application, and wait until the transaction ends or times out.";
+            found.add(Code.OPEN_TRANSACTION.of(id, text.formatted(Messages.quoted(id))));
+          }
+        });
+    return found;
+  }
+
+  /** Compares the groups whose offsets were copied with the groups that were read afterwards. */
+  static List<MirrorFinding> afterCopy(SourceGroups copied, SourceGroups source) {
+    List<MirrorFinding> found = of(source);
+    source
+        .groups()
+        .forEach((id, group) -> {
+          SourceGroups.Positions before = copied.groups().get(id);
+          if (before == null) {
+            String text =
+                "Group %s has appeared on the source, and its offsets are not copied yet.";
+            found.add(Code.OFFSETS_PENDING.of(id, text.formatted(Messages.quoted(id))));
+          } else if (!before.committed().equals(group.committed())) {
+            found.add(committing(id));
+          }
+        });
+    return found;
+  }
+}

@@ -1,0 +1,215 @@
+package io.dure.mirror.core;
+
+import io.dure.metadata.MirrorImage;
+import io.dure.mirror.core.SwitchReadings.Partition;
+import io.dure.mirror.core.SwitchReadings.Reading;
+import io.dure.mirror.core.SwitchReadings.Subject;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
+import io.dure.model.MirrorPhase;
+import io.dure.text.ProgramName;
+import io.dure.text.ShellWord;
+import io.dure.text.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides the next phase of a promotion or failover. Topics are promoted only if every reading of
+ * {@link #FINAL_CHECK} is present and recent, each sealed partition equals the source's, and the
+ * operator has accepted every difference. A failover needs only the seals.
+ */
+public final class Promotion {
+  /**
+   * The readings after the seals, in the order in which they are made. Everything is copied before
+   * the source is read again, so an unchanged source had the same contents at one moment.
+   */
+  static final List<Subject> FINAL_CHECK =
+      List.of(
+          Subject.METADATA,
+          Subject.TAILS,
+          Subject.LEADERS,
+          Subject.SETTINGS,
+          Subject.GROUPS,
+          Subject.OFFSETS,
+          Subject.BROKERS,
+          Subject.GROUPS_AGAIN,
+          Subject.RANGES);
+
+  /** The result of {@link #decide}. */
+  public sealed interface Decision {}
+
+  /** The decision needs this reading next. */
+  public record Read(Subject subject) implements Decision {}
+
+  /** The phase remains. Without blockers, the switch only waits for a routine step. */
+  public record Wait(List<MirrorFinding> blockers) implements Decision {}
+
+  /**
+   * The topics move to another phase.
+   *
+   * @param findings the blockers that end the final check, or what remains in writable topics
+   */
+  public record Advance(MirrorPhase phase, List<MirrorFinding> findings) implements Decision {}
+
+  private final SwitchReadings known;
+  private final MirrorImage mirror;
+  private final MirrorImage.Switch active;
+  private final long nowMs;
+  private final MirrorTiming timing;
+  private final Set<String> topics;
+  private final List<MirrorFinding> found = new ArrayList<>();
+
+  private Promotion(SwitchReadings known, long nowMs, MirrorTiming timing) {
+    this.known = known;
+    this.mirror = known.mirror();
+    this.active = mirror.activeSwitch().orElseThrow();
+    this.nowMs = nowMs;
+    this.timing = timing;
+    this.topics = known.partitions().stream().map(Partition::topic).collect(Collectors.toSet());
+  }
+
+  public static Decision decide(SwitchReadings known, long nowMs, MirrorTiming timing) {
+    var promotion = new Promotion(known, nowMs, timing);
+    return switch (promotion.active.phase()) {
+      case CATCHING_UP -> promotion.catchUp();
+      case SEALING -> promotion.checkSealed();
+      case FAILING_OVER -> promotion.failOver();
+      case FOLLOWING, PROMOTED, FAILED_OVER -> throw new IllegalArgumentException("no switch");
+    };
+  }
+
+  private Decision catchUp() {
+    if (mirror.paused()) {
+      String resume = "%s mirror resume %s".formatted(ProgramName.DURE, mirror.name());
+      return new Wait(
+          List.of(Code.MIRROR_PAUSED.of("", "The mirror is paused. To continue, run: " + resume)));
+    }
+    for (Subject subject : List.of(Subject.METADATA, Subject.PASS, Subject.RANGES)) {
+      if (!include(subject)) {
+        return new Read(subject);
+      } else if (subject == Subject.METADATA && !blockers().isEmpty()) {
+        return new Wait(blockers());
+      }
+    }
+    for (Partition partition : known.partitions()) {
+      PartitionFindings.ofStop(mirror, partition)
+          .or(() -> PartitionFindings.ofCopy(partition, timing))
+          .ifPresent(found::add);
+    }
+    List<MirrorFinding> blockers = blockers();
+    if (blockers.isEmpty() && nowMs >= known.notBeforeMs()) {
+      return new Advance(MirrorPhase.SEALING, List.of());
+    }
+    // The quiet period is routine, so it is mentioned only if nothing else blocks.
+    var others = blockers.stream().filter(it -> it.code() != Code.SOURCE_NOT_IDLE).toList();
+    return new Wait(others.isEmpty() ? blockers : others);
+  }
+
+  private Decision checkSealed() {
+    known.partitions().forEach(it -> PartitionFindings.ofStop(mirror, it).ifPresent(found::add));
+    if (mirror.paused() || !found.isEmpty()) {
+      return new Advance(MirrorPhase.CATCHING_UP, blockers());
+    }
+    Optional<Decision> unsealed = awaitSeals(_ -> true);
+    if (unsealed.isPresent()) {
+      return unsealed.get();
+    }
+    for (Subject subject : FINAL_CHECK) {
+      if (!include(subject)) {
+        return new Read(subject);
+      }
+      for (Partition partition : known.partitions()) {
+        if (subject == Subject.RANGES) {
+          CopySeal seal = partition.state().sealIn(mirror.step()).orElseThrow();
+          PartitionFindings.ofSeal(partition, seal).ifPresent(found::add);
+        } else if (subject == Subject.LEADERS) {
+          found.addAll(PartitionFindings.ofLeader(partition));
+        }
+      }
+      if (!blockers().isEmpty()) {
+        return new Advance(MirrorPhase.CATCHING_UP, blockers());
+      }
+    }
+    return new Advance(MirrorPhase.PROMOTED, relevant());
+  }
+
+  private Decision failOver() {
+    Optional<Reading> pass = Optional.ofNullable(known.readings().get(Subject.PASS));
+    unknownPass(pass.map(it -> nowMs - it.atMs()), timing.slowSyncMs()).ifPresent(found::add);
+    pass.ifPresent(it -> found.addAll(it.findings()));
+    known.partitions().forEach(it -> PartitionFindings.ofStop(mirror, it).ifPresent(found::add));
+    return awaitSeals(CopySeal::closed)
+        .orElseGet(() -> new Advance(MirrorPhase.FAILED_OVER, relevant()));
+  }
+
+  /** Returns a finding if the last pass over the source is missing or older than the limit. */
+  public static Optional<MirrorFinding> unknownPass(Optional<Long> ageMs, long maxAgeMs) {
+    if (ageMs.filter(ms -> ms <= maxAgeMs).isPresent()) {
+      return Optional.empty();
+    }
+    String when = ageMs.map(ms -> "for " + Units.formatDuration(ms)).orElse("by this controller");
+    String text = "The source's topics, settings, group offsets and ACLs have not been read %s.";
+    return Optional.of(Code.READING_OLD.of("", text.formatted(when)).withAmount(ageMs.orElse(0L)));
+  }
+
+  /** Waits for the seals of this step. A leader is named only once it is late. */
+  private Optional<Decision> awaitSeals(Predicate<CopySeal> suffices) {
+    List<Partition> unsealed =
+        known.partitions().stream()
+            .filter(it -> it.state().sealIn(mirror.step()).filter(suffices).isEmpty())
+            .toList();
+    boolean late = nowMs - known.sinceMs() >= timing.syncMs();
+    var named = unsealed.stream().filter(it -> late || !it.hasLeader());
+    return unsealed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Wait(named.map(PartitionFindings::unsealed).toList()));
+  }
+
+  /** Adds the findings of a reading. Returns false if the reading is missing. */
+  private boolean include(Subject subject) {
+    Reading reading = known.readings().get(subject);
+    if (reading == null) {
+      return false;
+    }
+    found.addAll(reading.findings());
+    long ageMs = nowMs - reading.atMs();
+    if (ageMs > timing.maxReadingAgeMs()) {
+      String text =
+          "The source responds so slowly that the reading of %s is %s old."
+              .formatted(subject, Units.formatDuration(ageMs));
+      found.add(Code.READING_OLD.of(subject.name(), text).withAmount(ageMs));
+    }
+    return true;
+  }
+
+  /** Returns the findings that concern the topics of the switch. */
+  private List<MirrorFinding> relevant() {
+    return found.stream()
+        .filter(it ->
+            active.whole()
+                || it.topics().isEmpty()
+                || it.topics().stream().anyMatch(topics::contains))
+        .distinct()
+        .toList();
+  }
+
+  private List<MirrorFinding> blockers() {
+    return relevant().stream()
+        .filter(it -> it.blocking() && !active.accepts(it.code(), it.name()))
+        .map(Promotion::withOption)
+        .toList();
+  }
+
+  private static MirrorFinding withOption(MirrorFinding finding) {
+    String value = finding.code() + (finding.name().isEmpty() ? "" : ":" + finding.name());
+    return finding.code().kind() == MirrorFinding.Kind.DIFFERENCE
+        ? finding.saying(
+            finding.message() + " To promote anyway, add: --accept " + ShellWord.quote(value))
+        : finding;
+  }
+}
