@@ -208,6 +208,7 @@ final class Observer {
           incarnation, partition, () -> "truncates its log to " + replica.log().endOffset());
       report(new NodeFact.Truncated(incarnation, partition, replica.highWatermark(), replica));
     }
+    boolean hasLed = Math.max(replica.ledEpoch(), last.ledEpoch) >= 0;
     if (replica.ledEpoch() != last.ledEpoch) {
       int was = last.ledEpoch;
       last.ledEpoch = replica.ledEpoch();
@@ -242,7 +243,7 @@ final class Observer {
           incarnation, partition, () -> "has compacted up to " + replica.log().cleanedEnd());
     }
     EpochHistory history = replica.log().history();
-    if (committed.of(partition).isCopied() && replica.ledEpoch() >= 0) {
+    if (committed.of(partition).isCopied() && hasLed) {
       // The leader of a copy deletes the range before the source's start as soon as it commits it.
       committed.of(partition).droppedBefore(Math.min(history.start(), replica.highWatermark()));
     }
