@@ -72,7 +72,30 @@ final class GroupReader {
     round
         .source()
         .groups(
-            metadata, round.guard(result -> result.handle(it -> readOffsets(it, done), failed)));
+            metadata,
+            round.guard(result ->
+                result.handle(it -> readOffsets(it, () -> checkTopics(metadata, done)), failed)));
+  }
+
+  private void checkTopics(SourceMetadata metadata, Runnable done) {
+    if (groups.isEmpty()) {
+      done.run();
+      return;
+    }
+    TopicIdCheck.run(
+        round,
+        metadata,
+        partitions,
+        failure -> {
+          if (failure.isPresent()) {
+            groups.clear();
+            incomplete =
+                Optional.of(
+                    Messages.because(
+                        "The group offsets of the source cannot be used", failure.get()));
+          }
+          done.run();
+        });
   }
 
   /** No broker lists the groups of a coordinator that is offline, and none reports an error. */

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -46,10 +47,17 @@ final class TopicSync {
         (topics, next) ->
             round
                 .source()
-                .settings(
-                    topics.stream().map(TopicComparison.Followed::name).toList(),
+                .settingsOf(
+                    Optional.empty(),
+                    ids(topics),
                     round.guard(settings -> follow(round, changes(round, topics, settings), next))),
         () -> done.accept(problems(comparison)));
+  }
+
+  private static Map<String, TopicId> ids(List<TopicComparison.Followed> topics) {
+    Map<String, TopicId> ids = new TreeMap<>();
+    topics.forEach(it -> ids.put(it.name(), it.source().id()));
+    return ids;
   }
 
   private List<MirrorChange.FollowedTopic> changes(

@@ -63,7 +63,25 @@ public final class Copiers {
   }
 
   private MirrorCopier copierOf(MirrorImage mirror) {
-    return mirrors.computeIfAbsent(mirror.id(), _ -> new MirrorCopier(context, mirror));
+    return mirrors.computeIfAbsent(
+        mirror.id(),
+        id -> {
+          scheduleCompactionCheck(id);
+          return new MirrorCopier(context, mirror);
+        });
+  }
+
+  private void scheduleCompactionCheck(UUID mirror) {
+    services
+        .home()
+        .schedule(
+            services.timing().slowSyncMs(),
+            () -> {
+              if (mirrors.containsKey(mirror)) {
+                new CompactionCheck(services, mirror).run();
+                scheduleCompactionCheck(mirror);
+              }
+            });
   }
 
   private void tick() {

@@ -1,6 +1,7 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
+import io.dure.base.TopicId;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import java.util.Collection;
@@ -65,6 +66,40 @@ final class LinkedSource implements Source {
       Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
     new SettingsQuery(SettingsQuery.Resource.TOPIC)
         .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), topics, done);
+  }
+
+  @Override
+  public void settingsOf(
+      Optional<Endpoint> broker,
+      Map<String, TopicId> topics,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    var sender =
+        broker.map(brokers::sender).orElseGet(() -> brokers.sender(ApiKeys.DESCRIBE_CONFIGS));
+    var ids = MetadataQuery.of(Optional.of(topics.keySet()), clusterId);
+    new SettingsQuery(SettingsQuery.Resource.TOPIC)
+        .run(
+            sender,
+            requests.home(),
+            topics.keySet(),
+            results ->
+                sender
+                    .responder()
+                    .ask(ids, after -> done.accept(confirmed(results, topics, after))));
+  }
+
+  private static <T> Map<String, SourceResult<T>> confirmed(
+      Map<String, SourceResult<T>> results,
+      Map<String, TopicId> topics,
+      SourceResult<SourceMetadata> after) {
+    topics.forEach((name, id) -> {
+      SourceResult<SourceMetadata> same =
+          after.flatMap(it ->
+              it.topics().containsKey(name) && !it.hasReplaced(name, id)
+                  ? after
+                  : new SourceResult.Failed<>("the topic was deleted on the source"));
+      results.computeIfPresent(name, (_, read) -> read.flatMap(value -> same.map(_ -> value)));
+    });
+    return results;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
+import io.dure.base.TopicId;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest;
@@ -94,6 +95,17 @@ public interface Source {
   /** Reads the effective settings of topics. The result has an entry for each topic. */
   void settings(
       Collection<String> topics,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
+
+  /**
+   * Like {@link #settings}, but fails for a topic unless the same broker afterwards reports the
+   * expected ID. Settings are read by name, and may otherwise be those of a recreated topic.
+   *
+   * @param broker empty for any broker
+   */
+  void settingsOf(
+      Optional<Endpoint> broker,
+      Map<String, TopicId> topics,
       Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
 
   /**

@@ -44,6 +44,10 @@ final class SourceBrokers {
             .collect(Collectors.toCollection(ArrayList::new)));
   }
 
+  Sender sender(Endpoint only) {
+    return new Sender(new ArrayList<>(List.of(only)));
+  }
+
   private static Stream<Endpoint> rotated(List<Endpoint> brokers, int turn) {
     return IntStream.range(0, brokers.size())
         .mapToObj(i -> brokers.get(Math.floorMod(turn + i, brokers.size())));
@@ -55,6 +59,11 @@ final class SourceBrokers {
 
     private Sender(List<Endpoint> order) {
       this.order = order;
+    }
+
+    /** Returns a sender for only the broker that has responded last. */
+    Sender responder() {
+      return new Sender(order.stream().limit(1).collect(Collectors.toCollection(ArrayList::new)));
     }
 
     <T> void ask(SourceRequests.Query<T> query, Consumer<SourceResult<T>> done) {

@@ -40,6 +40,15 @@ public record SourceMetadata(
   /** The leader of a partition. */
   public record Leader(Endpoint endpoint, int epoch) {}
 
+  /** Returns whether the name now belongs to a topic with another ID than the known one. */
+  public boolean hasReplaced(String name, TopicId known) {
+    Topic topic = topics.get(name);
+    return topic != null
+        && !known.equals(TopicId.ZERO)
+        && !topic.id().equals(TopicId.ZERO)
+        && !topic.id().equals(known);
+  }
+
   public Optional<Leader> leader(SourcePartition partition) {
     return Optional.ofNullable(topics.get(partition.topic()))
         .filter(topic -> partition.index() >= 0 && partition.index() < topic.leaders().size())

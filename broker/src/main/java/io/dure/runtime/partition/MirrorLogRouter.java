@@ -2,6 +2,7 @@ package io.dure.runtime.partition;
 
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.MirrorLogs.Compactable;
 import io.dure.runtime.partition.append.MirrorAppends;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -46,6 +47,27 @@ record MirrorLogRouter(Function<PartitionId, LoopReplicas> owners) implements Mi
             onCommit.accept(false);
           }
         });
+  }
+
+  @Override
+  public void compactable(
+      PartitionId partition, Executor caller, Consumer<Optional<Compactable>> done) {
+    LoopReplicas owner = owners.apply(partition);
+    owner
+        .loop()
+        .execute(() -> {
+          Optional<Compactable> found =
+              owner.host(partition).flatMap(owner.compactor()::awaitingSource);
+          caller.execute(() -> done.accept(found));
+        });
+  }
+
+  @Override
+  public void allowCompaction(PartitionId partition, Compactable records) {
+    LoopReplicas owner = owners.apply(partition);
+    owner
+        .loop()
+        .execute(() -> owner.host(partition).ifPresent(it -> owner.compactor().allow(it, records)));
   }
 
   /** Runs {@code task} as a separate task of the loop, in which no replica is stepping. */

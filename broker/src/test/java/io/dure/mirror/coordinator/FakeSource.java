@@ -46,6 +46,9 @@ final class FakeSource implements Source {
   /** The names of the queries that fail. */
   final Set<String> failing = new HashSet<>();
 
+  /** Runs when group offsets are about to be read. */
+  Runnable beforeRead = () -> {};
+
   int queries;
   private final Loop loop;
   private int topicIds;
@@ -169,6 +172,14 @@ final class FakeSource implements Source {
   }
 
   @Override
+  public void settingsOf(
+      Optional<Endpoint> broker,
+      Map<String, TopicId> ids,
+      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+    settings(ids.keySet(), done);
+  }
+
+  @Override
   public void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done) {
     reply(done, result("groups", List.copyOf(groups.values())));
   }
@@ -176,6 +187,7 @@ final class FakeSource implements Source {
   @Override
   public void groupOffsets(
       Collection<Group> listed, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    beforeRead.run();
     Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
     listed.forEach(it -> results.put(it.id(), result("groupOffsets", groupOffsets.get(it.id()))));
     reply(done, results);

@@ -81,6 +81,22 @@ class FollowingTest {
   }
 
   @Test
+  void offsetsOfATopicThatIsCreatedAgainDuringTheRoundAreNotCopied() {
+    var racing = new MirrorFixture();
+    racing.source.create("orders", 10);
+    racing.source.commit("app", "orders", 7);
+    racing.loop.advance(100);
+    racing.source.beforeRead =
+        () -> {
+          racing.source.create("orders", 10);
+          racing.source.commit("app", "orders", 9);
+        };
+    racing.loop.advance(SYNC_MS);
+
+    assertThat(racing.offset("app", "orders").orElseThrow().offset()).isEqualTo(7);
+  }
+
+  @Test
   void topicIsNotCreatedWithoutItsSettings() {
     source.failing.add("settings");
     node.loop.advance(SYNC_MS);

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.rpc.CopyProgress;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the leaders of partitions react to a source that withholds or changes records. */
 class CopiersTest {
@@ -57,6 +61,48 @@ class CopiersTest {
     a.write("k=8");
     node.settle();
     assertInSync("a");
+  }
+
+  /** Returns the end of what may be compacted after a record has followed the change. */
+  private long compactableAfter(Runnable change) {
+    node.loop.advance(30_000);
+    assertThat(node.copies.get("a").compactableEnd).isEqualTo(3);
+    change.run();
+    a.write("k=3");
+    node.loop.advance(60_000);
+    assertThat(node.copies.get("a").end).isEqualTo(4);
+    return node.copies.get("a").compactableEnd;
+  }
+
+  @Test
+  void compactionFollowsTheRecordsWhileTheSettingsAreEqual() {
+    assertThat(compactableAfter(() -> {})).isEqualTo(4);
+  }
+
+  @Test
+  void recordsThatFollowAChangeOfThePolicyAreNotCompacted() {
+    assertThat(compactableAfter(() -> node.settings.put("cleanup.policy", "delete"))).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"min.compaction.lag.ms", "delete.retention.ms"})
+  void recordsThatFollowAChangeOfATimeAreNotCompacted(String key) {
+    assertThat(compactableAfter(() -> node.settings.put(key, "60000"))).isEqualTo(3);
+  }
+
+  @Test
+  void unreadableSettingsPreventCompaction() {
+    assertThat(
+            compactableAfter(() -> node.link.ignored = it -> it.api() == ApiKeys.DESCRIBE_CONFIGS))
+        .isEqualTo(3);
+  }
+
+  @Test
+  void settingsOfARecreatedTopicAreNotUsed() {
+    node.afterSettings = () -> node.link.metadata.topics().find("a").setTopicId(new Uuid(8, 8));
+    node.loop.advance(30_000);
+    assertThat(node.link.sent(ApiKeys.DESCRIBE_CONFIGS)).isNotEmpty();
+    assertThat(node.copies.get("a").compactableEnd).isZero();
   }
 
   private void restoreAndWrite(int records) {

@@ -13,6 +13,7 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.settings.CompactionSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -26,6 +27,7 @@ import io.dure.model.MirrorOptions;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.MirrorLogs.Compactable;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.peer.BrokerRequests;
@@ -34,6 +36,7 @@ import io.dure.wire.WireError;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -61,6 +65,7 @@ final class CopyFixture implements MirrorLogs {
     final List<ByteBuffer> batches = new ArrayList<>();
     long start;
     long end;
+    long compactableEnd;
 
     void add(ByteBuffer... more) {
       for (ByteBuffer batch : more) {
@@ -92,6 +97,20 @@ final class CopyFixture implements MirrorLogs {
   final Map<String, Log> copies = Map.of("a", new Log(), "b", new Log());
   boolean throttled;
 
+  /** The settings of all topics on the source. Those of the copies are always the initial ones. */
+  final Map<String, String> settings =
+      new HashMap<>(
+          Map.of(
+              "cleanup.policy",
+              "compact",
+              "min.compaction.lag.ms",
+              "0",
+              "delete.retention.ms",
+              "5"));
+
+  /** Runs after the source has answered DescribeConfigs. */
+  Runnable afterSettings = () -> {};
+
   private final RequestHandlers handlers = new RequestHandlers();
   private final Map<String, FetchRequestData.FetchPartition> session = new LinkedHashMap<>();
   private Copiers copiers;
@@ -107,6 +126,7 @@ final class CopyFixture implements MirrorLogs {
     link.maxVersions.put(ApiKeys.FETCH, 12);
     link.on(ApiKeys.FETCH, sent -> fetch((FetchRequestData) sent.body()));
     link.on(ApiKeys.LIST_OFFSETS, sent -> offsets((ListOffsetsRequestData) sent.body()));
+    link.on(ApiKeys.DESCRIBE_CONFIGS, _ -> describeSettings());
     copiers = new Copiers(services());
     change(new MirrorChange.Create(MIRROR, "old", "source", ScriptedLink.ADDRESS, options));
     for (String name : List.of("a", "b")) {
@@ -280,7 +300,39 @@ final class CopyFixture implements MirrorLogs {
     return response;
   }
 
+  private DescribeConfigsResponseData describeSettings() {
+    var response = new DescribeConfigsResponseData();
+    for (String topic : source.keySet()) {
+      var result =
+          new DescribeConfigsResponseData.DescribeConfigsResult()
+              .setResourceType((byte) 2)
+              .setResourceName(topic);
+      settings.forEach((key, value) ->
+          result
+              .configs()
+              .add(
+                  new DescribeConfigsResponseData.DescribeConfigsResourceResult()
+                      .setName(key)
+                      .setValue(value)));
+      response.results().add(result);
+    }
+    afterSettings.run();
+    return response;
+  }
+
   // ---- the copies ----
+
+  @Override
+  public void compactable(
+      PartitionId partition, Executor caller, Consumer<Optional<Compactable>> done) {
+    var records = new Compactable(copy(partition).end, new CompactionSettings(true, 0.5, 0, 9, 5));
+    caller.execute(() -> done.accept(Optional.of(records)));
+  }
+
+  @Override
+  public void allowCompaction(PartitionId partition, Compactable records) {
+    copy(partition).compactableEnd = records.end();
+  }
 
   private Log copy(PartitionId partition) {
     return copies.get(controller.image.topic(partition.topic()).orElseThrow().name());

@@ -21,6 +21,7 @@ final class SourceTopic {
           "cleanup.policy", "delete",
           "retention.ms", "-1",
           "delete.retention.ms", "3600000",
+          "min.compaction.lag.ms", "0",
           "max.message.bytes", "2000000",
           "min.cleanable.dirty.ratio", "0.1");
 

@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.api;
 
 import io.dure.base.PartitionId;
+import io.dure.log.settings.CompactionSettings;
 import io.dure.model.CopySeal;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -9,9 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The interface through which a mirror writes to the read-only partitions that this node leads.
- * Callable from any thread. The calls of one thread take effect in order, and each result is
- * delivered exactly once on {@code caller}, never inline.
+ * The interface through which a mirror writes to the read-only partitions that this node leads, and
+ * controls the compaction of their replicas. Callable from any thread. The calls of one thread take
+ * effect in order, and each result is delivered exactly once on {@code caller}, never inline.
  */
 public interface MirrorLogs {
   /** Describes a log. The result is empty unless this node leads {@code epoch} and it is open. */
@@ -30,6 +31,19 @@ public interface MirrorLogs {
       long end,
       List<CopySeal.OpenTransaction> open,
       Optional<ByteBuffer> lastBatch) {}
+
+  /**
+   * The committed records of a replica, and the settings by which it would compact them.
+   *
+   * @param end exclusive
+   */
+  record Compactable(long end, CompactionSettings settings) {}
+
+  /** Describes a local replica, unless it is not compacted or may already compact all records. */
+  void compactable(PartitionId partition, Executor caller, Consumer<Optional<Compactable>> done);
+
+  /** Lets a local replica compact these records for as long as it has these settings. */
+  void allowCompaction(PartitionId partition, Compactable records);
 
   /**
    * Appends batches at their own offsets, without the validation that applies to producers.

@@ -4,6 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.log.compaction.Compaction;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.api.MirrorLogs.Compactable;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.storage.LogFileTask;
@@ -47,6 +48,9 @@ public final class Compactor {
   /** The offset up to which a log must be compacted before it can repair another replica. */
   private final Map<ReplicaHost, Long> requestedEnds = new HashMap<>(0);
 
+  /** The records of each read-only log for which the mirror's source has confirmed the settings. */
+  private final Map<ReplicaHost, Compactable> allowed = new HashMap<>(0);
+
   private boolean awaitingReplicas;
   private Optional<Running> running = Optional.empty();
   private long nextCheckMs = Long.MIN_VALUE;
@@ -76,12 +80,39 @@ public final class Compactor {
     requestedEnds.merge(host, end, Math::max);
   }
 
+  /** See {@link io.dure.runtime.partition.api.MirrorLogs#compactable}. */
+  public Optional<Compactable> awaitingSource(ReplicaHost host) {
+    return Optional.of(host)
+        .filter(
+            it -> !it.isClosed() && isCompactable(it) && limit(it) < it.partition().highWatermark())
+        .map(it ->
+            new Compactable(
+                it.partition().highWatermark(), it.log().settings().compactionSettings()));
+  }
+
+  public void allow(ReplicaHost host, Compactable records) {
+    allowed.put(host, records);
+  }
+
+  /** Returns the end (exclusive) of the records that may be compacted. */
+  private long limit(ReplicaHost host) {
+    long committed = host.partition().highWatermark();
+    if (!host.start().isReadOnly()) {
+      return committed;
+    }
+    Compactable records = allowed.get(host);
+    return records != null && records.settings().equals(host.log().settings().compactionSettings())
+        ? Math.min(committed, records.end())
+        : 0;
+  }
+
   public void onTick(long nowMs) {
     if (awaitingReplicas || running.isPresent() || nowMs < nextCheckMs) {
       return;
     }
     nextCheckMs = nowMs + intervalMs.getAsLong();
     uncompactable.retainAll(hosts.get());
+    allowed.keySet().removeIf(ReplicaHost::isClosed);
     requestedEnds
         .entrySet()
         .removeIf(each ->
@@ -127,9 +158,9 @@ public final class Compactor {
     if (!context.diskSpace().acceptsReplication(maxWriteBytes(host))) {
       return 0;
     }
-    double priority = host.log().compactionPriority(host.partition().highWatermark(), wallMs);
+    double priority = host.log().compactionPriority(limit(host), wallMs);
     Long requestedEnd = requestedEnds.get(host);
-    if (requestedEnd == null || requestedEnd > host.partition().highWatermark()) {
+    if (requestedEnd == null || requestedEnd > limit(host)) {
       return priority;
     }
     host.groupCommitLog().rollIfActive(requestedEnd - 1);
@@ -161,7 +192,7 @@ public final class Compactor {
   }
 
   private void begin(ReplicaHost host, long cleanedByOthers) {
-    long committed = host.partition().highWatermark();
+    long committed = limit(host);
     long wallMs = context.clock().plausibleWallMs();
     // Every loop may be compacting at the same time.
     int maxKeys = Compaction.maxKeys(context.memory().heapBytes() / context.loopCount());
