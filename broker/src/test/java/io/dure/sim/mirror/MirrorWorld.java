@@ -74,6 +74,7 @@ final class MirrorWorld {
     changes.addTopic();
     changes.addTopic();
     applications.begin();
+    source.queues.begin();
     operator.create();
     cluster.scheduler().runForMs(rng.between(1, 400));
     runFaults();
@@ -88,6 +89,7 @@ final class MirrorWorld {
     }
     copies.logs().forEach(log -> LogReader.check(cluster, brokers, log, switches.contentsOf(log)));
     offsets.checkFinal(switches);
+    new QueueRules(cluster, brokers, copies, source).check(switches);
     deleteMirror();
     Simulation.Stats stats = cluster.stats(coverage.counts());
     // The committed offsets include gaps of billions, so only records are counted.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData.AclDescription;
 import org.apache.kafka.common.message.DescribeAclsResponseData.DescribeAclsResource;
@@ -52,6 +53,10 @@ final class SourceAdminApis {
               .setResourceType(resource.resourceType())
               .setResourceName(resource.resourceName());
       response.results().add(result);
+      if (resource.resourceType() == ConfigResource.Type.GROUP.id()) {
+        cluster.queues.describeSettings(result);
+        continue;
+      }
       if (cluster.permissions.denies(Permission.DESCRIBE_CONFIGS, resource.resourceName())) {
         result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         continue;
@@ -155,7 +160,7 @@ final class SourceAdminApis {
   }
 
   private Coordinator coordinatorOf(String group) {
-    int id = knownCoordinator(cluster.group(group));
+    int id = knownCoordinator(cluster.group(SourceQueues.hostOf(group)));
     Endpoint at = cluster.brokers.get(id).endpoint();
     var result = new Coordinator().setKey(group);
     if (cluster.permissions.denies(Permission.DESCRIBE_GROUP, group)) {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -110,7 +111,9 @@ final class SourceBroker {
       case OffsetForLeaderEpochRequestData it -> respond.accept(epochEnds(it));
       case DescribeConfigsRequestData it -> respond.accept(admin.describeConfigs(it));
       case DescribeAclsRequestData _ -> respond.accept(admin.describeAcls());
-      case ListGroupsRequestData _ -> respond.accept(admin.listGroups());
+      case ListGroupsRequestData _ -> respond.accept(cluster.queues.addTo(admin.listGroups()));
+      case DescribeShareGroupOffsetsRequestData it ->
+          respond.accept(cluster.queues.describeOffsets(it, admin.listGroups()));
       case FindCoordinatorRequestData it -> respond.accept(admin.findCoordinator(it, version));
       case OffsetFetchRequestData it -> respond.accept(admin.fetchOffsets(it, version));
       default -> throw new Violation("a mirror only reads its source, but it sent " + request);

@@ -41,6 +41,7 @@ final class SourceCluster {
   final MirrorProfile profile;
   final Coverage coverage;
   final SourcePermissions permissions;
+  final SourceQueues queues;
   final SortedMap<String, SourceTopic> topics = new TreeMap<>();
   final SortedMap<String, SourceGroup> groups = new TreeMap<>();
   final List<SourceBroker> brokers = new ArrayList<>();
@@ -67,6 +68,7 @@ final class SourceCluster {
     for (int id = 0; id < profile.sourceBrokers(); id++) {
       brokers.add(new SourceBroker(this, id, rng.split()));
     }
+    this.queues = new SourceQueues(this, rng.split());
   }
 
   long wallMs() {
