@@ -116,15 +116,16 @@ final class Sync {
             .toList();
     Set<SourcePartition> names =
         partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
-    readGroups(
+    // The ends are read first, because a share group without members may start at them.
+    readProgress(
         round,
-        metadata,
-        names,
-        groups ->
-            readProgress(
+        comparison.topics().partitions(),
+        progress ->
+            readGroups(
                 round,
-                comparison.topics().partitions(),
-                progress -> {
+                metadata,
+                names,
+                groups -> {
                   Map<PartitionId, Long> ends = new HashMap<>();
                   progress.forEach((id, it) -> ends.put(id, it.end()));
                   offsets.run(

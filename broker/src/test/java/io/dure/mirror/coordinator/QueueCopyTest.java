@@ -160,6 +160,22 @@ class QueueCopyTest {
   }
 
   @Test
+  void recordsForAWorkerThatJoinsDuringTheCopyAreNotSkipped() {
+    start(-1, 0);
+    assertThat(copied(0)).contains(100L);
+    node.before(
+        MirrorRequest.DescribeCopies.class,
+        () -> {
+          setActive(true);
+          source.writeTo("jobs", 0, 150);
+        });
+    for (int ms = 0; ms < 10_000; ms += 100) {
+      node.loop.advance(100);
+      assertThat(stored(0).orElseThrow()).isLessThanOrEqualTo(100);
+    }
+  }
+
+  @Test
   void membersOnTheSourceBlockOnlyTheirTopics() {
     setActive(true);
     node.loop.advance(100);
@@ -226,9 +242,16 @@ class QueueCopyTest {
       assertThat(copied(0)).contains(start);
       assertThat(node.status().problems()).singleElement().asString().contains("will skip");
     }
+    assertBlocked("will skip");
     start(50, 50);
     node.loop.advance(ENOUGH_MS);
-    assertThat(node.status().problems()).isEmpty();
+    assertPromoted();
+  }
+
+  @Test
+  void startOffsetIsRaisedPastTheRecordsCompletedHere() {
+    node.loop.advance(ENOUGH_MS);
+    workHere(40, 50, 9);
     start(60, 40);
     assertThat(copied(0)).contains(60L);
   }
