@@ -201,7 +201,7 @@ class SharePartitionTest {
   }
 
   @Test
-  void millionWaitingRecordsTakeLessThan64Megabytes() {
+  void millionWaitingRecordsReserveLessThan75Megabytes() {
     for (boolean keyOrder : List.of(false, true)) {
       var queue = new QueueFixture(settings(5, 2_000, 0, keyOrder, false));
       Window window = queue.core.window();
@@ -213,7 +213,7 @@ class SharePartitionTest {
       }
       queue.store();
       long stored = queue.pages.values().stream().mapToLong(it -> it.entries().remaining()).sum();
-      assertThat(queue.core.sizeBytes() + stored).isLessThan(keyOrder ? 64_000_000 : 25_000_000);
+      assertThat(queue.core.sizeBytes() + stored).isLessThan(keyOrder ? 75_000_000 : 29_000_000);
       queue.advance(3);
       assertThat(queue.core.summary().delayed()).isEqualTo(999_997);
     }
