@@ -40,7 +40,8 @@ public record CopyStop(Cause cause, long offset, String detail) {
               .formatted(resume, topic);
       case COMPACTION_MISSED -> "Increase delete.retention.ms on the source, then run: " + recopy;
       case INVALID_BATCH ->
-          "Repair the source's replica or move its leadership, then run: " + resume;
+          "If the batch is corrupt, repair the source's replica or move its leadership. If it is too large, increase the heap size. Then run: "
+              + resume;
       case OLD_FORMAT ->
           "Delete these records on the source, then run: %s --skip-deleted --topics %s"
               .formatted(resume, topic);

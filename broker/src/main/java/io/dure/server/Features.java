@@ -22,14 +22,9 @@ public record Features(ShareFeature share, MirrorFeature mirror) {
     return of(
         broker,
         handlers,
-        new SourceLinks(broker.memory().of(Budget.MIRROR_BUFFERS), maxSourceResponseBytes()));
-  }
-
-  /**
-   * Returns the size limit for a response from a mirror's source. A batch must fit a peer frame.
-   */
-  private static int maxSourceResponseBytes() {
-    return Math.clamp(Runtime.getRuntime().maxMemory() / 8, 8 << 20, 100 << 20);
+        new SourceLinks(
+            broker.memory().of(Budget.MIRROR_BUFFERS),
+            SourceLinks.maxResponseBytes(Runtime.getRuntime().maxMemory())));
   }
 
   public void forEach(Consumer<BrokerFeature> action) {

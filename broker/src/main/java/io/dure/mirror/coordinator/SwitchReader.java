@@ -72,7 +72,7 @@ final class SwitchReader {
         switch (ranges.getOrDefault(name, new SourceResult.Failed<>("it was not requested"))) {
           case SourceResult.Ok<SourceRange>(SourceRange it) ->
               new OnSource.Known(it, activity.of(round, name));
-          case SourceResult.Failed<SourceRange>(String reason) -> new OnSource.Unknown(reason);
+          case SourceResult.Failed<SourceRange>(String reason, _) -> new OnSource.Unknown(reason);
         });
   }
 

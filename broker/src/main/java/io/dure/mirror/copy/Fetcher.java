@@ -2,6 +2,7 @@ package io.dure.mirror.copy;
 
 import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceLink;
+import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.Source;
@@ -12,6 +13,7 @@ import io.dure.wire.WireRecords;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -215,9 +217,16 @@ final class Fetcher {
             SourceLink.Channel.COPY,
             call,
             context.home(),
-            result ->
-                result.handle(
-                    response -> onResponse(request, response), reason -> fail(request, reason)));
+            result -> onResult(request, result));
+  }
+
+  private void onResult(Request request, SourceResult<SourceLink.Response> result) {
+    if (result instanceof SourceResult.Failed<?> failure && failure.tooLarge()) {
+      new LargeBatchSearch(context.services(), owner, broker, () -> fail(request, failure.reason()))
+          .run(List.copyOf(routes.values()));
+    } else {
+      result.handle(response -> onResponse(request, response), reason -> fail(request, reason));
+    }
   }
 
   private void onResponse(Request request, SourceLink.Response response) {

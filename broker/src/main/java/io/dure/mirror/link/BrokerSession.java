@@ -116,11 +116,18 @@ final class BrokerSession {
   }
 
   private Optional<ByteBuffer> read() throws IOException {
-    return socket.read(
-        handshake.stage() == ConnectionStage.READY
-            ? memory.maxResponseBytes()
-            : MAX_HANDSHAKE_BYTES,
-        handshake.stage() == ConnectionStage.VERSIONS);
+    try {
+      return socket.read(
+          handshake.stage() == ConnectionStage.READY
+              ? memory.maxResponseBytes()
+              : MAX_HANDSHAKE_BYTES,
+          handshake.stage() == ConnectionStage.VERSIONS);
+    } catch (LinkFailure.TooLarge e) {
+      if (isBusy()) {
+        inFlight.remove().pending().orElseThrow().fail(ErrorText.of(e), true);
+      }
+      throw e;
+    }
   }
 
   private void onFrame(ByteBuffer frame, long nowMs) throws IOException {
@@ -132,7 +139,7 @@ final class BrokerSession {
         switch (SourceFrames.decode(
             frame, sent.api(), sent.version(), sent.correlationId(), memory.maxDecodedBytes())) {
           case SourceResult.Ok<ApiMessage>(ApiMessage value) -> value;
-          case SourceResult.Failed<ApiMessage>(String reason) -> throw new LinkFailure(reason);
+          case SourceResult.Failed<ApiMessage>(String reason, _) -> throw new LinkFailure(reason);
         };
     inFlight.remove();
     int throttleMs = Math.min(SourceFrames.throttleTimeMs(body), MAX_THROTTLE_MS);

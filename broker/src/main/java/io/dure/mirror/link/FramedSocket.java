@@ -167,7 +167,7 @@ final class FramedSocket {
       }
       int size = length.getInt(0);
       if (size < Integer.BYTES || size > maxBytes) {
-        throw new LinkFailure(sizeRejection(size, maxBytes, first));
+        throw sizeRejection(size, maxBytes, first);
       }
       frame = memory.tryAllocate(size).orElse(null);
       if (frame == null) {
@@ -186,14 +186,14 @@ final class FramedSocket {
     return Optional.of(current.flip());
   }
 
-  private static String sizeRejection(int size, int maxBytes, boolean first) {
+  private static LinkFailure sizeRejection(int size, int maxBytes, boolean first) {
     if (first && (size >>> 16) == TLS_ALERT) {
-      return "the listener uses TLS; set security.protocol to SSL or SASL_SSL";
+      return new LinkFailure("the listener uses TLS; set security.protocol to SSL or SASL_SSL");
     }
     return first || size < Integer.BYTES
-        ? "the response is not in Kafka's protocol; check the address and security.protocol"
-        : "a response of %d bytes exceeds this broker's limit of %d bytes"
-            .formatted(size, maxBytes);
+        ? new LinkFailure(
+            "the response is not in Kafka's protocol; check the address and security.protocol")
+        : new LinkFailure.TooLarge(size, maxBytes);
   }
 
   /** Returns whether the buffer is full. */

@@ -24,6 +24,10 @@ record PendingCall(
 
   /** Fails the request with a reason that refers to its broker. */
   void fail(String reason) {
-    complete(new SourceResult.Failed<>(PrintableText.escape(broker + ": " + reason)));
+    fail(reason, false);
+  }
+
+  void fail(String reason, boolean tooLarge) {
+    complete(new SourceResult.Failed<>(PrintableText.escape(broker + ": " + reason), tooLarge));
   }
 }

@@ -11,27 +11,32 @@ public sealed interface SourceResult<T> {
    * The request failed. It may succeed later.
    *
    * @param reason a description for operators, without credentials
+   * @param tooLarge whether the response exceeded {@link SourceLink#maxResponseBytes}
    */
-  record Failed<T>(String reason) implements SourceResult<T> {}
+  record Failed<T>(String reason, boolean tooLarge) implements SourceResult<T> {
+    public Failed(String reason) {
+      this(reason, false);
+    }
+  }
 
   default <U> SourceResult<U> map(Function<T, U> mapper) {
     return switch (this) {
       case Ok<T>(T value) -> new Ok<>(mapper.apply(value));
-      case Failed<T>(String reason) -> new Failed<>(reason);
+      case Failed<T>(String reason, boolean tooLarge) -> new Failed<>(reason, tooLarge);
     };
   }
 
   default <U> SourceResult<U> flatMap(Function<T, SourceResult<U>> mapper) {
     return switch (this) {
       case Ok<T>(T value) -> mapper.apply(value);
-      case Failed<T>(String reason) -> new Failed<>(reason);
+      case Failed<T>(String reason, boolean tooLarge) -> new Failed<>(reason, tooLarge);
     };
   }
 
   default void handle(Consumer<T> onValue, Consumer<String> onFailure) {
     switch (this) {
       case Ok<T>(T value) -> onValue.accept(value);
-      case Failed<T>(String reason) -> onFailure.accept(reason);
+      case Failed<T>(String reason, _) -> onFailure.accept(reason);
     }
   }
 }

@@ -105,6 +105,17 @@ class CopiersTest {
     assertThat(node.copies.get("a").compactableEnd).isZero();
   }
 
+  @Test
+  void batchThatDoesNotFitStopsOnlyItsPartition() {
+    node.link.maxResponseBytes = 1_000;
+    b.write("k=" + "x".repeat(1_000));
+    a.write("k=3");
+    node.settle();
+
+    assertThat(node.state("b").stop().orElseThrow().detail()).contains("offset 0", "more heap");
+    assertInSync("a");
+  }
+
   private void restoreAndWrite(int records) {
     a.truncate(1);
     for (int i = 0; i < records; i++) {

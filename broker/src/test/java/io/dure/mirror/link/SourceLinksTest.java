@@ -197,6 +197,19 @@ class SourceLinksTest {
   }
 
   @Test
+  void oversizedResponseNamesTheHeapThatItNeeds() {
+    broker.scripts.put(
+        ApiKeys.FETCH, (_, out) -> out.write(ByteBuffer.allocate(4).putInt(40_000_208).array()));
+    assertThat(call(FETCH))
+        .isInstanceOfSatisfying(
+            SourceResult.Failed.class,
+            it -> {
+              assertThat(it.tooLarge()).isTrue();
+              assertThat(it.reason()).endsWith("a heap of at least 351 MB");
+            });
+  }
+
+  @Test
   void responseThatExpandsInMemoryIsRejected() {
     // 2^21 groups of four bytes would be about 200 MB of objects, and 2^19 about 50 MB.
     for (int highBits : new int[] {0x7f, 0x20}) {

@@ -134,10 +134,14 @@ public final class ScriptedLink implements SourceLink {
           call.timeoutMs(), () -> done.accept(new SourceResult.Failed<>(broker + ": timed out")));
     } else {
       ApiMessage response = call.api().messageType.newResponse();
-      response.read(
+      var bytes =
           MessageUtil.toByteBufferAccessor(
-              scripts.getOrDefault(call.api(), _ -> response).apply(request), version),
-          version);
+              scripts.getOrDefault(call.api(), _ -> response).apply(request), version);
+      if (bytes.remaining() > maxResponseBytes) {
+        caller.execute(() -> done.accept(new SourceResult.Failed<>("needs more heap", true)));
+        return;
+      }
+      response.read(bytes, version);
       caller.execute(
           () -> done.accept(new SourceResult.Ok<>(new SourceLink.Response(version, response))));
     }
