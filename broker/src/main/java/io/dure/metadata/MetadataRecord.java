@@ -54,7 +54,11 @@ public sealed interface MetadataRecord {
       case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
       case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
       case TopicRetained _, TopicRestored _, StorageNameSet _ -> FeatureLevel.TOPIC_RESTORE;
-      case MirrorChanged r when r.mirror().options().wideAcls() -> FeatureLevel.RELEASE_0_2;
+      case MirrorChanged r
+          when r.mirror().options().wideAcls() || r.mirror().options().stopOnDeleted() ->
+          FeatureLevel.RELEASE_0_2;
+      case MirroredPartitionChanged r when r.state().skipped().isPresent() ->
+          FeatureLevel.RELEASE_0_2;
       case MirrorChanged r
           when !r.mirror().remaining().isEmpty()
               || r.mirror().activeSwitch().filter(it -> !it.accepted().isEmpty()).isPresent() ->

@@ -1,5 +1,6 @@
 package io.dure.metadata;
 
+import io.dure.codec.Tag;
 import io.dure.model.CopySeal;
 import io.dure.model.CopyStop;
 import java.util.Optional;
@@ -11,8 +12,8 @@ import java.util.Optional;
  *
  * @param version increases by one with each change. A leader's change is accepted only if it is
  *     based on the current version
- * @param origin the source's log start offset when copying began; empty if copying has yet to begin
- *     there
+ * @param origin the source's log start offset when copying began or last skipped deleted records;
+ *     empty if copying has yet to begin there
  * @param completeAtMs a wall-clock time such that the copy has every record that the source had
  *     committed by then, or else the time at which copying began; -1 before that
  */
@@ -22,12 +23,19 @@ public record MirroredPartition(
     SourceEpochs epochs,
     long completeAtMs,
     Optional<CopyStop> stop,
-    Optional<CopySeal> seal) {
+    Optional<CopySeal> seal,
+    @Tag(1) Optional<Skipped> skipped) {
 
   /** The state of a partition that has no record in the metadata log. */
   public static final MirroredPartition INITIAL =
       new MirroredPartition(
-          0, Optional.empty(), SourceEpochs.NONE, -1, Optional.empty(), Optional.empty());
+          0,
+          Optional.empty(),
+          SourceEpochs.NONE,
+          -1,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   /**
    * The source's leader epochs at the end of the copy, whose batches carry this cluster's epochs.
@@ -45,6 +53,14 @@ public record MirroredPartition(
     }
   }
 
+  /**
+   * The offsets that the source deleted before they were copied, and that no operator has skipped.
+   *
+   * @param offsets their total number
+   * @param lastEnd the end (exclusive) of the last range
+   */
+  public record Skipped(long offsets, long lastFrom, long lastEnd) {}
+
   /** Returns the seal if it was recorded in the given step of the mirror. */
   public Optional<CopySeal> sealIn(long step) {
     return seal.filter(it -> it.step() == step);
@@ -52,26 +68,33 @@ public record MirroredPartition(
 
   // Each of the following methods returns the next version.
 
-  public MirroredPartition begun(long start, SourceEpochs first, long wallMs) {
-    return new MirroredPartition(version + 1, Optional.of(start), first, wallMs, stop, seal);
+  /** Begins to copy at {@code start}. A copy that had begun earlier skips the offsets before it. */
+  public MirroredPartition begun(long start, long logEnd, SourceEpochs first, long wallMs) {
+    long before = skipped.map(Skipped::offsets).orElse(0L);
+    Optional<Skipped> total =
+        origin
+            .map(it -> Math.max(it, logEnd))
+            .map(from -> new Skipped(before + start - from, from, start))
+            .or(() -> skipped);
+    return new MirroredPartition(version + 1, Optional.of(start), first, wallMs, stop, seal, total);
   }
 
   public MirroredPartition with(SourceEpochs next) {
-    return new MirroredPartition(version + 1, origin, next, completeAtMs, stop, seal);
+    return new MirroredPartition(version + 1, origin, next, completeAtMs, stop, seal, skipped);
   }
 
   public MirroredPartition completeAt(long wallMs) {
-    return new MirroredPartition(version + 1, origin, epochs, wallMs, stop, seal);
+    return new MirroredPartition(version + 1, origin, epochs, wallMs, stop, seal, skipped);
   }
 
   public MirroredPartition with(CopyStop reason) {
     return new MirroredPartition(
-        version + 1, origin, epochs, completeAtMs, Optional.of(reason), seal);
+        version + 1, origin, epochs, completeAtMs, Optional.of(reason), seal, skipped);
   }
 
   public MirroredPartition with(CopySeal next) {
     return new MirroredPartition(
-        version + 1, origin, epochs, completeAtMs, stop, Optional.of(next));
+        version + 1, origin, epochs, completeAtMs, stop, Optional.of(next), skipped);
   }
 
   /** Clears the stop. With {@code skipDeleted}, copying begins again at the source's start. */
@@ -82,6 +105,7 @@ public record MirroredPartition(
         epochs,
         completeAtMs,
         Optional.empty(),
-        seal);
+        seal,
+        skipped);
   }
 }

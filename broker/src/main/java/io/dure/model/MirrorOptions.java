@@ -13,6 +13,8 @@ import java.util.List;
  * @param groups the patterns of the groups whose offsets are copied; all groups if empty
  * @param bytesPerSecond the maximum rate at which each broker fetches from the source
  * @param wideAcls whether ACLs are copied unchanged, instead of only for the copied resources
+ * @param stopOnDeleted whether a partition always stops if the source deletes records before they
+ *     are copied
  */
 public record MirrorOptions(
     List<String> topics,
@@ -20,11 +22,13 @@ public record MirrorOptions(
     List<String> groups,
     boolean copyAcls,
     long bytesPerSecond,
-    @Tag(1) boolean wideAcls) {
+    @Tag(1) boolean wideAcls,
+    @Tag(2) boolean stopOnDeleted) {
   public static final long DEFAULT_BYTES_PER_SECOND = 100L << 20;
 
   public static final MirrorOptions DEFAULTS =
-      new MirrorOptions(List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND, false);
+      new MirrorOptions(
+          List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND, false, false);
 
   public MirrorOptions {
     topics = List.copyOf(topics);
@@ -38,10 +42,12 @@ public record MirrorOptions(
         + (excludedTopics.isEmpty() ? "" : " except " + String.join(", ", excludedTopics))
         + (groups.isEmpty() ? "" : ", groups " + String.join(", ", groups))
         + (copyAcls ? "" : ", without ACLs")
-        + (wideAcls ? ", with wide ACLs" : "");
+        + (wideAcls ? ", with wide ACLs" : "")
+        + (stopOnDeleted ? ", stopping at deleted records" : "");
   }
 
   public MirrorOptions withRate(long limit) {
-    return new MirrorOptions(topics, excludedTopics, groups, copyAcls, limit, wideAcls);
+    return new MirrorOptions(
+        topics, excludedTopics, groups, copyAcls, limit, wideAcls, stopOnDeleted);
   }
 }

@@ -28,4 +28,12 @@ public record CopyProgress(
     Optional<String> problem,
     long copiedBytes,
     long bytesPerSecond,
-    @Tag(1) List<MirrorFinding> findings) {}
+    @Tag(1) List<MirrorFinding> findings) {
+  /** Returns the number of offsets that the source deleted before they were copied. */
+  public long skipped() {
+    return findings.stream()
+        .filter(it -> it.code() == MirrorFinding.Code.RECORDS_SKIPPED)
+        .mapToLong(MirrorFinding::amount)
+        .sum();
+  }
+}

@@ -60,6 +60,7 @@ final class AdminExamples {
               List.of(GROUP),
               true,
               MirrorOptions.DEFAULT_BYTES_PER_SECOND,
+              false,
               false));
   private static final SwitchMirror PROMOTE =
       new SwitchMirror("old", List.of(), false, false, List.of());

@@ -78,6 +78,7 @@ class MirrorOperationsIT {
 
   @Test
   void stoppedPartitionResumesOnlyWithItsRemedy() throws Exception {
+    target.ok("mirror alter old --stop-on-deleted");
     target.ok("mirror pause old");
     target.awaitMirror(MirrorState.PAUSED, 2);
     source.write("deleted", "deleted", "kept");

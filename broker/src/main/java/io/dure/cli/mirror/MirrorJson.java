@@ -39,12 +39,20 @@ final class MirrorJson {
             "grown", sync.map(SyncStatus::grown).orElse(List.of()),
             "options",
                 object(
-                    "topics", options.topics(),
-                    "exclude", options.excludedTopics(),
-                    "groups", options.groups(),
-                    "acls", options.copyAcls(),
-                    "wideAcls", options.wideAcls(),
-                    "rateLimit", options.bytesPerSecond()),
+                    "topics",
+                    options.topics(),
+                    "exclude",
+                    options.excludedTopics(),
+                    "groups",
+                    options.groups(),
+                    "acls",
+                    options.copyAcls(),
+                    "wideAcls",
+                    options.wideAcls(),
+                    "stopOnDeleted",
+                    options.stopOnDeleted(),
+                    "rateLimit",
+                    options.bytesPerSecond()),
             "topics", mirror.topics().stream().map(topic -> of(mirror, topic)).toList()));
     return json;
   }
@@ -61,11 +69,18 @@ final class MirrorJson {
     Optional<CopyProgress> progress = partition.progress();
     Map<String, Object> json =
         object(
-            "partition", partition.index(),
-            "leader", partition.leader().map(NodeId::value),
-            "start", progress.map(CopyProgress::start),
-            "end", progress.map(CopyProgress::end),
-            "sourceEnd", progress.flatMap(CopyProgress::sourceEnd));
+            "partition",
+            partition.index(),
+            "leader",
+            partition.leader().map(NodeId::value),
+            "start",
+            progress.map(CopyProgress::start),
+            "end",
+            progress.map(CopyProgress::end),
+            "sourceEnd",
+            progress.flatMap(CopyProgress::sourceEnd),
+            "skipped",
+            progress.map(CopyProgress::skipped));
     json.putAll(of(MirrorSummary.of(mirror, topic, partition)));
     json.put(
         "stop",

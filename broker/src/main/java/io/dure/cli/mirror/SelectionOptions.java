@@ -39,12 +39,19 @@ final class SelectionOptions {
               + " cluster, and those for transactional IDs.")
   Optional<Boolean> wideAcls = Optional.empty();
 
+  @Option(
+      names = "--stop-on-deleted",
+      negatable = true,
+      description = "Stop a partition if the source deletes records before they are copied.")
+  Optional<Boolean> stopOnDeleted = Optional.empty();
+
   boolean isGiven() {
     return !(topics.isEmpty()
         && excluded.isEmpty()
         && groups.isEmpty()
         && acls.isEmpty()
-        && wideAcls.isEmpty());
+        && wideAcls.isEmpty()
+        && stopOnDeleted.isEmpty());
   }
 
   /** Returns {@code base} with the values of the options that are given. */
@@ -61,6 +68,7 @@ final class SelectionOptions {
         groups.isEmpty() ? base.groups() : groups,
         copyAcls,
         base.bytesPerSecond(),
-        copyAcls && wideAcls.orElse(base.wideAcls()));
+        copyAcls && wideAcls.orElse(base.wideAcls()),
+        stopOnDeleted.orElse(base.stopOnDeleted()));
   }
 }

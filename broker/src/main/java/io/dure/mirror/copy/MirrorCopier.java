@@ -5,12 +5,14 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.RateLimit;
@@ -229,8 +231,17 @@ final class MirrorCopier implements Fetcher.Owner {
     if (waiting.isEmpty()) {
       onRefreshed();
     } else {
-      new OffsetLookup(source(), metadata, waiting).run(this::onRefreshed);
+      new OffsetLookup(source(), metadata, waiting, deletedRecords(metadata))
+          .run(this::onRefreshed);
     }
+  }
+
+  /** Records are skipped only if their number can be stored. */
+  private Optional<DeletedRecords> deletedRecords(SourceMetadata metadata) {
+    return FeatureLevel.RELEASE_0_2.isReached(services.cluster().image())
+            && !mirror.options().stopOnDeleted()
+        ? Optional.of(new DeletedRecords(source(), metadata, MirrorSelection.of(mirror.options())))
+        : Optional.empty();
   }
 
   private void onRefreshed() {

@@ -3,6 +3,7 @@ package io.dure.mirror.copy;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,20 @@ final class OffsetLookup {
   /** The fetch offset of each partition when the lookup began. */
   private final Map<Route, Optional<Long>> routes = new LinkedHashMap<>();
 
-  OffsetLookup(Source source, SourceMetadata metadata, List<Route> waiting) {
+  private final Optional<DeletedRecords> deleted;
+  private final List<DeletedRecords.Overtaken> overtaken = new ArrayList<>();
+
+  /**
+   * Prepares a lookup.
+   *
+   * @param deleted empty if deleted records always stop a partition
+   */
+  OffsetLookup(
+      Source source,
+      SourceMetadata metadata,
+      List<Route> waiting,
+      Optional<DeletedRecords> deleted) {
+    this.deleted = deleted;
     this.source = source;
     this.metadata = metadata;
     waiting.forEach(route -> routes.put(route, route.copier.copy().fetchOffset()));
@@ -50,11 +64,19 @@ final class OffsetLookup {
                               route::fail);
                     }
                   });
-                  then.run();
+                  deleted
+                      .filter(_ -> !overtaken.isEmpty())
+                      .ifPresentOrElse(it -> it.run(overtaken, then), then);
                 }));
   }
 
-  private static void apply(Route route, long start, long end) {
+  private void apply(Route route, long start, long end) {
+    if (deleted.isPresent() && route.copier.copy().lacksRecordsBefore(start)) {
+      overtaken.add(
+          new DeletedRecords.Overtaken(
+              route, route.copier.copy().fetchOffset().orElseThrow(), start));
+      return;
+    }
     route.onLookedUp();
     route.copier.update(copy -> {
       if (copy.fetchOffset().isEmpty()) {

@@ -1,9 +1,12 @@
 package io.dure.mirror.copy;
 
+import io.dure.cli.terminal.Plural;
+import io.dure.metadata.MirroredPartition;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.FetchQuery;
+import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
-import java.util.List;
 import java.util.Optional;
 
 /** The connection between a partition's copier and the source's leader of that partition. */
@@ -223,7 +226,21 @@ final class Route {
         copier.problem().or(() -> problem.filter(_ -> copier.isCopying())),
         copier.copiedBytes(),
         bytesPerSecond,
-        List.of());
+        copy.state().skipped().map(this::finding).stream().toList());
+  }
+
+  private MirrorFinding finding(MirroredPartition.Skipped skipped) {
+    SourcePartition partition = copier.onSource();
+    String message =
+        "The source deleted %s of partition %s before they were copied, most recently %d to %d."
+            .formatted(
+                Plural.count(skipped.offsets(), "offset"),
+                partition,
+                skipped.lastFrom(),
+                skipped.lastEnd() - 1);
+    return MirrorFinding.Code.RECORDS_SKIPPED
+        .ofPartition(partition.topic(), partition.index(), message)
+        .withAmount(skipped.offsets());
   }
 
   /** The offsets that the source deleted before copying began are not counted. */

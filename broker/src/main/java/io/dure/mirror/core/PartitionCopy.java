@@ -35,6 +35,9 @@ public final class PartitionCopy {
   /** The source's log start offset, once it is known. */
   private Optional<Long> sourceStart = Optional.empty();
 
+  /** The offset at which to begin or continue. It is saved once a fetch there has succeeded. */
+  private Optional<Long> nextOrigin = Optional.empty();
+
   private Optional<Long> sourceEnd = Optional.empty();
 
   /** The response whose remaining batches are yet to be appended. */
@@ -67,7 +70,11 @@ public final class PartitionCopy {
     if (next.origin().isEmpty() || next.stop().isPresent()) {
       sourceStart = Optional.empty();
       stopping = Optional.empty();
+      nextOrigin = Optional.empty();
       discardResponse();
+    } else if (!next.origin().equals(state.origin())) {
+      pending = pending.filter(_ -> next.origin().equals(nextOrigin));
+      nextOrigin = Optional.empty();
     }
     state = next;
     horizon.onStored(next.completeAtMs());
@@ -82,15 +89,15 @@ public final class PartitionCopy {
     log.onTrimmed(offset);
   }
 
-  /** Sets the offset at which copying begins, while {@link #fetchOffset} is empty. */
+  /** Sets the offset at which copying begins, or continues if it {@link #lacksRecordsBefore}. */
   public void beginAt(long logStart) {
     if (logStart > SourceBatches.MAX_OFFSET) {
       stopping = SourceBatches.invalid(logStart, "the offset is above " + SourceBatches.MAX_OFFSET);
     } else if (state.version() == 0 && log.end() > 0 && logStart > log.end()) {
       // The log is newer than the metadata, which was recovered from an incomplete replica.
-      onDeleted(log.end(), logStart);
+      onDeleted(logStart, "");
     } else {
-      sourceStart = Optional.of(logStart);
+      nextOrigin = Optional.of(logStart);
     }
   }
 
@@ -161,30 +168,32 @@ public final class PartitionCopy {
     if (logStart >= offset) {
       onLastBatchRemoved();
     }
-    if (state.origin().isEmpty() && logStart > offset) {
-      beginAt(logStart);
+    if (lacksRecordsBefore(logStart)) {
+      onDeleted(logStart, "");
     } else if (logStart > offset) {
-      onDeleted(offset, logStart);
+      beginAt(logStart);
     } else if (highWatermark < offset) {
       onDiverged(highWatermark);
-    } else if (state.origin().isEmpty()) {
-      sourceStart = Optional.empty();
+    } else {
+      nextOrigin = Optional.empty();
     }
   }
 
-  private void onDeleted(long from, long end) {
+  /** Stops because of deleted records. {@code why} is appended to the description. */
+  public void onDeleted(long end, String why) {
+    long from = Math.max(log.end(), state.origin().orElse(0L));
     stop(
         new CopyStop(
             Cause.RECORDS_DELETED,
             from,
-            "The source deleted offsets %d to %d before they were copied."
-                .formatted(from, end - 1)));
+            "The source deleted offsets %d to %d before they were copied.%s"
+                .formatted(from, end - 1, why)));
   }
 
   /** Records that the source's log differs from the copy, at the latest from {@code offset}. */
   public void onDiverged(long offset) {
     if (log.end() == 0 && state.origin().isEmpty()) {
-      sourceStart = Optional.empty();
+      nextOrigin = Optional.empty();
       return;
     }
     long from = Math.clamp(offset, 0, log.end());
@@ -217,6 +226,13 @@ public final class PartitionCopy {
     return state.stop().isPresent() || stopping.isPresent();
   }
 
+  /**
+   * Returns whether a source with this log start offset has deleted records that were not copied.
+   */
+  public boolean lacksRecordsBefore(long logStart) {
+    return state.origin().filter(origin -> logStart > Math.max(origin, log.end())).isPresent();
+  }
+
   public boolean hasResponse() {
     return pending.isPresent();
   }
@@ -228,9 +244,8 @@ public final class PartitionCopy {
 
   /** Returns the offset to fetch, or empty if the source's log start offset is required first. */
   public Optional<Long> fetchOffset() {
-    return state
-        .origin()
-        .or(() -> sourceStart)
+    return nextOrigin
+        .or(state::origin)
         .map(origin -> isComparing() ? log.end() - 1 : Math.max(log.end(), origin));
   }
 
@@ -240,7 +255,7 @@ public final class PartitionCopy {
   }
 
   private long origin() {
-    return state.origin().or(() -> sourceStart).orElse(0L);
+    return nextOrigin.or(state::origin).orElse(0L);
   }
 
   public long start() {

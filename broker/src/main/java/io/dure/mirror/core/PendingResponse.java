@@ -43,9 +43,9 @@ final class PendingResponse {
   Optional<CopyStep> next(MirroredPartition state, long deleteRetentionMs) {
     long end = log.end();
     int at = batches.position();
-    if (state.origin().isEmpty()) {
+    if (!state.origin().equals(Optional.of(origin))) {
       SourceEpochs epochs = origin > end ? SourceEpochs.NONE : state.epochs();
-      return Optional.of(log.save(state.begun(origin, epochs, horizon.completeAtMs())));
+      return Optional.of(log.save(state.begun(origin, end, epochs, horizon.completeAtMs())));
     }
     if (SourceBatches.isCut(batches, at)) {
       boolean sourceIsEmpty = end < origin && fetched.highWatermark() == origin;

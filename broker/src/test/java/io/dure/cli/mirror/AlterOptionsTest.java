@@ -19,6 +19,7 @@ class AlterOptionsTest {
           "groups", List.of("--groups=b", "--groups=a"),
           "copyAcls", List.of("--no-acls", "--acls"),
           "bytesPerSecond", List.of("--rate-limit=1MB", "--rate-limit=100MB"),
+          "stopOnDeleted", List.of("--stop-on-deleted", "--no-stop-on-deleted"),
           "wideAcls", List.of("--wide-acls", "--no-wide-acls"));
 
   private static MirrorOptions alter(MirrorOptions base, String... arguments) {

@@ -37,13 +37,15 @@ class MirrorJsonTest {
         'sourceProblem':null, 'blockers':[], 'problems':[], 'groups':2, 'offsetsAgeMs':4000,
         'acls':0, 'grown':[{'topic':'a', 'partition':0, 'copiedEnd':5, 'sourceEnd':6}],
         'options':{'topics':[], 'exclude':[], 'groups':[], 'acls':true, 'wideAcls':false,
+        'stopOnDeleted':false,
         'rateLimit':104857600},
         'topics':[{'name':'a', 'phase':'FOLLOWING', 'state':'STOPPED', 'reason':'Gone.',
         'lag':null, 'behindMs':null, 'contactAgeMs':null, 'bytesPerSecond':1024, 'copiedBytes':0,
-        'partitions':[{'partition':0, 'leader':1, 'start':0, 'end':7, 'sourceEnd':9,
+        'partitions':[{'partition':0, 'leader':1, 'start':0, 'end':7, 'sourceEnd':9, 'skipped':0,
         'state':'COPYING', 'reason':null, 'lag':2, 'behindMs':30000, 'contactAgeMs':0,
         'bytesPerSecond':1024, 'copiedBytes':0, 'stop':null},{'partition':1, 'leader':1,
-        'start':null, 'end':null, 'sourceEnd':null, 'state':'STOPPED', 'reason':'Gone.',
+        'start':null, 'end':null, 'sourceEnd':null, 'skipped':null,
+        'state':'STOPPED', 'reason':'Gone.',
         'lag':null, 'behindMs':null, 'contactAgeMs':null, 'bytesPerSecond':0, 'copiedBytes':0,
         'stop':{'cause':'RECORDS_DELETED', 'offset':3, 'detail':'Gone.', 'remedy':'REMEDY'}}]}]}
         """);

@@ -87,7 +87,7 @@ class FollowedAclsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(new MirrorOptions(List.of(), List.of(), List.of(), true, 1, true))),
+            Optional.of(new MirrorOptions(List.of(), List.of(), List.of(), true, 1, true, false))),
         "dure.version=1");
   }
 

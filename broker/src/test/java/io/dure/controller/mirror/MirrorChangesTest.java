@@ -89,7 +89,8 @@ class MirrorChangesTest {
   }
 
   private static MirrorChange withOptions(List<String> groups, long bytesPerSecond) {
-    var options = new MirrorOptions(List.of(), List.of(), groups, true, bytesPerSecond, false);
+    var options =
+        new MirrorOptions(List.of(), List.of(), groups, true, bytesPerSecond, false, false);
     return new MirrorChange.Create(OTHER, "new", "source", TestMirror.SOURCE, options);
   }
 

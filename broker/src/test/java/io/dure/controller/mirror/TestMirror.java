@@ -175,7 +175,8 @@ final class TestMirror {
   }
 
   void stop(String topic, int index, CopyStop.Cause cause) {
-    MirroredPartition begun = state(topic, index).begun(3, MirroredPartition.SourceEpochs.NONE, 1);
+    MirroredPartition begun =
+        state(topic, index).begun(3, 0, MirroredPartition.SourceEpochs.NONE, 1);
     submit(update(topic, index, begun));
     submit(update(topic, index, begun.with(new CopyStop(cause, 7, "detail"))));
   }

@@ -153,7 +153,7 @@ class MetadataCodecTest {
                   "source",
                   new MirrorSource("127.0.0.1:1", Map.of("sasl.jaas.config", "correct-horse")),
                   new MirrorOptions(
-                      List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33, false),
+                      List.of("a.*"), List.of("ab"), List.of("g"), true, 1L << 33, false, false),
                   true,
                   3,
                   Optional.of(new MirrorImage.Switch(MirrorPhase.SEALING, true, false, List.of())),
@@ -168,7 +168,7 @@ class MetadataCodecTest {
           new MetadataRecord.MirroredPartitionChanged(
               PARTITION,
               MirroredPartition.INITIAL
-                  .begun(3, new MirroredPartition.SourceEpochs(1, 5, 2), 1L << 41)
+                  .begun(3, 0, new MirroredPartition.SourceEpochs(1, 5, 2), 1L << 41)
                   .with(new CopyStop(CopyStop.Cause.SOURCE_TRUNCATED, 7, "detail"))
                   .with(
                       new CopySeal(

@@ -192,7 +192,8 @@ class MirrorAdminRequestsTest {
   }
 
   private String create(String name, List<String> excluded, String... topics) {
-    var options = new MirrorOptions(List.of(topics), excluded, List.of("app"), true, 1, false);
+    var options =
+        new MirrorOptions(List.of(topics), excluded, List.of("app"), true, 1, false, false);
     return change(new CreateMirror(name, SOURCE, options));
   }
 
@@ -248,7 +249,8 @@ class MirrorAdminRequestsTest {
   }
 
   private String select(String... topics) {
-    var options = new MirrorOptions(List.of(topics), List.of(), List.of("app"), false, 1, false);
+    var options =
+        new MirrorOptions(List.of(topics), List.of(), List.of("app"), false, 1, false, false);
     return change(
         new AlterMirror(
             "old", Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(options)));
@@ -315,7 +317,7 @@ class MirrorAdminRequestsTest {
 
   @Test
   void invalidPatternIsRejectedBeforeTheSourceIsRead() {
-    var options = new MirrorOptions(List.of("("), List.of(), List.of(), true, 1, false);
+    var options = new MirrorOptions(List.of("("), List.of(), List.of(), true, 1, false, false);
 
     assertThat(
             this.<SourceReport>call((context, done, rejected) ->

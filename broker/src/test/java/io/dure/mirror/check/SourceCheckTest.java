@@ -346,7 +346,8 @@ class SourceCheckTest {
             "--allow-principal User:mirror Describe --transactional-id='*'",
             "--allow-principal User:mirror Describe DescribeConfigs --cluster",
             "--deny-principal 'User:*' Write --topic='*'");
-    options = new MirrorOptions(List.of("orders"), List.of(), List.of(), true, 1 << 20, false);
+    options =
+        new MirrorOptions(List.of("orders"), List.of(), List.of(), true, 1 << 20, false, false);
     assertThat(commands().getLast()).endsWith("Write --topic=orders");
   }
 
@@ -370,7 +371,7 @@ class SourceCheckTest {
 
     overrides.putAll(
         Map.of("super.users", "User:admin; User:etl", "allow.everyone.if.no.acl.found", "true"));
-    options = new MirrorOptions(List.of("pay"), List.of(), List.of(), true, 1 << 20, true);
+    options = new MirrorOptions(List.of("pay"), List.of(), List.of(), true, 1 << 20, true, false);
     assertThat(findings())
         .contains("and true on the source", "other super.users. Affected: User:etl.")
         .doesNotContain("!");
@@ -449,7 +450,8 @@ class SourceCheckTest {
             " The sizes of topics cannot be read",
             "unknown which topics and groups the source hides");
     assertThat(report().topics().getFirst().sizeBytes()).isEmpty();
-    options = new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20, false);
+    options =
+        new MirrorOptions(List.of(), List.of("orders"), List.of(), false, 1 << 20, false, false);
     assertThat(findings()).doesNotContain("!");
   }
 
@@ -475,7 +477,7 @@ class SourceCheckTest {
     assertThat(findings()).contains("copied only for the mirror's topics", affected);
     assertThat(report().acls()).contains(1);
 
-    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true);
+    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true, false);
     assertThat(findings()).contains("also apply to this cluster's own", affected);
   }
 
@@ -558,7 +560,7 @@ class SourceCheckTest {
   void largeSourceIsSampledWithinTheRateLimit() {
     link.topic("large", 3_000);
     assertThat(findings()).contains("checked for 2000 of 3002 partitions");
-    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 100, false);
+    options = new MirrorOptions(List.of(), List.of(), List.of(), true, 100, false, false);
     assertThat(findings()).contains("checked for 40 of 3002 partitions");
   }
 

@@ -115,7 +115,7 @@ class AccessTest {
 
   @Test
   void deletionForAMovedApplicationIsReportedInsteadOfApplied() {
-    node = start(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true));
+    node = start(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true, false));
     node.source.acls.add(ANN_ID);
     assertThat(promote("orders")).isEqualTo(MirrorPhase.PROMOTED);
 
@@ -129,7 +129,7 @@ class AccessTest {
 
   @Test
   void deletionOfAWideAclAppliesOnlyToTopicsThatHaveNotMoved() {
-    node = start(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true));
+    node = start(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, true, false));
     Acl wide = acl(ALLOW, "eve", TOPIC, "*");
     node.source.acls.add(wide);
     assertThat(promote("orders")).isEqualTo(MirrorPhase.PROMOTED);

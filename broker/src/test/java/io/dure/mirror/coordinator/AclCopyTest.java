@@ -228,7 +228,7 @@ class AclCopyTest {
   }
 
   private void setWideAcls(boolean wide) {
-    alter(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, wide));
+    alter(new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, wide, false));
   }
 
   private void alter(MirrorOptions options) {
@@ -249,7 +249,7 @@ class AclCopyTest {
     node.loop.advance(SLOW_MS);
     assertThat(node.phase("orders")).isEqualTo(MirrorPhase.CATCHING_UP);
 
-    alter(new MirrorOptions(List.of(), List.of(), List.of(), false, 1 << 20, false));
+    alter(new MirrorOptions(List.of(), List.of(), List.of(), false, 1 << 20, false, false));
     node.loop.advance(SLOW_MS);
 
     assertThat(node.phase("orders")).isEqualTo(MirrorPhase.PROMOTED);
@@ -258,7 +258,7 @@ class AclCopyTest {
   @Test
   void changedPatternsSelectNewTopicsAndKeepExistingCopies() {
     node.loop.advance(100);
-    alter(new MirrorOptions(List.of("a.*"), List.of("ab"), List.of(), true, 1 << 20, false));
+    alter(new MirrorOptions(List.of("a.*"), List.of("ab"), List.of(), true, 1 << 20, false, false));
     Stream.of("aa", "ab", "b").forEach(it -> source.create(it, 1));
     node.loop.advance(SYNC_MS);
     assertThat(node.image().mirrors().topicsOf(node.mirror()))

@@ -235,7 +235,8 @@ class FollowingTest {
   void optionsSelectTopicsGroupsAndAcls() {
     var some =
         new MirrorFixture(
-            new MirrorOptions(List.of("a"), List.of(), List.of("g"), false, 1 << 20, false), true);
+            new MirrorOptions(List.of("a"), List.of(), List.of("g"), false, 1 << 20, false, false),
+            true);
     some.source.create("a", 5);
     some.source.create("b", 5);
     some.source.commit("g", "a", 1);

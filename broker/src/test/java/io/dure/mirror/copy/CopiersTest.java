@@ -2,10 +2,14 @@ package io.dure.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.metadata.MetadataRecord;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.rpc.CopyProgress;
+import io.dure.wire.WireError;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +118,59 @@ class CopiersTest {
 
     assertThat(node.state("b").stop().orElseThrow().detail()).contains("offset 0", "more heap");
     assertInSync("a");
+  }
+
+  /** Writes three records, and deletes all but the last. */
+  private void overtake() {
+    a.write("k=x", "k=y", "k=z");
+    a.start = a.end - 1;
+  }
+
+  @Test
+  void deletedRecordsAreSkippedAndCounted() {
+    node.groupOffset = Optional.of(5L);
+    node.whilePaused(this::overtake);
+    node.groupOffset = Optional.of(1L);
+    node.whileDown(this::overtake);
+
+    assertInSync("a");
+    assertThat(node.progress("a").start()).isEqualTo(8);
+    assertThat(node.progress("a").skipped()).isEqualTo(4);
+    assertThat(node.progress("a").findings().getFirst().message()).contains("4 offsets", "6 to 7");
+  }
+
+  @Test
+  void deletedRecordsThatAGroupNeedsStopThePartition() {
+    node.groupOffset = Optional.of(4L);
+    node.whilePaused(this::overtake);
+    assertThat(assertStopped(Cause.RECORDS_DELETED, 3).detail()).contains("Group 'app'");
+    assertThat(node.progress("a").start()).isZero();
+  }
+
+  @Test
+  void deletedRecordsAreNotSkippedWhileTheGroupsAreUnknown() {
+    node.link.on(
+        ApiKeys.OFFSET_FETCH,
+        _ ->
+            new OffsetFetchResponseData()
+                .setErrorCode(WireError.GROUP_AUTHORIZATION_FAILED.code()));
+    node.whilePaused(this::overtake);
+    assertThat(node.progress("a").end()).isEqualTo(3);
+    assertThat(node.progress("a").lag()).isEmpty();
+  }
+
+  @Test
+  void deletedRecordsStopThePartitionIfTheOperatorAsks() {
+    node.stopOnDeleted();
+    node.whilePaused(this::overtake);
+    assertStopped(Cause.RECORDS_DELETED, 3);
+  }
+
+  @Test
+  void deletedRecordsStopThePartitionUntilTheUpgradeIsFinalized() {
+    node.controller.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
+    node.whilePaused(this::overtake);
+    assertStopped(Cause.RECORDS_DELETED, 3);
   }
 
   private void restoreAndWrite(int records) {

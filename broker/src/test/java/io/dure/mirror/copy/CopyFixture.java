@@ -48,8 +48,11 @@ import java.util.function.Function;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -97,6 +100,9 @@ final class CopyFixture implements MirrorLogs {
   final Map<String, Log> copies = Map.of("a", new Log(), "b", new Log());
   boolean throttled;
 
+  /** The offset of the only group of the source for topic a. */
+  Optional<Long> groupOffset = Optional.empty();
+
   /** The settings of all topics on the source. Those of the copies are always the initial ones. */
   final Map<String, String> settings =
       new HashMap<>(
@@ -116,19 +122,33 @@ final class CopyFixture implements MirrorLogs {
   private Copiers copiers;
 
   CopyFixture() {
-    this(MirrorOptions.DEFAULTS);
-  }
-
-  CopyFixture(MirrorOptions options) {
     new ControllerRequestHandler(
             (command, done) -> done.accept(Optional.of(execute(command))), new FakeRng())
         .registerWith(handlers);
     link.maxVersions.put(ApiKeys.FETCH, 12);
     link.on(ApiKeys.FETCH, sent -> fetch((FetchRequestData) sent.body()));
     link.on(ApiKeys.LIST_OFFSETS, sent -> offsets((ListOffsetsRequestData) sent.body()));
+    link.maxVersions.putAll(Map.of(ApiKeys.FIND_COORDINATOR, 3, ApiKeys.OFFSET_FETCH, 7));
+    link.on(
+        ApiKeys.LIST_GROUPS,
+        _ ->
+            new ListGroupsResponseData()
+                .setGroups(
+                    List.of(
+                        new ListGroupsResponseData.ListedGroup()
+                            .setGroupId("app")
+                            .setProtocolType("consumer")
+                            .setGroupState("Empty")
+                            .setGroupType("classic"))));
+    link.on(
+        ApiKeys.FIND_COORDINATOR,
+        _ -> new FindCoordinatorResponseData().setNodeId(1).setHost("127.0.0.1").setPort(1));
+    link.on(ApiKeys.OFFSET_FETCH, _ -> groupOffsets());
     link.on(ApiKeys.DESCRIBE_CONFIGS, _ -> describeSettings());
     copiers = new Copiers(services());
-    change(new MirrorChange.Create(MIRROR, "old", "source", ScriptedLink.ADDRESS, options));
+    change(
+        new MirrorChange.Create(
+            MIRROR, "old", "source", ScriptedLink.ADDRESS, MirrorOptions.DEFAULTS));
     for (String name : List.of("a", "b")) {
       var topic =
           new MirrorChange.FollowedTopic(
@@ -202,6 +222,13 @@ final class CopyFixture implements MirrorLogs {
 
   private MirrorImage mirror() {
     return controller.image.mirrors().mirror(MIRROR).orElseThrow();
+  }
+
+  void stopOnDeleted() {
+    var options = new MirrorOptions(List.of(), List.of(), List.of(), true, 1 << 20, false, true);
+    change(
+        new MirrorChange.Alter(
+            MIRROR, Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(options)));
   }
 
   void setPaused(boolean paused) {
@@ -298,6 +325,16 @@ final class CopyFixture implements MirrorLogs {
                   .setPartitions(List.of(partition)));
     }
     return response;
+  }
+
+  private OffsetFetchResponseData groupOffsets() {
+    var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic().setName("a");
+    groupOffset.ifPresent(it ->
+        topic
+            .partitions()
+            .add(
+                new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(it)));
+    return new OffsetFetchResponseData().setTopics(List.of(topic));
   }
 
   private DescribeConfigsResponseData describeSettings() {

@@ -32,7 +32,8 @@ class CopiedAclsTest {
 
   private static CopiedAcls rules(boolean wide, List<String> topics, List<String> promoted) {
     return new CopiedAcls(
-        MirrorSelection.of(new MirrorOptions(List.of("o.*"), List.of(), List.of(), true, 1, wide)),
+        MirrorSelection.of(
+            new MirrorOptions(List.of("o.*"), List.of(), List.of(), true, 1, wide, false)),
         wide,
         new CopiedAcls.Resources(topics, topics, true, promoted, List.of("old", "zebra")));
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which topics and groups a mirror copies. */
 class MirrorSelectionTest {
   private static MirrorOptions options(List<String> topics, List<String> excluded) {
-    return new MirrorOptions(topics, excluded, List.of("app-.*"), true, 1, false);
+    return new MirrorOptions(topics, excluded, List.of("app-.*"), true, 1, false, false);
   }
 
   @Test

@@ -243,6 +243,20 @@ class PartitionCopyTest {
   }
 
   @Test
+  void automaticSkipIsSavedOnlyAfterAFetchAndEndsOpenTransactions() {
+    fetch(0, 1, transactional(0, 0, 5, "a=1"));
+    wallMs += 2 * RETENTION_MS;
+    copy.beginAt(7);
+    run(() -> copy.next(COMPACTED));
+    assertThat(copy.state().origin()).contains(0L);
+    assertThat(copy.start()).isZero();
+
+    fetch(7, 9, data(8, 1, "b=1"));
+    assertThat(log).containsExactly("0..0 data", "1..1 abort", "2..7 gap", "8..8 data");
+    assertThat(copy.state().skipped()).contains(new MirroredPartition.Skipped(6, 1, 7));
+  }
+
+  @Test
   void skippingStopsIfTheMarkersWouldTakeOffsetsOfRecords() {
     fetch(0, 2, transactional(0, 0, 5, "a=1"), transactional(1, 0, 6, "a=1"));
     copy.onState(copy.state().resumed(true));

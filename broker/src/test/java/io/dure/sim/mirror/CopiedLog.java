@@ -89,7 +89,7 @@ final class CopiedLog {
     if (next.stop().isPresent() && !next.stop().equals(state.stop())) {
       coverage.count(StopRules.check(this, next.stop().get()));
     }
-    next.origin().filter(it -> it != origin).ifPresent(this::onOrigin);
+    next.origin().filter(it -> it != origin).ifPresent(it -> onOrigin(it, next));
     Optional<CopySeal> current =
         topic.isWritable()
             ? next.seal()
@@ -103,14 +103,17 @@ final class CopiedLog {
     seal = current;
   }
 
-  private void onOrigin(long next) {
+  private void onOrigin(long next, MirroredPartition stored) {
     require(
         next <= original.start(),
         "nothing is skipped without a stop",
         () -> "copying begins at " + next);
     if (committedEnd > 0) {
+      boolean counted = stored.skipped().filter(it -> it.lastEnd() == next).isPresent();
       require(
-          topic.maySkip, "nothing is skipped without a stop", () -> "copying continues at " + next);
+          topic.maySkip || counted,
+          "nothing is skipped without a stop or a report",
+          () -> "copying continues at " + next);
       coverage.count(Coverage.Case.SKIPPED_RANGES);
     }
     origin = next;

@@ -53,7 +53,14 @@ final class MirrorOperator {
             Copies.MIRROR,
             SourceCluster.CLUSTER_ID,
             new MirrorSource(source.bootstrap(), Map.of()),
-            MirrorOptions.DEFAULTS));
+            new MirrorOptions(
+                List.of(),
+                List.of(),
+                List.of(),
+                true,
+                MirrorOptions.DEFAULT_BYTES_PER_SECOND,
+                false,
+                rng.below(3) == 0)));
   }
 
   void delete() {
