@@ -7,6 +7,7 @@ import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
 import java.util.HashMap;
 import java.util.List;
@@ -109,6 +110,8 @@ final class GroupReader {
   }
 
   private void readOffsets(List<Source.Group> listed, Runnable done) {
+    // Naming every partition for every group is expensive, so only the final check does it.
+    var named = Optional.of(partitions).filter(_ -> round.isIn(MirrorPhase.SEALING));
     Tasks.run(
         Tasks.chunks(
             listed.stream().filter(it -> round.selection().copiesGroup(it.id())).toList(),
@@ -118,7 +121,9 @@ final class GroupReader {
           if (remainingBytes < 0) {
             next.run();
           } else {
-            round.source().groupOffsets(chunk, round.guard(it -> readSettings(chunk, it, next)));
+            round
+                .source()
+                .groupOffsets(chunk, named, round.guard(it -> readSettings(chunk, it, next)));
           }
         },
         done);

@@ -14,13 +14,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
@@ -35,6 +39,7 @@ final class GroupOffsetsQuery {
   /** Small, because one group can have offsets for thousands of partitions. */
   private static final int GROUPS_PER_REQUEST = 20;
 
+  private static final int NAMED_PER_REQUEST = 20_000;
   private static final int FIRST_BATCH_VERSION = 8;
   private static final int MAX_RESULT_BYTES = 64 << 20;
   private static final int OFFSET_BYTES = 120;
@@ -45,11 +50,24 @@ final class GroupOffsetsQuery {
   private final SourceRequests requests;
   private final SourceCoordinators coordinators;
   private final Map<String, SourceResult<Source.GroupOffsets>> results = new LinkedHashMap<>();
+  private final int groupsPerRequest;
+
+  /** The named partitions by topic. Without any, all committed offsets are requested. */
+  private final Map<String, List<Integer>> indexes = new TreeMap<>();
+
   private long resultBytes;
 
-  GroupOffsetsQuery(SourceRequests requests, SourceCoordinators coordinators) {
+  GroupOffsetsQuery(
+      SourceRequests requests,
+      SourceCoordinators coordinators,
+      Optional<Set<SourcePartition>> named) {
     this.requests = requests;
     this.coordinators = coordinators;
+    named.ifPresent(all ->
+        all.forEach(
+            it -> indexes.computeIfAbsent(it.topic(), _ -> new ArrayList<>()).add(it.index())));
+    this.groupsPerRequest =
+        Math.clamp(NAMED_PER_REQUEST / (1 + named.map(Set::size).orElse(0)), 1, GROUPS_PER_REQUEST);
   }
 
   void run(
@@ -76,7 +94,7 @@ final class GroupOffsetsQuery {
           byCoordinator.forEach((target, its) ->
               Batches.send(
                   its,
-                  GROUPS_PER_REQUEST,
+                  groupsPerRequest,
                   (batch, sent) ->
                       requests.ask(
                           target.coordinator(),
@@ -154,18 +172,32 @@ final class GroupOffsetsQuery {
         ApiKeys.OFFSET_FETCH, 7, 9, version -> request(batch, version), it -> read(batch, it));
   }
 
-  private static OffsetFetchRequestData request(List<String> batch, int version) {
+  private OffsetFetchRequestData request(List<String> batch, int version) {
     var request = new OffsetFetchRequestData().setRequireStable(true);
     if (version < FIRST_BATCH_VERSION) {
-      return request.setGroupId(batch.getFirst()).setTopics(null);
+      var topics =
+          indexes.entrySet().stream()
+              .map(it ->
+                  new OffsetFetchRequestTopic()
+                      .setName(it.getKey())
+                      .setPartitionIndexes(it.getValue()))
+              .toList();
+      return request.setGroupId(batch.getFirst()).setTopics(topics.isEmpty() ? null : topics);
     }
+    var topics =
+        indexes.entrySet().stream()
+            .map(it ->
+                new OffsetFetchRequestTopics()
+                    .setName(it.getKey())
+                    .setPartitionIndexes(it.getValue()))
+            .toList();
     for (String group : batch) {
       request
           .groups()
           .add(
               new OffsetFetchRequestData.OffsetFetchRequestGroup()
                   .setGroupId(group)
-                  .setTopics(null));
+                  .setTopics(topics.isEmpty() ? null : topics));
     }
     return request;
   }
@@ -216,7 +248,6 @@ final class GroupOffsetsQuery {
       if (!MetadataQuery.isTopicName(topic.name())) {
         return SourceErrors.invalid("an invalid topic name");
       }
-      resultBytes += topic.name().length();
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
         boolean unstable = partition.errorCode() == WireError.UNSTABLE_OFFSET_COMMIT.code();
         if (partition.errorCode() != WireError.NONE.code() && !unstable) {
@@ -226,7 +257,9 @@ final class GroupOffsetsQuery {
           return SourceErrors.invalid("a negative partition number");
         }
         String metadata = Objects.requireNonNullElse(partition.metadata(), "");
-        resultBytes += (long) OFFSET_BYTES + metadata.length();
+        if (unstable || partition.committedOffset() >= 0) {
+          resultBytes += (long) OFFSET_BYTES + topic.name().length() + metadata.length();
+        }
         if (resultBytes > MAX_RESULT_BYTES) {
           return SourceErrors.tooMuch("group offsets");
         }

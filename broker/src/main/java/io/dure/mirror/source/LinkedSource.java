@@ -109,8 +109,10 @@ final class LinkedSource implements Source {
 
   @Override
   public void groupOffsets(
-      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    new GroupOffsetsQuery(requests, coordinators).run(groups, done);
+      Collection<Group> groups,
+      Optional<Set<SourcePartition>> named,
+      Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    new GroupOffsetsQuery(requests, coordinators, named).run(groups, done);
   }
 
   @Override

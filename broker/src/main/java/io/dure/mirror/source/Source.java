@@ -147,8 +147,21 @@ public interface Source {
   }
 
   /** Reads all offsets of groups. The result has an entry for each group, even an unknown one. */
+  default void groupOffsets(
+      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    groupOffsets(groups, Optional.empty(), done);
+  }
+
+  /**
+   * Reads offsets of groups.
+   *
+   * @param named the partitions to request from consumer groups; empty for those with a committed
+   *     offset. Only a named partition is reported as pending if it has no committed offset yet
+   */
   void groupOffsets(
-      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done);
+      Collection<Group> groups,
+      Optional<Set<SourcePartition>> named,
+      Consumer<Map<String, SourceResult<GroupOffsets>>> done);
 
   /** Reads the effective settings of groups. The result has an entry for each group. */
   void groupSettings(

@@ -43,6 +43,9 @@ final class FakeSource implements Source {
   /** The topics that the mirror may not describe. */
   final Set<String> denied = new HashSet<>();
 
+  /** By group, the partitions whose first offset is pending. Kafka reports them only if named. */
+  final Map<String, Set<SourcePartition>> firstPending = new HashMap<>();
+
   /** The names of the queries that fail. */
   final Set<String> failing = new HashSet<>();
 
@@ -186,10 +189,21 @@ final class FakeSource implements Source {
 
   @Override
   public void groupOffsets(
-      Collection<Group> listed, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+      Collection<Group> listed,
+      Optional<Set<SourcePartition>> named,
+      Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
     beforeRead.run();
     Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
-    listed.forEach(it -> results.put(it.id(), result("groupOffsets", groupOffsets.get(it.id()))));
+    for (Group group : listed) {
+      GroupOffsets all = groupOffsets.get(group.id());
+      Set<SourcePartition> pending = new HashSet<>(all.pending());
+      firstPending.getOrDefault(group.id(), Set.of()).stream()
+          .filter(named.orElse(Set.of())::contains)
+          .forEach(pending::add);
+      results.put(
+          group.id(),
+          result("groupOffsets", new GroupOffsets(all.committed(), pending, all.lags())));
+    }
     reply(done, results);
   }
 

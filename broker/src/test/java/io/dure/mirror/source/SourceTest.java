@@ -209,6 +209,38 @@ class SourceTest {
       IntStream.range(0, 50).mapToObj(it -> "g" + it).toList();
 
   @Test
+  void oldSourceReportsAPendingOffsetOfANamedPartition() {
+    link.maxVersions.putAll(Map.of(ApiKeys.FIND_COORDINATOR, 3, ApiKeys.OFFSET_FETCH, 7));
+    link.on(
+        ApiKeys.FIND_COORDINATOR,
+        _ -> new FindCoordinatorResponseData().setHost("127.0.0.1").setPort(2));
+    link.on(
+        ApiKeys.OFFSET_FETCH,
+        sent -> {
+          var asked = ((OffsetFetchRequestData) sent.body()).topics().getFirst();
+          var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic().setName(asked.name());
+          for (int index : asked.partitionIndexes()) {
+            topic
+                .partitions()
+                .add(
+                    new OffsetFetchResponseData.OffsetFetchResponsePartition()
+                        .setPartitionIndex(index)
+                        .setCommittedOffset(-1)
+                        .setErrorCode(index == 1 ? WireError.UNSTABLE_OFFSET_COMMIT.code() : 0));
+          }
+          return new OffsetFetchResponseData().setTopics(List.of(topic));
+        });
+    var named = Optional.of(Set.of(new SourcePartition("t", 0), new SourcePartition("t", 1)));
+
+    Map<String, SourceResult<Source.GroupOffsets>> offsets =
+        await(done ->
+            source.groupOffsets(List.of(new Source.Group("g", "classic", false)), named, done));
+
+    assertThat(value(offsets.get("g")).committed()).isEmpty();
+    assertThat(value(offsets.get("g")).pending()).containsExactly(new SourcePartition("t", 1));
+  }
+
+  @Test
   void oldSourceIsAskedForOneGroupAtATime() {
     link.maxVersions.putAll(Map.of(ApiKeys.FIND_COORDINATOR, 3, ApiKeys.OFFSET_FETCH, 7));
     link.on(
