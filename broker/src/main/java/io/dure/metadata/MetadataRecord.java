@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.model.CopyStop;
 import io.dure.security.Acl;
 import io.dure.security.IpNetwork;
 import io.dure.security.ScramCredential;
@@ -62,6 +63,12 @@ public sealed interface MetadataRecord {
       case MirrorChanged r
           when !r.mirror().remaining().isEmpty()
               || r.mirror().activeSwitch().filter(it -> !it.accepted().isEmpty()).isPresent() ->
+          FeatureLevel.RELEASE_0_2;
+      case MirroredPartitionChanged r
+          when r.state()
+              .stop()
+              .filter(it -> it.cause() == CopyStop.Cause.RECORDS_DIFFER)
+              .isPresent() ->
           FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
     };

@@ -23,7 +23,14 @@ public record CopyStop(Cause cause, long offset, String detail) {
     /** The source sent a batch that is corrupt or cannot be stored. */
     INVALID_BATCH,
     /** The source sent messages in format 0 or 1. */
-    OLD_FORMAT
+    OLD_FORMAT,
+    /** A comparison found other records in the copy than on the source. */
+    RECORDS_DIFFER;
+
+    /** Returns whether the source's offsets refer to another log than the one that was copied. */
+    public boolean isDivergence() {
+      return this == SOURCE_TRUNCATED || this == TOPIC_RECREATED;
+    }
   }
 
   /** Returns the operator's options, as a sentence. The names must be valid in a shell. */
@@ -34,7 +41,7 @@ public record CopyStop(Cause cause, long offset, String detail) {
         "To copy the topic again, run: %s. To keep the copy and make it writable, run: %s mirror failover %s --topics %s"
             .formatted(recopy, ProgramName.DURE, mirror, topic);
     return switch (cause) {
-      case SOURCE_TRUNCATED, TOPIC_RECREATED -> recopyOrKeep;
+      case SOURCE_TRUNCATED, TOPIC_RECREATED, RECORDS_DIFFER -> recopyOrKeep;
       case RECORDS_DELETED ->
           "To continue at the source's first record, run: %s --skip-deleted --topics %s"
               .formatted(resume, topic);

@@ -63,16 +63,16 @@ final class MirrorResumeCommand implements Callable<Integer> {
       Confirmation.require("Erase and copy again?");
     }
     List<String> lines = new ArrayList<>();
+    if (mirror.paused()) {
+      admin.call(MirrorCommand.setPaused(target.name, false));
+      lines.add("resumed mirror " + target.name);
+    }
     var changed = new Changed(List.of());
     if (!affected.isEmpty()) {
       changed =
           admin.call(
               new MirrorAdminRequest.RecoverMirror(target.name, topics.patterns, recovery()));
       lines.add(outcome(MirrorTarget.list("topic", changed.topics())));
-    }
-    if (mirror.paused()) {
-      admin.call(MirrorCommand.setPaused(target.name, false));
-      lines.add("resumed mirror " + target.name);
     }
     target.print(
         changed,

@@ -58,7 +58,12 @@ final class MirrorRecoveries {
       Optional<CopyStop> remaining = Optional.empty();
       for (PartitionImage partition : image.topic(topic.id()).orElseThrow().partitions()) {
         MirroredPartition state = image.mirrors().partition(partition.id());
-        if (skipDeleted && state.stop().filter(it -> !isCuredBySkipping(it)).isPresent()) {
+        // Copying would not find a verified difference again.
+        if (state
+            .stop()
+            .filter(it ->
+                skipDeleted ? !isCuredBySkipping(it) : it.cause() == CopyStop.Cause.RECORDS_DIFFER)
+            .isPresent()) {
           remaining = state.stop();
         } else if (state.stop().isPresent()) {
           context.enqueue(
@@ -70,7 +75,10 @@ final class MirrorRecoveries {
           problems.add(
               new MirrorChange.Problem(
                   topic.name(),
-                  "A partition remains stopped, because deleted records are not the cause. "
+                  "A partition remains stopped, because "
+                      + (skipDeleted
+                          ? "deleted records are not the cause. "
+                          : "it differs from the source. ")
                       + stop.remedy(mirror.name(), topic.name()))));
     }
     return new CommandResult.MirrorChanged(problems);

@@ -86,7 +86,7 @@ public final class MirrorAdminRequests {
             .and(topic(DELETE, CREATE).when("to recopy"));
     table
         .read(DescribeMirrors.class, cluster(DESCRIBE), this::describe)
-        // These change nothing, but make the broker connect to a source.
+        // These make the broker connect to a source. A difference also stops its partition.
         .read(CheckSource.class, ADMINISTRATOR, this::check)
         .read(VerifyMirror.class, ADMINISTRATOR.and(topic(READ)), this::verify)
         // MirrorPermissions has the rules for topics and groups.
@@ -190,7 +190,9 @@ public final class MirrorAdminRequests {
               verify,
               cluster.nowMs() + VERIFY_TIMEOUT_MS,
               loop,
-              it -> done.accept(it.orElse(silent)));
+              it ->
+                  new VerifiedStops(cluster, loop, verify.partition(), it.orElse(silent), done)
+                      .save());
     }
   }
 

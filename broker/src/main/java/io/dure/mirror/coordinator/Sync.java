@@ -6,7 +6,6 @@ import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.Promotion;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
-import io.dure.model.CopyStop;
 import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
@@ -111,8 +110,9 @@ final class Sync {
       Round round, TopicComparison comparison, SourceMetadata metadata, Consumer<Findings> done) {
     List<MirrorTopics.Partition> partitions =
         comparison.topics().partitions().stream()
-            .filter(
-                it -> comparison.followed().containsKey(it.source().topic()) && !hasDiverged(it))
+            .filter(it ->
+                comparison.followed().containsKey(it.source().topic())
+                    && it.state().stop().filter(stop -> stop.cause().isDivergence()).isEmpty())
             .toList();
     Set<SourcePartition> names =
         partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
@@ -164,16 +164,6 @@ final class Sync {
         metadata,
         partitions,
         groups -> acls.onGroups(round, comparison, groups, all, () -> done.accept(groups)));
-  }
-
-  /** Returns whether the source's offsets for the partition refer to other records. */
-  private static boolean hasDiverged(MirrorTopics.Partition partition) {
-    return partition
-        .state()
-        .stop()
-        .map(CopyStop::cause)
-        .filter(it -> it == CopyStop.Cause.SOURCE_TRUNCATED || it == CopyStop.Cause.TOPIC_RECREATED)
-        .isPresent();
   }
 
   /** Asks the leaders for their progress. A partition whose leader does not respond is omitted. */

@@ -164,7 +164,11 @@ final class MirrorOperator {
                 case RECORDS_DELETED ->
                     rng.below(8) > 0 ? MirrorRecovery.SKIP_DELETED : MirrorRecovery.RECOPY;
                 case INVALID_BATCH -> MirrorRecovery.RETRY;
-                case SOURCE_TRUNCATED, TOPIC_RECREATED, COMPACTION_MISSED, OLD_FORMAT ->
+                case RECORDS_DIFFER,
+                    SOURCE_TRUNCATED,
+                    TOPIC_RECREATED,
+                    COMPACTION_MISSED,
+                    OLD_FORMAT ->
                     MirrorRecovery.RECOPY;
               };
           MirrorRecovery recovery = onlyRetries ? MirrorRecovery.RETRY : remedy;
