@@ -19,6 +19,7 @@ addWords({
     mi_WAITING: 'waiting',
     mi_PROMOTING: 'promoting',
     mi_COPYING: 'copying',
+    mi_INCOMPLETE: 'incomplete',
     mi_IN_SYNC: 'in sync',
     mi_FAILED_OVER: 'failed over',
     mi_PROMOTED: 'promoted',
@@ -36,6 +37,7 @@ addWords({
     mi_nosync: 'The controller has not reported on this mirror, so the state of its groups and ACLs is unknown.',
     mi_blockers: 'The promotion is blocked',
     mi_problems: 'Not copied',
+    mi_remaining: 'Known when the topics became writable',
     mi_grown: 'Records that only the source has',
     mi_ahead: 'The source has records that this cluster lacks.',
     mi_aborted: 'Aborted transactions',
@@ -60,6 +62,7 @@ addWords({
     mi_WAITING: '대기 중',
     mi_PROMOTING: '승격 중',
     mi_COPYING: '복사 중',
+    mi_INCOMPLETE: '불완전',
     mi_IN_SYNC: '동기화됨',
     mi_FAILED_OVER: '장애 조치됨',
     mi_PROMOTED: '승격됨',
@@ -77,6 +80,7 @@ addWords({
     mi_nosync: '컨트롤러가 이 미러의 상태를 보고하지 않아 그룹과 ACL의 상태를 알 수 없습니다.',
     mi_blockers: '승격이 막혀 있습니다',
     mi_problems: '복사되지 않은 항목',
+    mi_remaining: '토픽이 쓰기 가능해진 시점에 알려진 차이',
     mi_grown: '소스에만 있는 레코드',
     mi_ahead: '이 클러스터에 없는 레코드가 소스에 있습니다.',
     mi_aborted: '중단된 트랜잭션',
@@ -96,6 +100,7 @@ const STATE_CLASS = {
   STOPPED: 'badtext',
   WAITING: 'warntext',
   PAUSED: 'warntext',
+  INCOMPLETE: 'warntext',
   FAILING_OVER: 'warntext',
   IN_SYNC: 'goodtext',
   PROMOTED: 'goodtext',
@@ -193,8 +198,9 @@ function one(main, {argument: name, values}) {
     m => [
       summary(m),
       findings(m),
-      sentences('blockers', m),
-      sentences('problems', m),
+      sentences('blockers', m.sync?.blockers),
+      sentences('problems', m.sync?.problems),
+      sentences('remaining', m.remaining),
       grown(m),
       aborted(m),
       partitions(m, listing),
@@ -261,15 +267,15 @@ function section(name, ...content) {
   return h('section', {class: 'card', id: 'mirror-' + name}, h('h2', {}, t('mi_' + name)), content);
 }
 
-function sentences(name, m) {
+function sentences(name, texts) {
   return (
-    m.sync?.[name].length > 0 &&
+    texts?.length > 0 &&
     section(
       name,
       h(
         'ul',
         {},
-        m.sync[name].map(text => h('li', {}, text)),
+        texts.map(text => h('li', {}, text)),
       ),
     )
   );

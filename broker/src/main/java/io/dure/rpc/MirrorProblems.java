@@ -17,6 +17,7 @@ public final class MirrorProblems {
   private static final long WAITING_GRACE_MS = 15_000;
 
   private static final long MAX_BEHIND_MS = 300_000;
+  private static final long MAX_READING_AGE_MS = 60_000;
 
   private record Located(MirrorReport.Topic topic, MirrorReport.Partition partition) {
     String name() {
@@ -41,10 +42,12 @@ public final class MirrorProblems {
       found.progress();
       mirror
           .sync()
-          .ifPresent(sync -> {
-            found.list(Condition.PROMOTION_BLOCKED, sync.blockers());
-            found.list(Condition.NOT_COPIED, sync.problems());
-          });
+          .ifPresentOrElse(
+              sync -> {
+                found.list(Condition.PROMOTION_BLOCKED, sync.blockers());
+                found.list(Condition.NOT_COPIED, sync.problems());
+              },
+              () -> found.list(Condition.NOT_COPIED, List.of(SyncStatus.UNKNOWN)));
     }
     return List.copyOf(found.problems);
   }
@@ -65,6 +68,18 @@ public final class MirrorProblems {
     return sync.grown().stream()
         .mapToLong(it -> it.sourceEnd() - it.copiedEnd())
         .reduce(0, MirrorSummary::saturatedSum);
+  }
+
+  /** Like {@link #missingOffsets}, but empty instead of 0 if the source has not been read. */
+  public static Optional<Long> knownMissingOffsets(MirrorReport mirror) {
+    boolean watches = mirror.topics().stream().anyMatch(it -> it.phase().isWritable());
+    return mirror
+        .sync()
+        .filter(it ->
+            !watches
+                || !it.grown().isEmpty()
+                || it.grownAgeMs().filter(ms -> ms < MAX_READING_AGE_MS).isPresent())
+        .map(MirrorProblems::missingOffsets);
   }
 
   private void stops() {

@@ -16,6 +16,8 @@ public enum MirrorState {
   PROMOTING,
   /** Records are missing, and are being copied. */
   COPYING,
+  /** Only of a whole mirror: something other than the lag differs from the source or is unknown. */
+  INCOMPLETE,
   /** The source is responding, and the copy has all of its records. */
   IN_SYNC,
   FAILED_OVER,

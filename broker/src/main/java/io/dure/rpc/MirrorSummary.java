@@ -1,18 +1,22 @@
 package io.dure.rpc;
 
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The state and progress of a mirrored partition, or the totals of a topic or mirror. The totals
  * cover the read-only partitions. A total is empty if there are none, or if the value of any of
  * them is unknown.
  *
- * @param reason the cause of {@link MirrorState#STOPPED} or {@link MirrorState#WAITING}, without
- *     the remedy; for a total, that of the first partition in this state
+ * @param reason the cause of a state that needs attention; for a total, that of the first partition
+ *     in this state
  * @param partitions the number of partitions, including the writable ones
  * @param stopped the number of read-only partitions that have stopped
  * @param lag the number of offsets that are missing
@@ -33,19 +37,41 @@ public record MirrorSummary(
 
   /**
    * Returns the totals of a mirror. Its lag is unknown while its coordinator cannot reach the
-   * source.
+   * source. A topic that the source no longer has does not count towards the lag.
    */
   public static MirrorSummary of(MirrorReport mirror) {
+    List<MirrorFinding> problems = mirror.sync().map(SyncStatus::problemCodes).orElse(List.of());
+    Set<String> gone =
+        problems.stream()
+            .filter(it -> it.code() == MirrorFinding.Code.TOPIC_GONE)
+            .map(MirrorFinding::name)
+            .collect(Collectors.toSet());
+    boolean hasOthers =
+        mirror.topics().stream()
+            .anyMatch(it -> !it.phase().isWritable() && !gone.contains(it.name()));
     MirrorSummary total =
         mirror.topics().stream()
-            .map(topic -> of(mirror, topic))
+            .map(topic ->
+                hasOthers && gone.contains(topic.name())
+                    ? of(mirror, topic).withoutLag()
+                    : of(mirror, topic))
             .reduce(MirrorSummary::plus)
             .filter(it -> mirror.finished() || !it.state.isWritable())
             .orElseGet(() -> withoutCopies(mirror));
     Optional<String> problem = mirror.sync().flatMap(SyncStatus::sourceProblem);
-    return problem.isEmpty() || total.state.isWritable()
-        ? total
-        : total.withUnreachableSource(problem.get());
+    if (problem.isPresent() && !total.state.isWritable()) {
+      return total.withUnreachableSource(problem.get());
+    }
+    Optional<String> difference =
+        mirror.sync().isEmpty()
+            ? Optional.of(SyncStatus.UNKNOWN)
+            : problems.stream()
+                .filter(MirrorFinding::blocking)
+                .findFirst()
+                .map(MirrorFinding::message);
+    return total.state == MirrorState.IN_SYNC && difference.isPresent()
+        ? total.in(MirrorState.INCOMPLETE, difference)
+        : total;
   }
 
   /** Returns the totals of a topic. */
@@ -136,6 +162,20 @@ public record MirrorSummary(
   private static MirrorSummary idle(MirrorState state, Optional<String> reason, int partitions) {
     Optional<Long> unknown = Optional.empty();
     return new MirrorSummary(state, reason, partitions, 0, unknown, unknown, unknown, 0, 0);
+  }
+
+  private MirrorSummary in(MirrorState next, Optional<String> cause) {
+    return new MirrorSummary(
+        next, cause, partitions, stopped, lag, behindMs, contactAgeMs, copiedBytes, bytesPerSecond);
+  }
+
+  /** Returns the totals of a waiting topic as if it had nothing to copy. */
+  private MirrorSummary withoutLag() {
+    Optional<Long> zero = Optional.of(0L);
+    return state == MirrorState.WAITING
+        ? new MirrorSummary(
+            MirrorState.IN_SYNC, Optional.empty(), partitions, 0, zero, zero, zero, copiedBytes, 0)
+        : this;
   }
 
   private MirrorSummary plus(MirrorSummary other) {

@@ -38,6 +38,10 @@ public record SyncStatus(
   /** The maximum length of each list. */
   public static final int MAX_ENTRIES = MirrorFinding.MAX_ENTRIES;
 
+  /** Describes a report that has no status. */
+  public static final String UNKNOWN =
+      "The controller did not respond, so the state of topics, settings, group offsets and ACLs is unknown.";
+
   /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */
   public record Growth(String topic, int partition, long copiedEnd, long sourceEnd) {}
 }

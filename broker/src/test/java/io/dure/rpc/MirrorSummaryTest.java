@@ -14,6 +14,8 @@ import static io.dure.rpc.SampleMirrors.topic;
 import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -132,5 +134,64 @@ class MirrorSummaryTest {
             new MirrorAdminRequest.DescribeMirrors(Optional.empty()), response);
 
     assertThat(encoded.remaining()).isLessThan((64 << 20) / 8);
+  }
+
+  private static SyncStatus finding(MirrorFinding.Code code) {
+    List<MirrorFinding> found = List.of(code.ofTopic("other", "Text."));
+    return new SyncStatus(
+        Optional.empty(),
+        Optional.of(0L),
+        List.of(),
+        List.of("Text."),
+        0,
+        Optional.of(0L),
+        0,
+        List.of(),
+        List.of(),
+        found,
+        Optional.of(0L));
+  }
+
+  @Test
+  void mirrorWithADifferenceOrWithoutACoordinatorIsNotInSync() {
+    var orders = SampleMirrors.orders(SampleMirrors.lagging(0, 0, 0));
+    for (MirrorFinding.Code code : MirrorFinding.Code.values()) {
+      assertThat(MirrorSummary.of(SampleMirrors.mirror(finding(code), orders)).state())
+          .isEqualTo(
+              code.kind() == MirrorFinding.Kind.NOTE
+                  ? MirrorState.IN_SYNC
+                  : MirrorState.INCOMPLETE);
+    }
+    var unknown =
+        new MirrorReport(
+            "old",
+            "host:1",
+            "id",
+            MirrorOptions.DEFAULTS,
+            false,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            List.of(orders),
+            List.of());
+    assertThat(MirrorSummary.of(unknown).state()).isEqualTo(MirrorState.INCOMPLETE);
+    assertThat(MirrorProblems.of(unknown)).singleElement().asString().contains("did not respond");
+  }
+
+  @Test
+  void topicThatTheSourceHasDeletedDoesNotHideTheLagOfOthers() {
+    var other =
+        SampleMirrors.topic(
+            "other", MirrorPhase.FOLLOWING, SampleMirrors.failing(0, "Unknown topic.", 90_000));
+    var orders = SampleMirrors.orders(SampleMirrors.lagging(0, 7, 100));
+    SyncStatus gone = finding(MirrorFinding.Code.TOPIC_GONE);
+
+    assertThat(MirrorSummary.of(SampleMirrors.mirror(gone, orders, other)).lag()).contains(7L);
+    assertThat(MirrorSummary.of(SampleMirrors.mirror(gone, other)).lag()).isEmpty();
+    assertThat(
+            MirrorSummary.of(
+                    SampleMirrors.mirror(finding(MirrorFinding.Code.TOPIC_DENIED), orders, other))
+                .lag())
+        .isEmpty();
   }
 }

@@ -2,14 +2,12 @@ package io.dure.cli.mirror;
 
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
-import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
 import io.dure.rpc.SourceReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +32,7 @@ import picocli.CommandLine.Option;
       MirrorCommand.Pause.class,
       MirrorResumeCommand.class,
       MirrorCommand.Alter.class,
-      MirrorCommand.Delete.class
+      MirrorDeleteCommand.class
     },
     synopsisSubcommandLabel = "COMMAND")
 public final class MirrorCommand {
@@ -159,48 +157,6 @@ public final class MirrorCommand {
             "the cluster has not applied the options; upgrade all brokers, and try again");
       }
       target.print(changed, "mirror " + target.name + " " + String.join(" and ", changes));
-      return 0;
-    }
-  }
-
-  @Command(
-      name = "delete",
-      defaultValueProvider = DefaultTimeout.OfRequest.class,
-      mixinStandardHelpOptions = true,
-      description =
-          "Delete a mirror and its credentials. Writable topics are kept, and the source is not"
-              + " changed.")
-  static final class Delete implements Callable<Integer> {
-    @Mixin MirrorTarget target = new MirrorTarget();
-
-    @Option(
-        names = "--erase-topics",
-        description =
-            "Also erase the topics that are still read-only, and their ACLs. They cannot be restored.")
-    boolean eraseTopics;
-
-    @Option(names = "--yes", description = "Do not ask for confirmation.")
-    boolean yes;
-
-    @Override
-    public Integer call() throws Exception {
-      AdminCalls admin = target.connect();
-      if (eraseTopics && !yes) {
-        List<String> readOnly =
-            TopicPatterns.names(TopicPatterns.readOnly(admin.describe(target.name).topics()));
-        target
-            .messages()
-            .line(
-                "This erases the copy of %s. Erased topics cannot be restored."
-                    .formatted(MirrorTarget.list("topic", readOnly)));
-        Confirmation.require("Delete mirror " + target.name + "?");
-      }
-      MirrorAdminRequest.Changed changed = admin.call(new DeleteMirror(target.name, eraseTopics));
-      target.print(
-          changed,
-          "deleted mirror "
-              + target.name
-              + (eraseTopics ? " and erased " + MirrorTarget.list("topic", changed.topics()) : ""));
       return 0;
     }
   }

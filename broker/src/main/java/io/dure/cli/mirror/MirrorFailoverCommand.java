@@ -62,12 +62,17 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     Map<String, Object> json =
         object("name", target.name, "topics", TopicPatterns.names(failedOver));
     json.putAll(loss.asMap());
-    target.cluster.print(json, String.join("\n", outcome(failedOver, loss, wasComplete)));
+    json.put("remaining", MirrorJson.of(change.report().remaining()));
+    target.cluster.print(
+        json, String.join("\n", outcome(change.report(), failedOver, loss, wasComplete)));
     return 0;
   }
 
   private static List<String> outcome(
-      List<MirrorReport.Topic> failedOver, FailoverLoss loss, boolean wasComplete) {
+      MirrorReport mirror,
+      List<MirrorReport.Topic> failedOver,
+      FailoverLoss loss,
+      boolean wasComplete) {
     if (failedOver.isEmpty()) {
       return List.of("no topic needed a failover: none of the selected topics is read-only");
     }
@@ -77,6 +82,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
             + MirrorTarget.list("topic", TopicPatterns.names(failedOver)));
     lines.addAll(loss.records());
     lines.addAll(loss.transactions());
+    lines.addAll(StatusText.remaining(mirror));
     lines.add(
         "Restart the applications with this cluster's address, and keep them from using the source.");
     return lines;
@@ -89,6 +95,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
             .formatted(
                 MirrorTarget.list("topic", TopicPatterns.names(readOnly)), mirror.bootstrap()));
     FailoverLoss.of(mirror, readOnly).records().forEach(output::line);
+    mirror.sync().ifPresent(sync -> sync.problems().forEach(it -> output.line("problem: " + it)));
     if (isSourceReachable(mirror)) {
       TerminalOutput.standardError()
           .line(

@@ -3,6 +3,7 @@ package io.dure.cli.mirror;
 import static io.dure.text.Json.object;
 
 import io.dure.base.NodeId;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
@@ -33,10 +34,14 @@ final class MirrorJson {
             "sourceProblem", sync.flatMap(SyncStatus::sourceProblem),
             "blockers", sync.map(SyncStatus::blockers).orElse(List.of()),
             "problems", sync.map(SyncStatus::problems).orElse(List.of()),
+            "blockerCodes", of(sync.map(SyncStatus::blockerCodes).orElse(List.of())),
+            "problemCodes", of(sync.map(SyncStatus::problemCodes).orElse(List.of())),
+            "remaining", of(mirror.remaining()),
             "groups", sync.map(SyncStatus::groups),
             "offsetsAgeMs", sync.flatMap(SyncStatus::offsetsAgeMs),
             "acls", sync.map(SyncStatus::acls),
             "grown", sync.map(SyncStatus::grown).orElse(List.of()),
+            "grownAgeMs", sync.flatMap(SyncStatus::grownAgeMs),
             "options",
                 object(
                     "topics",
@@ -94,6 +99,23 @@ final class MirrorJson {
                     "detail", stop.detail(),
                     "remedy", stop.remedy(mirror.name(), topic.name()))));
     return json;
+  }
+
+  static List<Map<String, Object>> of(List<MirrorFinding> findings) {
+    return findings.stream()
+        .map(it ->
+            object(
+                "code",
+                it.code(),
+                "kind",
+                it.code().kind(),
+                "name",
+                it.name(),
+                "amount",
+                it.amount(),
+                "message",
+                it.message()))
+        .toList();
   }
 
   private static Map<String, Object> of(MirrorSummary summary) {

@@ -8,14 +8,17 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SyncStatus;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,8 +89,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
       return report(change, awaited, "promoted ");
     }
     if (target.cluster.json()) {
-      TerminalOutput.standard()
-          .line(Json.write(json(false, awaited, SwitchProgress.blockers(change.report()))));
+      TerminalOutput.standard().line(Json.write(json(false, awaited, change.report())));
     }
     throw SwitchProgress.timedOut(change, target, continues);
   }
@@ -151,9 +153,12 @@ final class MirrorPromoteCommand implements Callable<Integer> {
                 + target.command("delete")
             : "";
     target.cluster.print(
-        json(true, promoted, List.of()),
+        json(true, promoted, change.report()),
         outcome
             + MirrorTarget.list("topic", promoted)
+            + StatusText.remaining(change.report()).stream()
+                .map(it -> "\n" + it)
+                .collect(Collectors.joining())
             + "\nRestart the applications with this cluster's address."
             + next);
     if (change.report().sync().filter(sync -> !sync.grown().isEmpty()).isPresent()) {
@@ -165,7 +170,20 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Map<String, Object> json(boolean promoted, List<String> names, List<String> blockers) {
-    return object("name", target.name, "promoted", promoted, "topics", names, "blockers", blockers);
+  private Map<String, Object> json(boolean promoted, List<String> names, MirrorReport mirror) {
+    Optional<SyncStatus> sync = mirror.sync().filter(_ -> !promoted);
+    return object(
+        "name",
+        target.name,
+        "promoted",
+        promoted,
+        "topics",
+        names,
+        "blockers",
+        sync.map(SyncStatus::blockers).orElse(List.of()),
+        "blockerCodes",
+        MirrorJson.of(sync.map(SyncStatus::blockerCodes).orElse(List.of())),
+        "remaining",
+        MirrorJson.of(mirror.remaining()));
   }
 }

@@ -8,12 +8,16 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SyncStatus;
 import io.dure.rpc.Verification;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
@@ -26,11 +30,13 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description =
         "Read the read-only topics on both clusters and compare their records. Fails if they differ"
-            + " or cannot be compared.")
+            + " or cannot be compared, or if a selected topic has no copy. A difference stops its partition.")
 final class MirrorVerifyCommand implements Callable<Integer> {
   private static final long RETRY_MS = 2_000;
   private static final long PROGRESS_MS = 3_000;
   private static final int MAX_FAILED_ROWS = 20;
+  private static final Set<Code> MISSING =
+      Set.of(Code.TOPIC_NOT_COPIED, Code.PARTITIONS_MISSING, Code.READING_OLD);
 
   @Mixin MirrorTarget target = new MirrorTarget();
   @Mixin TopicPatterns topics = new TopicPatterns();
@@ -59,6 +65,8 @@ final class MirrorVerifyCommand implements Callable<Integer> {
     List<Verifier.Result> equal = results.stream().filter(Verifier.Result::isEqual).toList();
     long records = equal.stream().mapToLong(it -> it.outcome().records()).sum();
     long bytes = equal.stream().mapToLong(it -> it.outcome().bytes()).sum();
+    List<String> notCopied = topics.isAll() ? notCopied(admin.describe(target.name)) : List.of();
+    boolean isEqual = equal.size() == results.size() && notCopied.isEmpty();
     if (target.cluster.json()) {
       output.line(
           Json.write(
@@ -66,7 +74,9 @@ final class MirrorVerifyCommand implements Callable<Integer> {
                   "name",
                   target.name,
                   "equal",
-                  equal.size() == results.size(),
+                  isEqual,
+                  "notCopied",
+                  notCopied,
                   "records",
                   records,
                   "bytes",
@@ -85,9 +95,25 @@ final class MirrorVerifyCommand implements Callable<Integer> {
                   Plural.count(results.size(), "partition"),
                   Plural.count(records, "record"),
                   Bytes.text(bytes)));
+      notCopied.forEach(it -> output.line("not compared: " + it));
     }
     noteIncomplete(selected);
-    return equal.size() == results.size() ? 0 : 1;
+    return isEqual ? 0 : 1;
+  }
+
+  /** Returns why selected topics or partitions have no copy, or why that is unknown. */
+  private static List<String> notCopied(MirrorReport mirror) {
+    List<String> copied = TopicPatterns.names(mirror.topics());
+    return mirror
+        .sync()
+        .map(sync ->
+            sync.problemCodes().stream()
+                .filter(it ->
+                    MISSING.contains(it.code())
+                        || (it.code() == Code.SETTINGS_NOT_COPIED && !copied.contains(it.name())))
+                .map(MirrorFinding::message)
+                .toList())
+        .orElse(List.of(SyncStatus.UNKNOWN));
   }
 
   private void showUnequal(List<Verifier.Result> results) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Prints the status of a mirror for an operator. */
 record StatusText(TerminalOutput output, MirrorReport mirror) {
@@ -49,6 +50,15 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
       output.line(progress(total));
       output.line(copiedState());
     }
+    if (mirror.topics().stream().anyMatch(it -> it.phase().isWritable())) {
+      output.line(
+          mirror
+              .sync()
+              .flatMap(SyncStatus::grownAgeMs)
+              .map(ms ->
+                  "source last checked for further writes " + Units.formatDuration(ms) + " ago")
+              .orElse("source not checked for further writes"));
+    }
     List<Row> rows = new ArrayList<>();
     for (MirrorReport.Topic topic : mirror.topics()) {
       topic
@@ -74,6 +84,9 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
           + rate;
     }
     long lag = total.lag().get();
+    if (total.state() == MirrorState.INCOMPLETE) {
+      return "no lag in the topics that are being copied  " + rate;
+    }
     double copied =
         mirror.topics().stream()
             .flatMap(topic -> topic.partitions().stream())
@@ -121,7 +134,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
         List.of("PARTITION", "STATE", "END", "SOURCE END", "LAG", "BEHIND", "REASON");
     output.table(
         hasReasons ? columns : columns.subList(0, columns.size() - 1),
-        shown.stream().map(StatusText::cells).toList());
+        shown.stream().map(this::cells).toList());
     if (shown.size() < all.size()) {
       output.line(
           "and %s with no more lag; -o json lists all"
@@ -129,7 +142,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
     }
   }
 
-  private static List<Cell> cells(Row row) {
+  private List<Cell> cells(Row row) {
     MirrorSummary summary = row.summary();
     Optional<CopyProgress> progress = row.partition().progress();
     boolean isWritable = summary.state().isWritable();
@@ -138,12 +151,33 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
         new Cell(summary.state().label(), style(summary.state())),
         number(progress.map(CopyProgress::end).or(() -> row.partition().seal().map(CopySeal::end))),
         number(
-            progress
-                .flatMap(CopyProgress::sourceEnd)
-                .or(() -> row.partition().seal().flatMap(CopySeal::sourceEnd))),
+            isWritable
+                ? watchedEnd(row)
+                : progress
+                    .flatMap(CopyProgress::sourceEnd)
+                    .or(() -> row.partition().seal().flatMap(CopySeal::sourceEnd))),
         Cell.of(isWritable ? "-" : summary.lag().map(String::valueOf).orElse("unknown")),
         Cell.of(isWritable ? "-" : behind(summary)),
         Cell.of(summary.reason().orElse("")));
+  }
+
+  /** Returns the source's end of a writable partition at the last check, if it is known. */
+  private Optional<Long> watchedEnd(Row row) {
+    Optional<SyncStatus> sync = mirror.sync();
+    return sync.stream()
+        .flatMap(it -> it.grown().stream())
+        .filter(it ->
+            it.topic().equals(row.topic().name()) && it.partition() == row.partition().index())
+        .map(SyncStatus.Growth::sourceEnd)
+        .findFirst()
+        .or(() ->
+            sync.filter(
+                    it -> it.grownAgeMs().isPresent() && it.grown().size() < SyncStatus.MAX_ENTRIES)
+                .filter(it ->
+                    it.problemCodes().stream()
+                        .noneMatch(problem ->
+                            Set.of(row.name(), row.topic().name()).contains(problem.name())))
+                .flatMap(_ -> row.partition().seal().map(CopySeal::end)));
   }
 
   private void printNotes(MirrorSummary total, List<Row> rows) {
@@ -164,7 +198,8 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
       notes.add(
           (mirror.finished() ? "the source is not being watched: " : problem)
               + sourceProblem.get());
-    } else if (rows.stream().noneMatch(Row::needsAttention)) {
+    } else if (total.state() != MirrorState.INCOMPLETE
+        && rows.stream().noneMatch(Row::needsAttention)) {
       total.reason().ifPresent(notes::add);
     }
     mirror
@@ -175,13 +210,21 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
               .forEach(it -> notes.add(output.style(Style.WARN, "promotion waits: ") + it));
           notes.addAll(growth(sync.grown()));
         });
+    notes.addAll(remaining(mirror));
     if (!notes.isEmpty()) {
       output.blank();
       notes.forEach(output::line);
     }
   }
 
-  private List<String> growth(List<SyncStatus.Growth> grown) {
+  /** Returns a line for each finding with which topics have become writable. */
+  static List<String> remaining(MirrorReport mirror) {
+    return mirror.remaining().stream()
+        .map(it -> "at the switch: [%s] %s".formatted(it.code(), it.message()))
+        .toList();
+  }
+
+  List<String> growth(List<SyncStatus.Growth> grown) {
     if (grown.isEmpty()) {
       return List.of();
     }
@@ -212,7 +255,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
   private static Style style(MirrorState state) {
     return switch (state) {
       case STOPPED -> Style.BAD;
-      case FAILING_OVER, PAUSED, WAITING -> Style.WARN;
+      case FAILING_OVER, PAUSED, WAITING, INCOMPLETE -> Style.WARN;
       case PROMOTING, COPYING -> Style.PLAIN;
       case IN_SYNC, FAILED_OVER, PROMOTED -> Style.GOOD;
     };

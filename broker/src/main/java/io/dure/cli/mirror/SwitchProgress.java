@@ -84,13 +84,14 @@ final class SwitchProgress implements TopicSwitch.Observer {
     print(List.of("retrying: " + reason));
   }
 
-  static List<String> blockers(MirrorReport mirror) {
+  private static List<String> blockers(MirrorReport mirror) {
     return mirror.sync().map(SyncStatus::blockers).orElse(List.of());
   }
 
   private static String activity(MirrorPhase phase) {
     return switch (phase) {
-      case SEALING -> "copying the final group offsets and comparing with the source";
+      case SEALING ->
+          "ending the copy, storing the final group offsets and comparing with the source";
       case FAILING_OVER -> "waiting for the partitions' leaders to abort open transactions";
       case FOLLOWING, CATCHING_UP, PROMOTED, FAILED_OVER -> "checking the source";
     };

@@ -9,10 +9,12 @@ import io.dure.console.node.NodeView;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.MirrorCheck;
 import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
 import io.dure.text.JsonWriter;
@@ -89,6 +91,7 @@ record MirrorApi(NodeView nodeView) {
         .put("rateLimit", mirror.options().bytesPerSecond());
     mirror.sync().ifPresent(sync -> json.object("sync", into -> writeSync(into, sync)));
     json.put("findings", Doctor.texts(Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror)))));
+    json.put("remaining", mirror.remaining().stream().map(MirrorFinding::message).toList());
     writeAborted(json, rows);
     json.put("total", matching.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);
     json.array(
@@ -121,6 +124,7 @@ record MirrorApi(NodeView nodeView) {
     writeSummary(json, total);
     total
         .lag()
+        .filter(_ -> total.state() != MirrorState.INCOMPLETE)
         .ifPresent(lag -> {
           double copied =
               rows(mirror)

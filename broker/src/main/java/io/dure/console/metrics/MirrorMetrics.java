@@ -76,7 +76,10 @@ final class MirrorMetrics {
     gauge(
         "dure_mirror_source_unreachable",
         "1 if the metadata of a mirror's source cannot be read, otherwise 0",
-        it -> it.sync().map(sync -> sync.sourceProblem().isPresent() ? 1 : 0));
+        it ->
+            it.sync()
+                .flatMap(sync ->
+                    sync.sourceProblem().map(_ -> 1).or(() -> sync.contactAgeMs().map(_ -> 0))));
     gauge(
         "dure_mirror_group_offsets_age_seconds",
         "Time since a mirror last copied the offsets of all groups",
@@ -92,7 +95,7 @@ final class MirrorMetrics {
     gauge(
         "dure_mirror_source_ahead_records",
         "Offsets that only the source has, in topics that were promoted or failed over",
-        it -> it.report().sync().map(MirrorProblems::missingOffsets));
+        it -> MirrorProblems.knownMissingOffsets(it.report()));
   }
 
   private static Optional<Double> seconds(Optional<Long> ms) {

@@ -100,7 +100,9 @@ record TopicComparison(
         "To copy the topic again, run: %s --recopy --topics %s. %s"
             .formatted(Messages.command("resume", topics.mirror()), name, keep);
     if (source.isEmpty()) {
-      return Optional.of("Topic '%s' was deleted on the source. %s".formatted(name, keep));
+      return Optional.of(
+          "Topic '%s' was deleted on the source. %s. To erase the copy, run: %s --erase-topics --topics %1$s"
+              .formatted(name, keep, Messages.command("delete", topics.mirror())));
     }
     if (topic.isReplacedBy(source.get().id())) {
       return Optional.of(

@@ -3,8 +3,9 @@ package io.dure.mirror.core;
 /**
  * The intervals of mirrors, in milliseconds.
  *
- * @param syncMs between reads of the source's topics and group offsets
- * @param slowSyncMs between reads of settings and ACLs, and of the end offsets after a switch
+ * @param syncMs between reads of the source's topics, group offsets and, after a switch, end
+ *     offsets
+ * @param slowSyncMs between reads of settings and ACLs
  * @param switchMs between the checks of a promotion or failover
  * @param quietMs for which the source's end offsets must not change before a promotion
  * @param requestTimeoutMs after which a request to the source fails

@@ -15,8 +15,10 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.RecoveredMirrors;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,5 +229,28 @@ class MirrorSwitchesTest {
 
     assertThat(phases()).containsOnly(FAILED_OVER);
     assertThat(RecoveredMirrors.records(cluster.image)).isEmpty();
+  }
+
+  @Test
+  void acceptedAndRemainingDifferencesSurviveControllerChanges() {
+    MirrorFinding ahead = MirrorFinding.Code.OFFSETS_AHEAD.of("app", "Text.");
+    mirror.accept(
+        new MirrorChange.BeginSwitch(
+            ID,
+            mirror.step(),
+            false,
+            Optional.of(List.of(mirror.id("a"))),
+            false,
+            List.of("OFFSETS_AHEAD:app")));
+    cluster.takeOver(2);
+    mirror.accept(mirror.advance(SEALING));
+    assertThat(mirror.image().activeSwitch().orElseThrow().accepts(ahead.code(), "app")).isTrue();
+    mirror.sealAll();
+    mirror.accept(
+        new MirrorChange.Advance(ID, mirror.step(), MirrorPhase.PROMOTED, List.of(ahead)));
+    cluster.takeOver(3);
+    mirror.promote("b");
+
+    assertThat(mirror.image().remaining()).containsExactly(ahead);
   }
 }

@@ -18,6 +18,8 @@ import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
 import io.dure.controller.api.CommandResult;
 import io.dure.memory.MemoryBudgets;
+import io.dure.metadata.Feature;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -79,6 +81,8 @@ class MirrorAdminRequestsTest {
   private final List<Consumer<SourceResult<SourceReport>>> runningChecks = new ArrayList<>();
   private SourceResult<String> identity = new SourceResult.Ok<>("source-id");
   private MirrorAdminRequests requests = requests(BrokerSettings.DEFAULT);
+
+  private Verification verification;
 
   private interface Call<R> {
     void send(RequestContext context, Consumer<R> done, Consumer<Denial> rejected);
@@ -482,5 +486,59 @@ class MirrorAdminRequestsTest {
     assertThat(verify("orders", 2)).isEqualTo(Verification.failed("Broker 3 did not respond."));
     assertThat(List.of(verify("orders", -1), verify("orders", 3), verify("local", 0)))
         .allSatisfy(it -> assertThat(it).asString().startsWith("UNKNOWN_TOPIC_OR_PARTITION"));
+  }
+
+  private Optional<CopyStop.Cause> stopAfter(Verification.State state) {
+    var result = new Verification(state, 0, 4, 9, 4, 40, "Offset 4 differs.");
+    var leader = cluster.handlersOf(NodeId.of(2));
+    if (verification == null) {
+      leader.register(
+          MirrorRequest.Verify.class, (_, respond) -> respond.accept(Optional.of(verification)));
+    }
+    verification = result;
+    assertThat(verify("orders", 1)).isEqualTo(result);
+    return cluster.image().mirrors().partition(partition("orders", 1)).stop().map(CopyStop::cause);
+  }
+
+  @Test
+  void differenceStopsThePartitionUntilAComparisonIsEqual() {
+    cluster.write(FeatureLevel.RELEASE_0_2.record());
+    RealController.attach(cluster);
+
+    assertThat(stopAfter(Verification.State.FAILED)).isEmpty();
+    assertThat(stopAfter(Verification.State.DIFFERENT)).contains(CopyStop.Cause.RECORDS_DIFFER);
+    assertThat(change(new RecoverMirror("old", List.of(), MirrorRecovery.RETRY)))
+        .contains("remains stopped", "--recopy");
+    assertThat(stopAfter(Verification.State.FAILED)).contains(CopyStop.Cause.RECORDS_DIFFER);
+    assertThat(stopAfter(Verification.State.EQUAL)).isEmpty();
+  }
+
+  @Test
+  void differenceHasACauseOfThePreviousReleaseUntilTheUpgradeIsFinalized() {
+    cluster.write(new MetadataRecord.FeatureLevelSet(Feature.DURE_VERSION.featureName(), 0));
+    RealController.attach(cluster);
+
+    assertThat(stopAfter(Verification.State.DIFFERENT)).contains(CopyStop.Cause.SOURCE_TRUNCATED);
+  }
+
+  @Test
+  void acceptedDifferencesAreValidatedAndAudited() {
+    cluster.write(FeatureLevel.RELEASE_0_2.record());
+    RealController.attach(cluster);
+
+    assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("LAG"))))
+        .contains("'LAG' cannot be accepted", "OFFSETS_AHEAD");
+    change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD:a:b")));
+    assertThat(audited.getLast()).contains("accepting OFFSETS_AHEAD:a:b");
+  }
+
+  @Test
+  void switchStoresNothingNewUntilTheUpgradeIsFinalized() {
+    cluster.write(new MetadataRecord.FeatureLevelSet(Feature.DURE_VERSION.featureName(), 0));
+    RealController.attach(cluster);
+
+    assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD"))))
+        .contains("dure.version=1");
+    assertThat(mirror().activeSwitch()).isEmpty();
   }
 }

@@ -11,6 +11,7 @@ import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
@@ -453,5 +454,80 @@ class SwitchTest {
         "source",
         Map.of(),
         Map.of("t", new SourceMetadata.Topic("t", TopicId.ZERO, false, leaders)));
+  }
+
+  @Test
+  void differenceBlocksUntilItIsAcceptedByNameAndThenRemains() {
+    node.controller.create("local", 1, 1);
+    source.create("local", 1);
+    source.setActive("app", true);
+    accept("TOPIC_NOT_COPIED:other", "GROUP_ACTIVE");
+    assertBlocked("--accept TOPIC_NOT_COPIED:local");
+
+    accept("TOPIC_NOT_COPIED:local", "GROUP_ACTIVE");
+    assertPromoted();
+    assertThat(node.mirror().remaining())
+        .extracting(it -> it.code() + ":" + it.name())
+        .containsExactly("TOPIC_NOT_COPIED:local", "GROUP_ACTIVE:app");
+  }
+
+  @Test
+  void acceptedFailureDoesNotSkipTheFinalCopyOfOffsets() {
+    source.failing.add("acls");
+    accept("ACLS_NOT_COPIED");
+    advanceUntil(MirrorPhase.SEALING);
+    source.commit("app", "orders", 9);
+
+    assertPromoted();
+    assertThat(offset("app")).isEqualTo(9);
+  }
+
+  private void accept(String... differences) {
+    node.change(
+        new MirrorChange.BeginSwitch(
+            node.mirror().id(),
+            node.mirror().step(),
+            false,
+            Optional.empty(),
+            false,
+            List.of(differences)));
+  }
+
+  @Test
+  void failoverKeepsTheProblemsAndTheAgeOfTheLastPass() {
+    source.failing.add("groups");
+    node.loop.advance(ENOUGH_MS);
+    source.failing.add("metadata");
+    node.loop.advance(ENOUGH_MS);
+    node.begin(true, false);
+    node.loop.advance(1_000);
+
+    assertThat(node.mirror().remaining())
+        .extracting(MirrorFinding::code)
+        .containsExactly(MirrorFinding.Code.READING_OLD, MirrorFinding.Code.GROUPS_UNKNOWN);
+  }
+
+  @Test
+  void checkForFurtherWritesAgesWhileAPartitionCannotBeRead() {
+    node.promote();
+    assertPromoted();
+    assertThat(node.status().grownAgeMs().orElseThrow()).isLessThan(6_000);
+
+    source.failing.add("offsets");
+    node.loop.advance(ENOUGH_MS);
+    assertThat(node.status().grownAgeMs().orElseThrow()).isGreaterThanOrEqualTo(ENOUGH_MS);
+  }
+
+  @Test
+  void newControllerReportsThatItHasNotReadTheSource() {
+    node.isController = false;
+    node.loop.advance(1_000);
+    node.isController = true;
+
+    assertThat(node.status().problemCodes())
+        .extracting(MirrorFinding::code)
+        .containsExactly(MirrorFinding.Code.READING_OLD);
+    node.loop.advance(1_000);
+    assertThat(node.status().problemCodes()).isEmpty();
   }
 }

@@ -20,7 +20,7 @@ final class StopRules {
               log.start() > stop.offset() && stop.offset() >= copy.committedEnd();
           case COMPACTION_MISSED -> topic.expiresTombstones() && log.hasHoles();
           case INVALID_BATCH -> log.servedCorrupt;
-          case OLD_FORMAT -> false;
+          case OLD_FORMAT, RECORDS_DIFFER -> false;
         };
     copy.require(hasOccurred, RULE, stop::toString);
     return switch (stop.cause()) {
@@ -28,7 +28,7 @@ final class StopRules {
       case TOPIC_RECREATED -> Coverage.Case.STOPS_AFTER_RECREATION;
       case RECORDS_DELETED -> Coverage.Case.STOPS_AFTER_DELETION;
       case COMPACTION_MISSED -> Coverage.Case.STOPS_AFTER_COMPACTION;
-      case INVALID_BATCH, OLD_FORMAT -> Coverage.Case.STOPS_AFTER_CORRUPTION;
+      case INVALID_BATCH, OLD_FORMAT, RECORDS_DIFFER -> Coverage.Case.STOPS_AFTER_CORRUPTION;
     };
   }
 }
