@@ -29,8 +29,8 @@ class MirrorDifferencesIT {
 
   private static String failure(MirrorPair.Side side, String line) throws Exception {
     var result = side.run(line);
-    assertThat(result.exitCode()).as("%s", result).isEqualTo(1);
-    return result.out() + result.err();
+    assertThat(result.status()).as("%s", result).isEqualTo(1);
+    return result.out() + result.errors();
   }
 
   @Test
