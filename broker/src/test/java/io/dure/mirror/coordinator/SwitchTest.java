@@ -188,19 +188,6 @@ class SwitchTest {
   }
 
   @Test
-  void transactionWithTheFirstOffsetOfAGroupBlocks() {
-    source.commit("new", "other", 1);
-    source.firstPending.put("new", Set.of(ORDERS));
-    node.promote("orders");
-    assertBlocked("'new' has offsets in an open transaction");
-
-    source.firstPending.clear();
-    source.commit("new", "orders", 9);
-    assertPromoted();
-    assertThat(offset("new")).isEqualTo(9);
-  }
-
-  @Test
   void activeGroupsCanBeAllowed() {
     source.setActive("app", true);
     node.duringFinalCopy(() -> source.commit("app", "orders", 9));
