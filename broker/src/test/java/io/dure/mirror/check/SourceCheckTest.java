@@ -54,7 +54,6 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SourceCheckTest {
@@ -70,8 +69,7 @@ class SourceCheckTest {
   private MirrorOptions options = MirrorOptions.DEFAULTS;
   private long firstNewOffset = START;
 
-  @BeforeEach
-  void scriptHealthySource() {
+  SourceCheckTest() {
     link.topic("orders", 2);
     link.topic("__consumer_offsets", 1).setIsInternal(true);
     versions(11);
