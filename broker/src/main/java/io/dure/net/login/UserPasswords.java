@@ -141,6 +141,9 @@ public final class UserPasswords {
   private static boolean matches(
       ScramMechanism mechanism, ScramCredential credential, String password)
       throws GeneralSecurityException {
+    if (password.isEmpty()) {
+      return false; // HMAC has no empty key, so no credential has an empty password
+    }
     ScramFormatter formatter = formatter(mechanism);
     byte[] salted = formatter.saltedPassword(password, credential.salt(), credential.iterations());
     byte[] storedKey = formatter.storedKey(formatter.clientKey(salted));
