@@ -9,6 +9,7 @@ import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine;
 
@@ -33,12 +34,15 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
     if (command.getCommand() instanceof Known known) {
       return known.requiredAccess();
     }
-    for (Object mixin : command.getMixins().values()) {
-      if (mixin instanceof ClusterOptions cluster) {
-        return new RequiredAccess(cluster, List.of());
-      }
-    }
-    return new RequiredAccess(new ClusterOptions(), List.of());
+    ClusterOptions cluster =
+        clusterOptions(command.getCommandSpec()).findFirst().orElseGet(ClusterOptions::new);
+    return new RequiredAccess(cluster, List.of());
+  }
+
+  private static Stream<ClusterOptions> clusterOptions(CommandLine.Model.CommandSpec spec) {
+    return spec.userObject() instanceof ClusterOptions found
+        ? Stream.of(found)
+        : spec.mixins().values().stream().flatMap(RequiredAccess::clusterOptions);
   }
 
   /** Returns the permissions for one operation on each of the given resources. */

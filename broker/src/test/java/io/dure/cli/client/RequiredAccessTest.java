@@ -65,4 +65,9 @@ class RequiredAccessTest {
         .contains("./dure acl add USER --read orders --group NAME\n");
     assertThat(denied("billing", "consume", "orders", "--group=--admin")).doesNotContain("--admin");
   }
+
+  @Test
+  void commandWithNestedOptionsNamesItsUser() throws IOException {
+    assertThat(denied("ops", "mirror", "delete", "old")).contains("acl list --user ops");
+  }
 }
