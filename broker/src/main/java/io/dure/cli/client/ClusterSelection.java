@@ -77,7 +77,7 @@ public record ClusterSelection(
   /** Appends Kafka's default port to each of the comma-separated addresses that has no port. */
   public static String withPorts(String addresses) {
     return Stream.of(addresses.split(",", -1))
-        .map(String::strip)
+        .map(each -> each.strip().replaceFirst("^\\w+://", ""))
         .map(each -> each.matches("[^:]+|\\[.+]") ? each + ":" + DEFAULT_PORT : each)
         .collect(Collectors.joining(","));
   }

@@ -41,7 +41,7 @@ final class SourceOptions {
     String bootstrap =
         from.or(config::bootstrap)
             .or(() -> current)
-            .map(addresses -> ClusterSelection.withPorts(addresses.replaceAll("\\w+://", "")))
+            .map(ClusterSelection::withPorts)
             .orElseThrow(() ->
                 new CommandException(
                     "specify the source with --from HOST:PORT, or with bootstrap.servers in --source-config"));

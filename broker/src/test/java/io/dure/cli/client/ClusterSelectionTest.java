@@ -88,4 +88,10 @@ class ClusterSelectionTest {
     assertThat(ClusterSelection.withPorts("localhost, a:1,[::1],[::1]:2"))
         .isEqualTo("localhost:9092,a:1,[::1]:9092,[::1]:2");
   }
+
+  @Test
+  void protocolPrefixIsIgnoredAsByKafkaClients() {
+    assertThat(ClusterSelection.withPorts("SASL_SSL://a:9093, PLAINTEXT://b"))
+        .isEqualTo("a:9093,b:9092");
+  }
 }
