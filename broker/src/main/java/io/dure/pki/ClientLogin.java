@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param bootstrap the bootstrap servers, as a comma-separated list of HOST:PORT
  * @param protocol SASL_SSL or SASL_PLAINTEXT
- * @param mechanism a SCRAM mechanism
+ * @param mechanism a SCRAM mechanism or PLAIN
  * @param trusted the trusted certificates, as PEM text; empty to use the JVM's default trust store
  * @param checksHost whether the broker's certificate must match the host name
  * @param supportsPlain whether the listener also supports the PLAIN mechanism
@@ -51,7 +51,7 @@ public record ClientLogin(
     settings.put("sasl.mechanism", mechanism);
     Map<String, String> login = new LinkedHashMap<>(Map.of("username", user));
     login.put("password", password);
-    settings.put(JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf("SCRAM"), login).text());
+    settings.put(JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf(mechanism), login).text());
     trusted.ifPresent(pem -> {
       settings.put("ssl.truststore.type", "PEM");
       settings.put(ClientTrust.KEY, pem.strip());

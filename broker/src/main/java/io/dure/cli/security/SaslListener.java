@@ -48,12 +48,26 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
     return new ClientLogin(
         bootstrap,
         protocol,
-        mechanism,
+        mechanismFor(user),
         user,
         password,
         protocol.endsWith("SSL") ? TrustedCertificates.pem(own) : Optional.empty(),
         !own.getOrDefault("ssl.endpoint.identification.algorithm", "https").isBlank(),
         supportsPlain);
+  }
+
+  /**
+   * Kafka's SCRAM messages allow only ASCII in a name. PLAIN is used only where TLS protects it.
+   */
+  String mechanismFor(String user) {
+    if (user.chars().allMatch(it -> it < 128)) {
+      return mechanism;
+    }
+    if (!supportsPlain || !protocol.endsWith("SSL")) {
+      throw new CommandException(
+          "SCRAM supports only ASCII user names, and the listener does not offer PLAIN with TLS; choose a different name");
+    }
+    return "PLAIN";
   }
 
   static SaslListener find(ClusterOptions cluster, Admin admin)

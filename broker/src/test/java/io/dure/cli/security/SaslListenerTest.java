@@ -1,6 +1,7 @@
 package io.dure.cli.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.cli.security.SaslListener.Listener;
 import java.util.Map;
@@ -60,5 +61,15 @@ class SaslListenerTest {
   @Test
   void emptySettingsYieldNoListeners() {
     assertThat(SaslListener.listeners(Map.of(), "broker")).isEmpty();
+  }
+
+  @Test
+  void nameThatScramCannotCarryUsesPlain() {
+    var withPlain = new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", true);
+    assertThat(withPlain.mechanismFor("zoe")).isEqualTo("SCRAM-SHA-512");
+    assertThat(withPlain.mechanismFor("zoë")).isEqualTo("PLAIN");
+    assertThatThrownBy(
+            () -> new SaslListener("a:1", "SASL_SSL", "SCRAM-SHA-512", false).mechanismFor("zoë"))
+        .hasMessageContaining("ASCII");
   }
 }
