@@ -174,7 +174,11 @@ final class WindowFeed {
   void onTick(LeaderLog log, long nowMs) {
     if (nowMs >= nextWarningMs) {
       Optional<String> problem = problem(log);
-      problem.ifPresent(text -> LOG.warn("{}: {}", services.nameOf(key), text));
+      if (problem.isPresent() && core.pendingRecords() >= MAX_PENDING_RECORDS) {
+        LOG.warn("{}: {}", services.nameOf(key), problem.get());
+      } else if (problem.isPresent()) {
+        memory.budget().warn(services.nameOf(key)); // limits the rate for all partitions
+      }
       if (logDeletions() || problem.isPresent()) {
         nextWarningMs = nowMs + WARNING_INTERVAL_MS;
       }
