@@ -2,7 +2,10 @@ package io.dure.model;
 
 import io.dure.codec.Tag;
 import io.dure.text.LinearPattern;
+import io.dure.text.PrintableText;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The resources that a mirror copies, and its rate limit. Patterns are regular expressions that
@@ -26,6 +29,11 @@ public record MirrorOptions(
     @Tag(2) boolean stopOnDeleted) {
   public static final long DEFAULT_BYTES_PER_SECOND = 100L << 20;
 
+  private static final int MAX_PATTERN_CHARS = 4_096;
+
+  /** Limits the time to match one name against all patterns, which runs on an event loop. */
+  private static final long MAX_STEPS = 20_000;
+
   public static final MirrorOptions DEFAULTS =
       new MirrorOptions(
           List.of(), List.of(), List.of(), true, DEFAULT_BYTES_PER_SECOND, false, false);
@@ -34,6 +42,27 @@ public record MirrorOptions(
     topics = List.copyOf(topics);
     excludedTopics = List.copyOf(excludedTopics);
     groups = List.copyOf(groups);
+  }
+
+  /** Returns why the options are invalid, as a sentence, or empty if they are valid. */
+  public Optional<String> rejection() {
+    long steps = 0;
+    for (String pattern :
+        Stream.of(topics, excludedTopics, groups).flatMap(List::stream).toList()) {
+      Optional<String> error = LinearPattern.validationError(pattern, MAX_PATTERN_CHARS);
+      if (error.isPresent()) {
+        return Optional.of(
+            "The pattern '%.100s' %s.".formatted(PrintableText.escape(pattern), error.get()));
+      }
+      steps += LinearPattern.of(pattern).steps();
+      if (steps > MAX_STEPS) {
+        return Optional.of(
+            "The patterns are too many or too long. Use fewer, such as one for each prefix.");
+      }
+    }
+    return bytesPerSecond > 0
+        ? Optional.empty()
+        : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
   }
 
   /** Describes all options except the rate limit, for messages and the audit log. */

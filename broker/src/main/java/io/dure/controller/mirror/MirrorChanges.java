@@ -72,7 +72,7 @@ public final class MirrorChanges {
     Optional<String> invalid =
         MirrorValidation.ofName(change.name())
             .or(() -> MirrorValidation.ofSource(change.source()))
-            .or(() -> MirrorValidation.ofOptions(change.options()))
+            .or(change.options()::rejection)
             .or(() -> MirrorValidation.ofClusters(clusterId(), change.sourceClusterId()));
     if (invalid.isPresent()) {
       return MirrorResults.invalid(invalid.get());
@@ -125,10 +125,7 @@ public final class MirrorChanges {
     MirrorOptions given = change.options().orElse(mirror.options());
     MirrorOptions options = change.bytesPerSecond().map(given::withRate).orElse(given);
     Optional<String> invalid =
-        change
-            .source()
-            .flatMap(MirrorValidation::ofSource)
-            .or(() -> MirrorValidation.ofOptions(options));
+        change.source().flatMap(MirrorValidation::ofSource).or(options::rejection);
     if (invalid.isPresent()) {
       return MirrorResults.invalid(invalid.get());
     }

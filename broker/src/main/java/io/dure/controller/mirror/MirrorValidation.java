@@ -2,9 +2,7 @@ package io.dure.controller.mirror;
 
 import io.dure.controller.state.TopicNames;
 import io.dure.model.MirrorFinding;
-import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
-import io.dure.text.LinearPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,11 +16,6 @@ final class MirrorValidation {
   private static final int MAX_ACCEPTED_CHARS = 1_000;
   private static final int MAX_NAME_CHARS = 64;
   private static final int MAX_CLUSTER_ID_CHARS = 255;
-
-  private static final int MAX_PATTERN_CHARS = 4_096;
-
-  /** Every topic and group of the source is matched against the patterns. */
-  private static final long MAX_PATTERN_STEPS = 20_000;
 
   /** The source is written to the metadata log with every change of its mirror. */
   private static final int MAX_SOURCE_CHARS = 64 << 10;
@@ -64,28 +57,6 @@ final class MirrorValidation {
             "The settings of the source exceed %d KiB. Remove the certificates that are not needed."
                 .formatted(MAX_SOURCE_CHARS >> 10))
         : Optional.empty();
-  }
-
-  static Optional<String> ofOptions(MirrorOptions options) {
-    List<String> patterns =
-        Stream.of(options.topics(), options.excludedTopics(), options.groups())
-            .flatMap(List::stream)
-            .toList();
-    long steps = 0;
-    for (String pattern : patterns) {
-      Optional<String> error = LinearPattern.validationError(pattern, MAX_PATTERN_CHARS);
-      if (error.isPresent()) {
-        return Optional.of("The pattern '%.100s' %s.".formatted(pattern, error.get()));
-      }
-      steps += LinearPattern.of(pattern).steps();
-      if (steps > MAX_PATTERN_STEPS) {
-        return Optional.of(
-            "The patterns are too many or too long. Use fewer, such as one for each prefix.");
-      }
-    }
-    return options.bytesPerSecond() > 0
-        ? Optional.empty()
-        : Optional.of("The rate limit must be positive. To stop copying, pause the mirror.");
   }
 
   /** Checks the differences that a promotion accepts, each as {@code CODE} or {@code CODE:NAME}. */

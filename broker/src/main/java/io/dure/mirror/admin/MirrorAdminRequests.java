@@ -26,7 +26,6 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.MirrorAdminRequest;
@@ -126,7 +125,7 @@ public final class MirrorAdminRequests {
   }
 
   private static Optional<Denial> invalid(MirrorOptions options) {
-    return MirrorSelection.rejection(options).map(it -> new Denial(WireError.INVALID_REQUEST, it));
+    return options.rejection().map(it -> new Denial(WireError.INVALID_REQUEST, it));
   }
 
   void describe(

@@ -8,7 +8,6 @@ import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.security.Acl;
 import io.dure.security.AclSet;
-import io.dure.security.Authorizer;
 import io.dure.security.ResourceType;
 import java.util.HashSet;
 import java.util.List;
@@ -58,8 +57,12 @@ final class AclsCheck {
   }
 
   private void check(Source.Acls source, List<String> groups) {
+    // The check may be repeated while a mirror is copying.
     List<String> local =
-        inspection.image().forClients().topics().stream().map(TopicImage::name).toList();
+        inspection.image().forClients().topics().stream()
+            .filter(it -> !inspection.image().mirrors().isReadOnly(it.id()))
+            .map(TopicImage::name)
+            .toList();
     var names = new HashSet<>(inspection.names());
     local.forEach(names::remove);
     var rules =
@@ -71,14 +74,9 @@ final class AclsCheck {
     if (inspection.options().copyAcls()) {
       acls = checkCopy(source, rules);
     }
-    Authorizer here = inspection.services().authorizer().orElse(null);
-    if (here != null) {
-      new AccessComparison(rules, here, acls).findings(source.acls()).forEach(this::report);
-    } else if (source.acls().stream().anyMatch(rules::isRelevant)) {
-      report(
-          "The source has ACLs, but this cluster has no authorizer. The ACLs are not copied, and every client can access the copied topics.",
-          "Set authorizer.class.name on this cluster, or omit the ACLs with --no-acls.");
-    }
+    new AccessComparison(rules, inspection.services().authorizer(), acls)
+        .findings(source.acls())
+        .forEach(this::report);
   }
 
   private void report(MirrorFinding found) {

@@ -1,7 +1,6 @@
 package io.dure.mirror.check;
 
 import io.dure.broker.request.Ids;
-import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.link.SourceSettings;
 import io.dure.mirror.source.MirrorServices;
@@ -33,8 +32,7 @@ public final class SourceCheck {
       MirrorSource source,
       MirrorOptions options,
       Consumer<SourceResult<SourceReport>> done) {
-    Optional<String> rejection =
-        SourceSettings.rejection(source).or(() -> MirrorSelection.rejection(options));
+    Optional<String> rejection = SourceSettings.rejection(source).or(options::rejection);
     if (rejection.isPresent()) {
       services.home().execute(() -> done.accept(new SourceResult.Failed<>(rejection.get())));
       return;

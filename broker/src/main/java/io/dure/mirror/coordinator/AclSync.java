@@ -16,6 +16,7 @@ import io.dure.security.PermissionType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -129,23 +130,11 @@ final class AclSync {
       Source.Acls source,
       Consumer<List<MirrorFinding>> done) {
     CopiedAcls rules = rules(round, comparison);
-    Authorizer here = round.services().authorizer().orElse(null);
-    if (here == null) {
-      done.accept(
-          source.acls().stream().noneMatch(rules::isRelevant)
-              ? List.of()
-              : List.of(
-                  Code.ACLS_NOT_ENFORCED.of(
-                      "",
-                      "The ACLs of the source are not copied, because this cluster has no"
-                          + " authorizer. Every client can read the copied topics. Enable the"
-                          + " authorizer on all brokers.")));
-      return;
-    }
+    Optional<Authorizer> here = round.services().authorizer();
     ClusterImage image = round.image();
-    if (!source.enabled()) {
+    if (here.isEmpty() || !source.enabled()) {
       // A source whose authorizer was turned off has not deleted its ACLs.
-      done.accept(new AccessComparison(rules, here, image.acls()).findings(List.of()));
+      done.accept(new AccessComparison(rules, here, image.acls()).findings(source.acls()));
       return;
     }
     CopiedAcls.Changes changes =

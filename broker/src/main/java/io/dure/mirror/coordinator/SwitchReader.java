@@ -226,6 +226,6 @@ final class SwitchReader {
           }
           topics.put(name, new SourceMetadata.Topic(name, topic.id(), topic.internal(), leaders));
         });
-    return new SourceMetadata(known.clusterId(), known.brokers(), topics);
+    return new SourceMetadata(known.clusterId(), known.brokers(), topics, known.absent());
   }
 }

@@ -15,6 +15,7 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -25,7 +26,7 @@ import java.util.TreeMap;
  *
  * @param local the ACLs of this cluster, including those that the mirror copies
  */
-public record AccessComparison(CopiedAcls rules, Authorizer here, AclSet local) {
+public record AccessComparison(CopiedAcls rules, Optional<Authorizer> authorizer, AclSet local) {
   private static final Authorizer OPEN = new Authorizer(Set.of(), true);
   private static final Set<AclOperation> USES =
       Set.of(AclOperation.READ, AclOperation.WRITE, AclOperation.ALL);
@@ -35,6 +36,14 @@ public record AccessComparison(CopiedAcls rules, Authorizer here, AclSet local) 
 
   /** Returns a finding for each principal that loses access, and each resource without an ACL. */
   public List<MirrorFinding> findings(List<Acl> sourceAcls) {
+    Authorizer here = authorizer.orElse(null);
+    if (here == null) {
+      String message =
+          "The source has ACLs, but this cluster has no authorizer, so every client can access the copied topics. Set authorizer.class.name on all brokers, or use --no-acls.";
+      return sourceAcls.stream().anyMatch(rules::isRelevant)
+          ? List.of(Code.ACLS_NOT_ENFORCED.of("", message))
+          : List.of();
+    }
     AclSet source = AclSet.of(sourceAcls.stream().filter(it -> !CopiedAcls.isFence(it)).toList());
     Map<String, Acl> lost = new TreeMap<>();
     source.forEach(acl -> {
@@ -109,10 +118,10 @@ public record AccessComparison(CopiedAcls rules, Authorizer here, AclSet local) 
   }
 
   /** Returns whether the ACL's principal may join its group, or use its transactional ID. */
-  private static boolean allows(Authorizer authorizer, AclSet acls, Acl acl) {
+  private static boolean allows(Authorizer cluster, AclSet acls, Acl acl) {
     ResourceType type = acl.resource().type();
     AclOperation use = type == ResourceType.GROUP ? AclOperation.READ : AclOperation.WRITE;
-    return authorizer
+    return cluster
         .permissionsOf(acl.principal(), acl.host(), acls)
         .decide(use, type, ClientPermissions.resourceOf(acl.resource()))
         .allowed();

@@ -24,11 +24,6 @@ public record SourceMetadata(
     DENIED
   }
 
-  public SourceMetadata(
-      String clusterId, Map<Integer, Endpoint> brokers, Map<String, Topic> topics) {
-    this(clusterId, brokers, topics, Map.of());
-  }
-
   /**
    * A topic of the source.
    *

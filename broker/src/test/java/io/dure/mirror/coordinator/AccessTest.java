@@ -8,6 +8,7 @@ import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MirrorChange;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.security.Acl;
@@ -66,6 +67,29 @@ class AccessTest {
 
     grantHere(acl(ALLOW, "ann", TRANSACTIONAL_ID, "*"));
     assertThat(node.phase("orders")).isEqualTo(MirrorPhase.PROMOTED);
+  }
+
+  @Test
+  void lossOfAccessCanBeAcceptedByPrincipal() {
+    node.source.acls.addAll(List.of(ANN_ID, acl(ALLOW, "bob", TRANSACTIONAL_ID, "b")));
+    node.loop.advance(100);
+
+    assertThat(promoteAccepting("ACCESS_DENIED:User:ann")).isEqualTo(MirrorPhase.CATCHING_UP);
+    assertThat(promoteAccepting("ACCESS_DENIED:User:ann", "ACCESS_DENIED:User:bob"))
+        .isEqualTo(MirrorPhase.PROMOTED);
+  }
+
+  private MirrorPhase promoteAccepting(String... accepted) {
+    node.change(
+        new MirrorChange.BeginSwitch(
+            node.mirror().id(),
+            node.mirror().step(),
+            false,
+            Optional.empty(),
+            false,
+            List.of(accepted)));
+    node.loop.advance(SLOW_MS);
+    return node.phase("orders");
   }
 
   @Test

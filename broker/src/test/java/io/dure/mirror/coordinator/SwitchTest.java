@@ -440,7 +440,8 @@ class SwitchTest {
     return new SourceMetadata(
         "source",
         Map.of(),
-        Map.of("t", new SourceMetadata.Topic("t", TopicId.ZERO, false, leaders)));
+        Map.of("t", new SourceMetadata.Topic("t", TopicId.ZERO, false, leaders)),
+        Map.of());
   }
 
   @Test

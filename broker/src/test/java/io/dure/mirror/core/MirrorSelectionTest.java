@@ -37,12 +37,9 @@ class MirrorSelectionTest {
 
   @Test
   void invalidAndExpensivePatternsAreRejected() {
-    assertThat(MirrorSelection.rejection(options(List.of("a.*"), List.of()))).isEmpty();
-    assertThat(MirrorSelection.rejection(options(List.of(), List.of("("))).orElseThrow())
-        .contains("'('");
-    assertThat(
-            MirrorSelection.rejection(options(Collections.nCopies(100, "a{400}"), List.of()))
-                .orElseThrow())
+    assertThat(options(List.of("a.*"), List.of()).rejection()).isEmpty();
+    assertThat(options(List.of(), List.of("(")).rejection().orElseThrow()).contains("'('");
+    assertThat(options(Collections.nCopies(100, "a{400}"), List.of()).rejection().orElseThrow())
         .contains("fewer");
   }
 }
