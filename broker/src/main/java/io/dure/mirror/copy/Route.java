@@ -22,8 +22,8 @@ final class Route {
   /**
    * Each response of the fetcher confirms what the core knows about the source.
    *
-   * @param offset the offset of the last fetch for which the source reported the partition
-   * @param since the response that first showed this offset to be below the high watermark
+   * @param offset the offset that is being fetched
+   * @param since the response since which this offset has been below the high watermark
    */
   private record Confirmed(long offset, long highWatermark, Fetcher.Contact since)
       implements State {}
@@ -112,7 +112,7 @@ final class Route {
     onChange();
   }
 
-  /** Records that the source has reported the partition for a fetch at {@code offset}. */
+  /** Records the source's high watermark for a fetch at {@code offset}. */
   void confirm(long offset, long highWatermark, Fetcher.Contact response) {
     if (!(state instanceof Confirmed it && it.offset() == offset && offset < it.highWatermark())) {
       state = new Confirmed(offset, highWatermark, response);
@@ -190,6 +190,11 @@ final class Route {
 
   void onTick(long nowMs) {
     catchUpWithFetcher();
+    if (state instanceof Confirmed it) {
+      // The source does not report a partition merely because its fetch offset has changed.
+      Fetcher.Contact last = fetcher.orElseThrow().contact();
+      position().ifPresent(at -> confirm(at.offset(), it.highWatermark(), last));
+    }
     if (copier.copy().isComparing() && isAtGap()) {
       copier.update(PartitionCopy::onLastBatchRemoved);
     }

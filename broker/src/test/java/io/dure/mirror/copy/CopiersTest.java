@@ -67,6 +67,15 @@ class CopiersTest {
     assertInSync("a");
   }
 
+  @Test
+  void gapThatFollowsTheRecordsOfAResponseIsNamed() {
+    node.whilePaused(() -> {
+      a.write("k=3");
+      a.end = 8;
+    });
+    assertThat(node.progress("a").problem()).get().asString().contains("offsets 4 to 7");
+  }
+
   /** Returns the end of what may be compacted after a record has followed the change. */
   private long compactableAfter(Runnable change) {
     node.loop.advance(30_000);

@@ -119,6 +119,12 @@ final class CopyFixture implements MirrorLogs {
 
   private final RequestHandlers handlers = new RequestHandlers();
   private final Map<String, FetchRequestData.FetchPartition> session = new LinkedHashMap<>();
+
+  /**
+   * The offsets that the session last reported. As in Kafka, a new position does not reset them.
+   */
+  private final Map<String, List<Long>> reported = new LinkedHashMap<>();
+
   private Copiers copiers;
 
   CopyFixture() {
@@ -279,6 +285,8 @@ final class CopyFixture implements MirrorLogs {
       positions.clear();
     }
     request.forgottenTopicsData().forEach(it -> positions.remove(it.topic()));
+    var known = request.sessionEpoch() < 0 ? new LinkedHashMap<String, List<Long>>() : reported;
+    known.keySet().retainAll(positions.keySet());
     request.topics().forEach(it -> positions.put(it.topic(), it.partitions().getFirst()));
     var response = new FetchResponseData().setSessionId(1);
     if (throttled) {
@@ -291,10 +299,11 @@ final class CopyFixture implements MirrorLogs {
               .setLogStartOffset(log.start)
               .setHighWatermark(log.end);
       List<ByteBuffer> batches = log.from(at.fetchOffset());
+      List<Long> range = List.of(log.start, log.end);
+      boolean unchanged = range.equals(known.put(name, range));
       if (at.fetchOffset() < log.start || at.fetchOffset() > log.end) {
         data.setErrorCode(WireError.OFFSET_OUT_OF_RANGE.code());
-      } else if (batches.isEmpty()
-          && request.topics().stream().noneMatch(it -> it.topic().equals(name))) {
+      } else if (batches.isEmpty() && unchanged) {
         return;
       } else {
         data.setRecords(
