@@ -27,15 +27,18 @@ public final class Brokers implements AutoCloseable {
   private final Path directory;
   private final int firstPort;
   private final int firstAdvertisedPort;
-  private final List<String> settings;
+  private final List<String> arguments;
   private final BrokerProcess[] running;
 
   /** The installation directory of each broker. */
   private final Path[] homes;
 
+  private int heapMb = 512;
+
   /**
    * Creates the brokers without starting them.
    *
+   * @param arguments further options of {@code dure start}
    * @param home the installation directory
    * @param firstPort broker n listens on this port + n
    * @param firstAdvertisedPort broker n advertises this port + n; differs from {@code firstPort} if
@@ -46,13 +49,13 @@ public final class Brokers implements AutoCloseable {
       Path directory,
       int firstPort,
       int firstAdvertisedPort,
-      List<String> settings,
+      List<String> arguments,
       Path home) {
     this.count = count;
     this.directory = directory;
     this.firstPort = firstPort;
     this.firstAdvertisedPort = firstAdvertisedPort;
-    this.settings = settings;
+    this.arguments = arguments;
     this.running = new BrokerProcess[count];
     this.homes = new Path[count];
     Arrays.fill(homes, home);
@@ -96,14 +99,12 @@ public final class Brokers implements AutoCloseable {
     BrokerCommand command =
         BrokerCommand.of(launcher, "127.0.0.1:" + (firstPort + node), data(node))
             .withWrapper(List.of("setsid"))
-            .withJvmOptions("-Xmx512m")
+            .withJvmOptions("-Xmx" + heapMb + "m")
             .withNodeId(node)
             .withAdvertisedAddress(address(node))
             .withFounders(
-                IntStream.rangeClosed(1, count).mapToObj(n -> n + "@" + address(n)).toList());
-    for (String setting : settings) {
-      command = command.withArguments(List.of("-c", setting));
-    }
+                IntStream.rangeClosed(1, count).mapToObj(n -> n + "@" + address(n)).toList())
+            .withArguments(arguments);
     running[node - 1] = BrokerProcess.start(command, log(node));
   }
 
@@ -131,6 +132,11 @@ public final class Brokers implements AutoCloseable {
   public void restart(int node, Path home) {
     homes[node - 1] = home;
     restart(node);
+  }
+
+  /** Sets the heap of the brokers that are started from now on. */
+  public void setHeapMb(int heapMb) {
+    this.heapMb = heapMb;
   }
 
   public boolean isAlive(int node) {

@@ -72,7 +72,7 @@ final class Main implements Callable<Integer> {
           scenario -> System.out.printf("%-16s %s%n", scenario.name(), scenario.description()));
       return 0;
     }
-    List<Scenario> scenarios = Scenarios.named(names);
+    List<Scenario> scenarios = Scenarios.withCases(Scenarios.named(names), only);
     Files.createDirectories(dir);
     var verdicts = new ArrayList<ScenarioResult>();
     for (Scenario scenario : scenarios) {

@@ -64,15 +64,19 @@ public final class ScenarioContext implements AutoCloseable {
   /** Starts three brokers behind proxies. Broker n advertises {@code firstAdvertisedPort} + n. */
   public Brokers brokersAdvertisedAt(int firstAdvertisedPort, String... settings) throws Exception {
     Path home = Path.of(System.getenv("DURE_HOME"));
-    return started(
-        new Brokers(3, directory, firstPort, firstAdvertisedPort, List.of(settings), home));
+    List<String> arguments = Stream.of(settings).flatMap(it -> Stream.of("-c", it)).toList();
+    return started(new Brokers(3, directory, firstPort, firstAdvertisedPort, arguments, home));
   }
 
-  /** Starts a cluster of one broker, with its files in the subdirectory {@code name}. */
-  public Brokers singleBroker(String name, String... settings) throws Exception {
+  /**
+   * Starts a cluster of one broker, with its files in the subdirectory {@code name}.
+   *
+   * @param arguments options of {@code dure start}
+   */
+  public Brokers singleBroker(String name, String... arguments) throws Exception {
     Path home = Path.of(System.getenv("DURE_HOME"));
     Path files = Files.createDirectory(directory.resolve(name));
-    return started(new Brokers(1, files, firstPort, firstPort, List.of(settings), home));
+    return started(new Brokers(1, files, firstPort, firstPort, List.of(arguments), home));
   }
 
   private Brokers started(Brokers brokers) throws Exception {

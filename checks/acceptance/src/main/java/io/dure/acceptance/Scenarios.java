@@ -4,6 +4,7 @@ import io.dure.acceptance.chain.ChainScenario;
 import io.dure.acceptance.connect.ConnectScenario;
 import io.dure.acceptance.damage.DamageScenario;
 import io.dure.acceptance.hundred.LargeGroupScenario;
+import io.dure.acceptance.mirror.AclsScenario;
 import io.dure.acceptance.mirror.TrapsScenario;
 import io.dure.acceptance.mirror.VersionsScenario;
 import io.dure.acceptance.queues.QueuesScenario;
@@ -11,6 +12,7 @@ import io.dure.acceptance.streams.MirroredStreamsScenario;
 import io.dure.acceptance.streams.StreamsScenario;
 import io.dure.acceptance.tools.ToolsScenario;
 import io.dure.acceptance.upgrade.UpgradeScenario;
+import java.util.Collections;
 import java.util.List;
 
 /** All scenarios, in the order in which {@code all} runs them. */
@@ -26,6 +28,7 @@ final class Scenarios {
           new MirroredStreamsScenario(),
           new TrapsScenario(),
           new VersionsScenario(),
+          new AclsScenario(),
           new DamageScenario(),
           new UpgradeScenario());
 
@@ -41,6 +44,23 @@ final class Scenarios {
       return ALL;
     }
     return names.stream().flatMap(name -> named(name).stream()).toList();
+  }
+
+  /**
+   * Returns the scenarios that have one of the cases. Scenarios that have no cases at all interpret
+   * {@code --only} themselves.
+   *
+   * @throws IllegalArgumentException if a case is unknown
+   */
+  static List<Scenario> withCases(List<Scenario> scenarios, List<String> only) {
+    List<String> known = scenarios.stream().flatMap(it -> it.cases().stream()).distinct().toList();
+    if (only.isEmpty() || known.isEmpty()) {
+      return scenarios;
+    }
+    if (!known.containsAll(only)) {
+      throw new IllegalArgumentException("unknown case in " + only + "; expected some of " + known);
+    }
+    return scenarios.stream().filter(it -> !Collections.disjoint(it.cases(), only)).toList();
   }
 
   private static List<Scenario> named(String name) {

@@ -10,17 +10,13 @@ record Case(String name, Body body) {
     void run(Clusters clusters) throws Exception;
   }
 
-  /**
-   * Returns the cases that {@code --only} selects.
-   *
-   * @throws IllegalArgumentException if a name is unknown
-   */
+  static List<String> names(List<Case> cases) {
+    return cases.stream().map(Case::name).toList();
+  }
+
+  /** Returns the cases that {@code --only} selects. */
   static List<Case> selected(List<Case> all, ScenarioContext context) {
     List<String> only = context.randomOptions().only();
-    List<String> names = all.stream().map(Case::name).toList();
-    if (!names.containsAll(only)) {
-      throw new IllegalArgumentException("unknown case in " + only + "; expected some of " + names);
-    }
     return all.stream().filter(it -> only.isEmpty() || only.contains(it.name)).toList();
   }
 

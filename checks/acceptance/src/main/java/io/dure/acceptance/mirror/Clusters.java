@@ -5,6 +5,8 @@ import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
 import io.dure.acceptance.ScenarioContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** A Kafka cluster and a Dure cluster that mirrors it, with the checks that compare them. */
@@ -32,7 +35,33 @@ public record Clusters(ScenarioContext context, Kafka kafka, Brokers dure, Side 
 
   /** Names a mirror without creating it. */
   public Mirror named(String name) {
-    return new Mirror(context, dure.bootstrap(), name);
+    Path admin = adminFile(dure);
+    return new Mirror(
+        context,
+        Files.exists(admin)
+            ? List.of("--command-config", admin.toString())
+            : List.of("-b", dure.bootstrap()),
+        name);
+  }
+
+  /** Returns the administrator's client file, which exists if the cluster is secure. */
+  static Path adminFile(Brokers dure) {
+    return dure.data(1).resolve("client/admin.properties");
+  }
+
+  /** Records a check, with the status or output that it is based on. */
+  void check(boolean passed, String what, Object seen) {
+    checks().check(passed, what, seen.toString());
+  }
+
+  /** Checks that a promotion times out, and that the command names the cause. */
+  void checkBlocked(Mirror mirror, String cause, String... words) throws Exception {
+    Mirror.Output output = mirror.attemptPromotion();
+    String blockers = output.json().path("blockers") + " " + output.json().path("blockerCodes");
+    check(
+        output.status() == 1 && Stream.of(words).allMatch(blockers::contains),
+        cause + " blocks the promotion",
+        output);
   }
 
   /** Creates a mirror of the topics whose names start with the mirror's name. */

@@ -4,6 +4,7 @@ import static io.dure.acceptance.mirror.Side.first;
 import static io.dure.acceptance.mirror.Side.send;
 
 import io.dure.acceptance.Await;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -101,6 +102,44 @@ final class CompactionCases {
     mirror.run("resume");
     c.checkStop(mirror, topic, "COMPACTION_MISSED", 2);
     mirror.run("delete", "--erase-topics", "--yes");
+  }
+
+  /** The source stops compacting a topic before the mirror reads the topic's settings again. */
+  static void changedPolicy(Clusters c) throws Exception {
+    String topic = "policy";
+    Side source = c.source();
+    source.create(
+        topic, "cleanup.policy=compact", "segment.ms=1000", "min.cleanable.dirty.ratio=0.1");
+    Mirror mirror = c.mirror(topic);
+    c.awaitCopied(topic);
+    source.set(topic, "cleanup.policy", "delete");
+    try (var producer = source.producer(Map.of())) {
+      for (int i = 0; i < 300; i++) {
+        send(producer, topic, "key-" + i % 3, "value-" + i);
+        Thread.sleep(100);
+      }
+    }
+    mirror.promote();
+    c.checks().checkEqual(300, c.copy().values(topic).size(), "the copy keeps all 300 records");
+    mirror.run("delete");
+  }
+
+  /** The source's log ends with offsets that have no batch (KAFKA-17076). */
+  static void gapAtEnd(Clusters c) throws Exception {
+    String topic = "end-gap";
+    Side source = c.source();
+    source.create(topic, "cleanup.policy=compact");
+    source.write(topic, Side.numbered("value", 20));
+    c.kafka().stop(1);
+    Files.createFile(c.kafka().segment(topic, 25));
+    c.kafka().start(1);
+    Await.until("the log ends at 25", Side.TIMEOUT, () -> source.offsets(first(topic)).end() == 25);
+    Mirror mirror = c.mirror(topic);
+    c.checkBlocked(mirror, "the gap", "gap", "Write one record");
+    source.write(topic, "value-25");
+    mirror.promote();
+    c.checkCopied("one more record is the remedy", topic);
+    mirror.run("delete");
   }
 
   private static boolean isEmptiedMarker(List<RawLog.Batch> batches) {

@@ -6,7 +6,6 @@ import static io.dure.acceptance.mirror.Side.send;
 import io.dure.acceptance.Await;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,6 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Cases in which a mirror follows a healthy source. */
 final class CopyCases {
@@ -195,7 +192,7 @@ final class CopyCases {
             limited >= 12, "8 MB take at least 12 s at a rate limit of 500 KB/s", limited + " s");
 
     mirror.run("alter", "--rate-limit", "100MB");
-    setQuota(c.source(), 200_000.0);
+    c.source().setQuota(null, 200_000.0);
     try {
       // Kafka permits a burst of eleven seconds' worth of the quota.
       double throttled = secondsToCopy(c, mirror, 60);
@@ -204,7 +201,7 @@ final class CopyCases {
               throttled >= 12, "6 MB take at least 12 s at a quota of 200 KB/s", throttled + " s");
       c.checks().progress("%.1f s with the rate limit, %.1f s with the quota", limited, throttled);
     } finally {
-      setQuota(c.source(), null);
+      c.source().setQuota(null, null);
     }
     c.checkCopied("the throttled copy is complete", "rates");
     mirror.run("delete", "--erase-topics", "--yes");
@@ -222,16 +219,5 @@ final class CopyCases {
     mirror.run("resume");
     c.awaitCopied("rates");
     return c.checks().seconds() - start;
-  }
-
-  /** Sets the consumer quota of all clients, or removes it if the rate is null. */
-  private static void setQuota(Side side, Double bytesPerSecond) throws Exception {
-    var everyClient =
-        new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.CLIENT_ID, null));
-    var change = new ClientQuotaAlteration.Op("consumer_byte_rate", bytesPerSecond);
-    side.admin()
-        .alterClientQuotas(List.of(new ClientQuotaAlteration(everyClient, List.of(change))))
-        .all()
-        .get();
   }
 }

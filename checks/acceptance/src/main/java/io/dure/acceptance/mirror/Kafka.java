@@ -91,6 +91,11 @@ public final class Kafka implements AutoCloseable {
     return context.directory().resolve("kafka-" + clusterId + "-" + node);
   }
 
+  /** Returns the segment of a topic's first partition on node 1 that begins at the offset. */
+  Path segment(String topic, long offset) {
+    return data(1).resolve(topic + "-0").resolve("%020d.log".formatted(offset));
+  }
+
   /** Starts the initial nodes and waits until they are ready. */
   public void startAll() throws Exception {
     if (usesZooKeeper()) {
@@ -139,6 +144,11 @@ public final class Kafka implements AutoCloseable {
     running.get(node).kill();
   }
 
+  /** Sends SIGTERM and waits for the process to exit. */
+  void stop(int node) {
+    running.get(node).stop(TIMEOUT);
+  }
+
   /** Kills all nodes, and starts an empty cluster with another ID at the same addresses. */
   void replace() throws Exception {
     close();
@@ -146,7 +156,7 @@ public final class Kafka implements AutoCloseable {
     startAll();
   }
 
-  private boolean usesZooKeeper() {
+  boolean usesZooKeeper() {
     return version.startsWith("2.");
   }
 
@@ -185,6 +195,11 @@ public final class Kafka implements AutoCloseable {
     config.put("transaction.state.log.replication.factor", replicas);
     config.put("transaction.state.log.min.isr", Integer.toString(founders / 2 + 1));
     config.put("transaction.state.log.num.partitions", "3");
+    config.put("share.coordinator.state.topic.replication.factor", replicas);
+    config.put("share.coordinator.state.topic.min.isr", Integer.toString(founders / 2 + 1));
+    config.put("share.coordinator.state.topic.num.partitions", "3");
+    config.put("log.initial.task.delay.ms", "0");
+    config.put("log.retention.check.interval.ms", "1000");
     config.put("group.initial.rebalance.delay.ms", "0");
     config.put("log.cleaner.backoff.ms", "500");
     config.put("log.cleaner.dedupe.buffer.size", "4000000");
@@ -210,7 +225,7 @@ public final class Kafka implements AutoCloseable {
     config.put("controller.listener.names", "CONTROLLER");
     config.put(
         "listener.security.protocol.map",
-        "PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT");
+        "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT");
     config.put(
         "controller.quorum.voters",
         IntStream.rangeClosed(1, founders)

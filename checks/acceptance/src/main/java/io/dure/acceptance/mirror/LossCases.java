@@ -7,27 +7,33 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Cases in which the source loses records. The copy must stop, and keep what it has. */
 final class LossCases {
   private LossCases() {}
 
-  /** The source deletes records before they are copied. */
-  static void overtaken(Clusters c) throws Exception {
-    String topic = "overtaken";
-    c.source().create(topic);
-    c.source().write(topic, "0", "1");
-    Mirror mirror = c.mirror(topic);
-    c.awaitCopied(topic);
-    mirror.run("pause");
-    c.source().write(topic, "2", "3", "4", "5");
-    c.source().deleteRecords(topic, 4);
-    mirror.run("resume");
-    c.checkStop(mirror, topic, "RECORDS_DELETED", 2);
-    checkKept(c, topic, "0", "1");
-    mirror.run("resume", "--skip-deleted");
-    c.checkCopied("--skip-deleted continues at the source's start", topic);
-    mirror.run("delete", "--erase-topics", "--yes");
+  /** The source deletes one of two topics. */
+  static void deleted(Clusters c) throws Exception {
+    String[] topics = {"deleted-gone", "deleted-kept"};
+    for (String topic : topics) {
+      c.source().create(topic);
+      c.source().write(topic, "0");
+    }
+    Mirror mirror = c.mirror("deleted");
+    c.awaitCopied(topics);
+    c.source().admin().deleteTopics(List.of(topics[0])).all().get();
+    c.checkBlocked(mirror, "a deleted topic", topics[0], "deleted on the source");
+    mirror.run("promote", "--cancel");
+    JsonNode status = mirror.status();
+    c.check(status.path("lag").asLong(-1) == 0, "the other topic's lag is known", status);
+    checkKept(c, topics[0], "0");
+    mirror.run("delete", "--topics", topics[0], "--erase-topics", "--yes");
+    mirror.promote();
+    Set<String> names = c.copy().admin().listTopics().names().get();
+    c.check(!names.contains(topics[0]), "its copy can be erased alone", names);
+    checkKept(c, topics[1], "0");
+    mirror.run("delete");
   }
 
   /** The source's topic is deleted, and created again with more records than the copy has. */
@@ -56,7 +62,7 @@ final class LossCases {
     Side source = c.source();
     source.create(topic);
     source.write(topic, "0", "1");
-    Path segment = c.kafka().data(1).resolve(topic + "-0/00000000000000000000.log");
+    Path segment = c.kafka().segment(topic, 0);
     long flushedBytes = Files.size(segment);
     source.write(topic, "lost-2", "lost-3");
     Mirror mirror = c.mirror(topic);
@@ -83,6 +89,46 @@ final class LossCases {
     c.copy().write(topic, "4");
     checkKept(c, topic, "0", "1", "lost-2", "lost-3", "4");
     mirror.run("delete");
+  }
+
+  /** The source is restored from a snapshot, and writes other records in the same leader epoch. */
+  static void restoredSnapshot(Clusters c) throws Exception {
+    String topic = "snapshot";
+    Side source = c.source();
+    Path data = c.kafka().data(1);
+    Path snapshot = data.resolveSibling("snapshot");
+    source.create(topic);
+    source.write(topic, Side.numbered("old", 10));
+    c.kafka().stop(1);
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, snapshot.resolve(data.relativize(file)));
+      }
+    }
+    c.kafka().start(1);
+    source.write(topic, Side.numbered("lost", 10));
+    Mirror mirror = c.mirror(topic);
+    c.awaitCopied(topic);
+    int epoch = source.batches(Side.first(topic)).getLast().leaderEpoch();
+    mirror.run("pause");
+
+    c.kafka().stop(1);
+    Files.move(data, data.resolveSibling("abandoned"));
+    Files.move(snapshot, data);
+    c.kafka().start(1);
+    source.write(topic, Side.numbered("new", 40));
+    int reused = source.batches(Side.first(topic)).getLast().leaderEpoch();
+    c.checks().checkEqual(epoch, reused, "the source reuses its leader epoch");
+    mirror.run("resume");
+    JsonNode stop = mirror.awaitStop(topic);
+    c.check(
+        stop.path("cause").asText().equals("SOURCE_TRUNCATED") && stop.path("offset").asInt() >= 10,
+        "snapshot stops with SOURCE_TRUNCATED",
+        stop);
+    c.checks().checkEqual(20L, c.copy().offsets(Side.first(topic)).end(), "nothing is appended");
+    mirror.run("resume", "--recopy", "--yes", "--topics", topic);
+    c.checkCopied("--recopy copies the restored log", topic);
+    mirror.erase();
   }
 
   /** Another cluster, with a longer topic of the same name, takes over the source's address. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Operates one mirror with {@code dure mirror}, as a user would. Thread-safe. */
 public final class Mirror {
@@ -24,22 +25,35 @@ public final class Mirror {
   /** Each poll starts a process, which must leave processor time for the brokers. */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(2);
 
-  /** The exit status of a command, its JSON output and its standard error. */
-  public record Output(int status, JsonNode json, String errors) {
+  /** The exit status of a command, its standard output and its standard error. */
+  public record Output(int status, String text, String errors) {
+    public JsonNode json() throws IOException {
+      return JSON.readTree(text);
+    }
+
+    /** Returns whether either stream contains all the words. */
+    boolean mentions(String... words) {
+      return Stream.of(words).allMatch((text + errors)::contains);
+    }
+
     @Override
     public String toString() {
-      return "exit status %d: %s %s".formatted(status, json, errors);
+      return "exit status %d: %s %s".formatted(status, text, errors);
     }
   }
 
   private final ScenarioContext context;
-  private final String bootstrap;
+  private final List<String> connection;
   private final String name;
 
-  /** Names a mirror of the Dure cluster at {@code bootstrap}, without creating it. */
-  public Mirror(ScenarioContext context, String bootstrap, String name) {
+  /**
+   * Names a mirror without creating it.
+   *
+   * @param connection the options with which a command connects to Dure
+   */
+  Mirror(ScenarioContext context, List<String> connection, String name) {
     this.context = context;
-    this.bootstrap = bootstrap;
+    this.connection = connection;
     this.name = name;
   }
 
@@ -65,6 +79,16 @@ public final class Mirror {
   /** Promotes the whole mirror and waits until it is writable. */
   public void promote() throws Exception {
     run("promote", "--yes", "--timeout", Side.TIMEOUT.toSeconds() + "s");
+  }
+
+  /** Requests a promotion that may be blocked, and waits longer than an unblocked one takes. */
+  Output attemptPromotion() throws Exception {
+    return attempt("promote", "--yes", "--timeout", "15s");
+  }
+
+  /** Deletes the mirror and its read-only topics. */
+  void erase() throws Exception {
+    run("delete", "--erase-topics", "--yes");
   }
 
   public JsonNode status() throws Exception {
@@ -105,20 +129,29 @@ public final class Mirror {
   }
 
   private Output execute(List<String> subcommand, String... options) throws Exception {
+    var arguments = new ArrayList<>(List.of("mirror"));
+    arguments.addAll(subcommand);
+    arguments.addAll(List.of(options));
+    arguments.addAll(List.of("-o", "json"));
+    return dure(arguments.toArray(String[]::new));
+  }
+
+  /** Runs any command of {@code dure} on the mirror's cluster, in the scenario's directory. */
+  Output dure(String... arguments) throws Exception {
     var command = new ArrayList<String>();
-    command.addAll(List.of(Path.of(System.getenv("DURE_HOME"), "dure").toString(), "mirror"));
-    command.addAll(subcommand);
-    command.addAll(List.of(options));
-    command.addAll(List.of("-b", bootstrap, "-o", "json"));
+    command.add(Path.of(System.getenv("DURE_HOME"), "dure").toString());
+    command.addAll(List.of(arguments));
+    command.addAll(connection);
     Path errors = Files.createTempFile(context.directory(), "command-", ".err");
     Process process =
         new ProcessBuilder(command)
+            .directory(context.directory().toFile())
             .redirectInput(new File("/dev/null"))
             .redirectError(errors.toFile())
             .start();
     context.register(process::destroyForcibly);
     String text = process.inputReader().readAllAsString();
-    var output = new Output(process.waitFor(), JSON.readTree(text), Files.readString(errors));
+    var output = new Output(process.waitFor(), text, Files.readString(errors));
     Files.delete(errors);
     Files.writeString(
         transcript(context),

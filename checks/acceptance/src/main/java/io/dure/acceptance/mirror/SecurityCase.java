@@ -2,10 +2,7 @@ package io.dure.acceptance.mirror;
 
 import static io.dure.acceptance.mirror.Side.first;
 import static io.dure.acceptance.mirror.Side.send;
-import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
-import static org.apache.kafka.common.acl.AclPermissionType.DENY;
 
-import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Clients;
 import io.dure.acceptance.ScenarioContext;
@@ -18,20 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /**
@@ -39,9 +28,11 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
  * ACLs. The scenario's own clients are anonymous: a super user on the source, but not on Dure.
  */
 final class SecurityCase {
-  /** Dure's settings. */
+  /** Dure's options. */
   static final String[] AUTHORIZER = {
+    "-c",
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "-c",
     "allow.everyone.if.no.acl.found=true"
   };
 
@@ -79,18 +70,19 @@ final class SecurityCase {
         .all()
         .get();
     createUsers();
-    AclBinding near = topicAcl("secure-near", "ANONYMOUS", "127.0.0.0/8", AclOperation.READ, DENY);
-    AclBinding revoked = topicAcl("secure-far", "app", "*", AclOperation.DELETE, ALLOW);
-    grant(
-        topicAcl("*", "mirror", "*", AclOperation.READ, ALLOW),
-        topicAcl("*", "mirror", "*", AclOperation.DESCRIBE_CONFIGS, ALLOW),
-        acl(ResourceType.GROUP, "*", "mirror", "*", AclOperation.DESCRIBE, ALLOW),
-        acl(ResourceType.CLUSTER, "kafka-cluster", "mirror", "*", AclOperation.DESCRIBE, ALLOW),
-        topicAcl("*", "ANONYMOUS", "*", AclOperation.ALL, ALLOW),
-        acl(ResourceType.GROUP, "*", "ANONYMOUS", "*", AclOperation.ALL, ALLOW),
-        topicAcl("secure-far", "app", "*", AclOperation.WRITE, ALLOW),
-        topicAcl("secure-far", "ANONYMOUS", "10.0.0.0/8", AclOperation.READ, DENY),
-        topicAcl("secure-hidden", "mirror", "*", AclOperation.READ, DENY),
+    String near = "deny ANONYMOUS read topic secure-near 127.0.0.0/8";
+    String revoked = "allow app delete topic secure-far";
+    Acls.add(
+        source,
+        "allow mirror read topic *",
+        "allow mirror describe_configs topic *",
+        "allow mirror describe group *",
+        "allow mirror describe cluster kafka-cluster",
+        "allow ANONYMOUS all topic *",
+        "allow ANONYMOUS all group *",
+        "allow app write topic secure-far",
+        "deny ANONYMOUS read topic secure-far 10.0.0.0/8",
+        "deny mirror read topic secure-hidden",
         near,
         revoked);
 
@@ -118,7 +110,8 @@ final class SecurityCase {
 
     mirror.run("create", options(PASSWORD, "secure-(near|far)"));
     c.checkCopied("records are copied over SASL_SSL", "secure-far");
-    c.checkEventually("ACLs are copied", () -> copiedAcls().containsAll(List.of(near, revoked)));
+    c.checkEventually(
+        "ACLs are copied", () -> Acls.has(c.copy(), near) && Acls.has(c.copy(), revoked));
     c.checkRejected(
         "a DENY for the client's network applies",
         TopicAuthorizationException.class,
@@ -137,22 +130,21 @@ final class SecurityCase {
     }
   }
 
-  private void promoteBehindFence(Mirror mirror, AclBinding revoked) throws Exception {
-    AclBinding fence = topicAcl("*", "*", "*", AclOperation.WRITE, DENY);
+  private void promoteBehindFence(Mirror mirror, String revoked) throws Exception {
     try (var app = c.source().producer(new HashMap<>(clientSettings("app", PASSWORD)))) {
       send(app, "secure-far", "k", "2");
-      c.source().admin().deleteAcls(List.of(revoked.toFilter())).all().get();
-      grant(fence);
+      Acls.remove(c.source(), revoked);
+      Acls.add(c.source(), Acls.FENCE);
       c.checkRejected(
           "DENY WRITE fences the source",
           TopicAuthorizationException.class,
           () -> send(app, "secure-far", "k", "fenced"));
     }
     mirror.promote();
-    Collection<AclBinding> acls = copiedAcls();
+    Collection<AclBinding> acls = Acls.of(c.copy());
     c.checks()
         .check(
-            !acls.contains(fence) && !acls.contains(revoked),
+            !acls.contains(Acls.parse(Acls.FENCE)) && !acls.contains(Acls.parse(revoked)),
             "neither the fence nor a deleted ACL exists on Dure",
             acls.toString());
     c.copy().write("secure-far", "3");
@@ -174,10 +166,6 @@ final class SecurityCase {
     }
   }
 
-  private Collection<AclBinding> copiedAcls() throws Exception {
-    return c.copy().admin().describeAcls(AclBindingFilter.ANY).values().get();
-  }
-
   private void createUsers() throws Exception {
     var credential = new ScramCredentialInfo(ScramMechanism.fromMechanismName(MECHANISM), 4096);
     for (String user : List.of("mirror", "app")) {
@@ -188,36 +176,6 @@ final class SecurityCase {
           .all()
           .get();
     }
-  }
-
-  private void grant(AclBinding... acls) throws Exception {
-    Admin admin = c.source().admin();
-    admin.createAcls(List.of(acls)).all().get();
-    Await.until(
-        "the ACLs apply",
-        Side.TIMEOUT,
-        () -> admin.describeAcls(AclBindingFilter.ANY).values().get().containsAll(List.of(acls)));
-  }
-
-  private static AclBinding topicAcl(
-      String topic,
-      String user,
-      String host,
-      AclOperation operation,
-      AclPermissionType permission) {
-    return acl(ResourceType.TOPIC, topic, user, host, operation, permission);
-  }
-
-  private static AclBinding acl(
-      ResourceType type,
-      String name,
-      String user,
-      String host,
-      AclOperation operation,
-      AclPermissionType permission) {
-    return new AclBinding(
-        new ResourcePattern(type, name, PatternType.LITERAL),
-        new AccessControlEntry("User:" + user, host, operation, permission));
   }
 
   private String[] options(String password, String topics) throws IOException {

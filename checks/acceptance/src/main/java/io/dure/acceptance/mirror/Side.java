@@ -2,11 +2,16 @@ package io.dure.acceptance.mirror;
 
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Clients;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -16,6 +21,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -23,6 +29,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.utils.Utils;
 
 /** One side of a mirror, Kafka or Dure, as seen by standard clients. */
 public final class Side implements AutoCloseable {
@@ -32,11 +41,30 @@ public final class Side implements AutoCloseable {
   record Offsets(long start, long stable, long end) {}
 
   private final String bootstrap;
+  private final Map<String, Object> login;
   private final Admin admin;
 
   public Side(String bootstrap) {
+    this(bootstrap, Map.of());
+  }
+
+  /** Connects with the given security settings. */
+  Side(String bootstrap, Map<String, Object> login) {
     this.bootstrap = bootstrap;
-    this.admin = Clients.admin(bootstrap);
+    this.login = login;
+    this.admin = Admin.create(withLogin(Map.of("bootstrap.servers", bootstrap)));
+  }
+
+  /** Connects with a client file. */
+  static Side of(Path file) throws IOException {
+    var login = new HashMap<String, Object>(Utils.propsToMap(Utils.loadProps(file.toString())));
+    return new Side(login.get("bootstrap.servers").toString(), login);
+  }
+
+  private Map<String, Object> withLogin(Map<String, Object> settings) {
+    var all = new HashMap<>(login);
+    all.putAll(settings);
+    return all;
   }
 
   static TopicPartition first(String topic) {
@@ -84,7 +112,11 @@ public final class Side implements AutoCloseable {
   }
 
   KafkaProducer<String, String> producer(Map<String, Object> settings) {
-    return Clients.producer(bootstrap, settings);
+    return Clients.producer(bootstrap, withLogin(settings));
+  }
+
+  KafkaConsumer<String, String> consumer(String group) {
+    return Clients.consumer(bootstrap, withLogin(Map.of("group.id", group)));
   }
 
   /** Returns an initialized producer whose transactions do not time out during a scenario. */
@@ -101,6 +133,11 @@ public final class Side implements AutoCloseable {
         send(producer, topic, value, value);
       }
     }
+  }
+
+  /** Returns the values {@code prefix-0}, {@code prefix-1} and so on. */
+  static String[] numbered(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + "-" + i).toArray(String[]::new);
   }
 
   /** Sends a record to the first partition, and returns its offset. */
@@ -156,7 +193,7 @@ public final class Side implements AutoCloseable {
   List<ConsumerRecord<String, String>> read(String topic, IsolationLevel isolation)
       throws Exception {
     var settings = Map.<String, Object>of("isolation.level", isolation.toString());
-    return Clients.readAll(bootstrap, settings, List.of(first(topic)), TIMEOUT);
+    return Clients.readAll(bootstrap, withLogin(settings), List.of(first(topic)), TIMEOUT);
   }
 
   /** Returns the committed values of the first partition. */
@@ -166,6 +203,32 @@ public final class Side implements AutoCloseable {
 
   Map<TopicPartition, OffsetAndMetadata> committed(String group) throws Exception {
     return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
+  }
+
+  /** Returns the group's offset for the first partition, or -1. */
+  long committed(String group, String topic) throws Exception {
+    OffsetAndMetadata offset = committed(group).get(first(topic));
+    return offset == null ? -1 : offset.offset();
+  }
+
+  void commit(String group, String topic, long offset) throws Exception {
+    var offsets = Map.of(first(topic), new OffsetAndMetadata(offset));
+    admin.alterConsumerGroupOffsets(group, offsets).all().get();
+  }
+
+  /**
+   * Sets a consumer quota, or removes it if the rate is null.
+   *
+   * @param clientId null for all clients
+   */
+  void setQuota(String clientId, Double bytesPerSecond) throws Exception {
+    var client =
+        new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.CLIENT_ID, clientId));
+    var change = new ClientQuotaAlteration.Op("consumer_byte_rate", bytesPerSecond);
+    admin
+        .alterClientQuotas(List.of(new ClientQuotaAlteration(client, List.of(change))))
+        .all()
+        .get();
   }
 
   @Override

@@ -76,10 +76,10 @@ final class SwitchCases {
     String topic = "blockers";
     Side source = c.source();
     source.create(topic);
-    source.create(topic + "-taken");
-    c.copy().create(topic + "-taken");
     source.write(topic, "0");
     Mirror mirror = c.mirror(topic);
+    c.copy().create(topic + "-taken");
+    source.create(topic + "-taken");
     c.awaitCopied(topic);
     try (var member = Clients.consumer(source.bootstrap(), Map.of("group.id", "active-group"));
         var open = source.transactional(topic)) {
@@ -135,7 +135,7 @@ final class SwitchCases {
             "a write to the source after the promotion is reported",
             grown.toString());
     c.checks().checkEqual(end, c.copy().offsets(first(topic)).end(), "it is not copied");
-    mirror.run("delete");
+    mirror.run("delete", "--yes");
   }
 
   private static void checkBlocked(Clusters c, Mirror mirror, String cause, String word)

@@ -15,11 +15,26 @@ public final class TrapsScenario implements Scenario {
           new Case("gaps", CompactionCases::gaps),
           new Case("marker", CompactionCases::missedMarker),
           new Case("tombstone", CompactionCases::missedTombstone),
-          new Case("overtaken", LossCases::overtaken),
+          new Case("policy", CompactionCases::changedPolicy),
+          new Case("overtaken", RetentionCases::overtaken),
+          new Case("expiring", RetentionCases::expiring),
+          new Case("purged", RetentionCases::purged),
+          new Case("deleted", LossCases::deleted),
           new Case("recreated", LossCases::recreated),
           new Case("blockers", SwitchCases::blockers),
           new Case("failover", SwitchCases::failover),
+          new Case("ahead", DifferenceCases::groupAhead),
+          new Case("pending", DifferenceCases::pendingOffset),
+          new Case("different", DifferenceCases::failedVerification),
+          new Case("late", DifferenceCases::lateWrite),
+          new Case("taken", DifferenceCases::takenName),
+          new Case("queue", QueueCases::promotion),
+          new Case("queue-failover", QueueCases::failover),
           new Case("rates", CopyCases::rates),
+          new Case("quota", LimitCases::quota),
+          new Case("huge", LimitCases::hugeBatch),
+          new Case("end-gap", CompactionCases::gapAtEnd),
+          new Case("snapshot", LossCases::restoredSnapshot),
           new Case("power", LossCases::powerFailure),
           new Case("elections", ElectionCases::all),
           new Case("replaced", LossCases::otherCluster),
@@ -33,6 +48,11 @@ public final class TrapsScenario implements Scenario {
   @Override
   public String description() {
     return "a mirror of Apache Kafka with compaction, truncation, open transactions, quotas and ACLs";
+  }
+
+  @Override
+  public List<String> cases() {
+    return Case.names(CASES);
   }
 
   @Override

@@ -34,6 +34,11 @@ public final class VersionsScenario implements Scenario {
   }
 
   @Override
+  public List<String> cases() {
+    return Case.names(CASES);
+  }
+
+  @Override
   public void run(ScenarioContext context) throws Exception {
     List<Case> cases = Case.selected(CASES, context);
     for (String version : VERSIONS) {
@@ -76,7 +81,7 @@ public final class VersionsScenario implements Scenario {
             check.status() == 1 && check.json().path("findings").toString().contains("offset 37"),
             "check names the first offset in format 2",
             check.toString());
-    Mirror mirror = c.mirror(topic);
+    Mirror mirror = c.mirror(topic, "--skip-check");
     c.checkStop(mirror, topic, "OLD_FORMAT", 0);
     source.deleteRecords(topic, 37);
     mirror.run("resume", "--skip-deleted");

@@ -1,6 +1,5 @@
 package io.dure.acceptance.streams;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
@@ -67,7 +66,6 @@ public final class MirroredStreamsScenario implements Scenario {
         Inputs.of(SEED, LINES, System.currentTimeMillis() - Duration.ofMinutes(10).toMillis());
     private final List<String> output = new CopyOnWriteArrayList<>();
     private int fed;
-    private int skips;
 
     Run(ScenarioContext context) throws Exception {
       this.context = context;
@@ -94,8 +92,8 @@ public final class MirroredStreamsScenario implements Scenario {
       kafka.close();
       runOnDure();
       checks.summary(
-          "%,d counts (%,d of them on Kafka) and %,d joined pairs exactly once; %d purged ranges skipped",
-          inputs.words(), countsOnKafka, inputs.pairs().size(), skips);
+          "%,d counts (%,d of them on Kafka) and %,d joined pairs exactly once",
+          inputs.words(), countsOnKafka, inputs.pairs().size());
     }
 
     /** Runs the application while brokers are killed, and returns the number of its counts. */
@@ -138,26 +136,8 @@ public final class MirroredStreamsScenario implements Scenario {
       Await.until("more counts", TIMEOUT, () -> progress.counts() > before, output::toString);
     }
 
-    /**
-     * Waits until the mirror has no lag. Streams purges repartition topics after processing them,
-     * which can overtake the mirror; like an operator, this method skips such records.
-     */
     private void awaitCopied() throws Exception {
-      while (true) {
-        JsonNode status =
-            mirror.await(
-                "the mirror catches up",
-                it -> it.path("lag").asLong(-1) == 0 || !it.findValues("cause").isEmpty());
-        List<String> causes = status.findValuesAsText("cause");
-        if (causes.isEmpty()) {
-          return;
-        }
-        skips += causes.size();
-        if (skips > Topology.PARTITIONS || !causes.stream().allMatch("RECORDS_DELETED"::equals)) {
-          throw new IllegalStateException("the mirror has stopped: " + status);
-        }
-        mirror.run("resume", "--skip-deleted", "--topics", ".*-repartition");
-      }
+      mirror.await("the mirror catches up", it -> it.path("lag").asLong(-1) == 0);
     }
 
     /** Kills the controller while an open transaction blocks the promotion, and while it seals. */
