@@ -2,9 +2,11 @@ package io.dure.it;
 
 import static io.dure.it.MirrorPair.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dure.rpc.MirrorState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,6 +35,16 @@ class MirrorDifferencesIT {
     return result.out() + result.errors();
   }
 
+  /** Starts a promotion, and waits until the command prints these blockers. */
+  private static void awaitBlockers(MirrorPair.Side side, String options, String... texts)
+      throws Exception {
+    String promote = "mirror promote old --yes --timeout 5s";
+    assertThat(failure(side, promote + options)).contains("the promotion continues");
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() -> assertThat(failure(side, promote)).contains(texts));
+  }
+
   @Test
   @SuppressWarnings("removal")
   void differencesBlockUntilAcceptedAndRemainAfterARestart() throws Exception {
@@ -58,11 +70,9 @@ class MirrorDifferencesIT {
       source.createTopics(List.of(new NewTopic("both", 1, (short) 1))).all().get();
       target.awaitMirror(MirrorState.INCOMPLETE, 2);
       assertThat(failure(target, "mirror verify old")).contains("not compared: Topic 'both'");
-      assertThat(failure(target, "mirror promote old --yes --timeout 8s"))
-          .contains("--accept OFFSETS_AHEAD:app", "--accept TOPIC_NOT_COPIED:both");
+      awaitBlockers(target, "", "--accept OFFSETS_AHEAD:app", "--accept TOPIC_NOT_COPIED:both");
 
-      String promote =
-          "mirror promote old --yes --accept OFFSETS_AHEAD:app --accept TOPIC_NOT_COPIED";
+      String accept = " --accept OFFSETS_AHEAD:app --accept TOPIC_NOT_COPIED";
       try (var producer =
           pair.source.producer(
               Map.of("transactional.id", "shop", "transaction.timeout.ms", "600000"))) {
@@ -70,12 +80,11 @@ class MirrorDifferencesIT {
         producer.beginTransaction();
         producer.sendOffsetsToTransaction(
             Map.of(ORDERS, new OffsetAndMetadata(1)), new ConsumerGroupMetadata("first"));
-        assertThat(failure(target, promote + " --timeout 12s"))
-            .contains("'first' has offsets in an open transaction");
+        awaitBlockers(target, accept, "'first' has offsets in an open transaction");
         producer.commitTransaction();
       }
       assertThat(target.ok("mirror promote old --yes"))
-          .contains("promoted topic orders", "[OFFSETS_AHEAD]", "[TOPIC_NOT_COPIED]");
+          .contains("Restart the applications", "[OFFSETS_AHEAD]", "[TOPIC_NOT_COPIED]");
       assertThat(target.read("first")).containsExactly("1=b");
 
       target.broker().kill();
