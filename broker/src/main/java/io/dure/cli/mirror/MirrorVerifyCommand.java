@@ -75,14 +75,14 @@ final class MirrorVerifyCommand implements Callable<Integer> {
                   target.name,
                   "equal",
                   isEqual,
-                  "notCopied",
-                  notCopied,
                   "records",
                   records,
                   "bytes",
                   bytes,
                   "partitions",
-                  results.stream().map(Verifier.Result::asMap).toList())));
+                  results.stream().map(Verifier.Result::asMap).toList(),
+                  "notCopied",
+                  notCopied)));
     } else {
       showUnequal(results);
       equal.stream()
