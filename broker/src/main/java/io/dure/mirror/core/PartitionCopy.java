@@ -135,6 +135,7 @@ public final class PartitionCopy {
 
   /** Accepts the response to a fetch at {@link #fetchOffset}. */
   public void onFetched(Fetched fetched) {
+    sourceEnd = Optional.of(fetched.highWatermark());
     if (!isComparing()) {
       interrupted = false;
     } else if (!SourceBatches.isCut(fetched.batches(), fetched.batches().position())) {
@@ -150,7 +151,6 @@ public final class PartitionCopy {
     if (state.origin().isPresent()) {
       sourceStart = Optional.of(fetched.logStart());
     }
-    sourceEnd = Optional.of(fetched.highWatermark());
     onUnchanged(fetched.sentWallMs());
     pending = Optional.of(new PendingResponse(fetched, log, horizon, origin()));
   }

@@ -162,6 +162,16 @@ class PartitionCopyTest {
   }
 
   @Test
+  void responseThatContradictsTheLastBatchStillShowsTheEndOfTheSource() {
+    fetch(0, 1, data(0, 0, "a=1"));
+    copy.onInterrupted();
+    fetch(0, 2, data(0, 0, "b=1"), data(1, 0, "c=1"));
+
+    assertThat(copy.isStopped()).isTrue();
+    assertThat(copy.sourceEnd()).contains(2L);
+  }
+
+  @Test
   void lastBatchThatCompactionHasRewrittenIsNoDifference() {
     fetch(0, 1, marker(0, 0, 5, true));
     copy.onInterrupted();
