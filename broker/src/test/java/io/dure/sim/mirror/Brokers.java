@@ -21,6 +21,8 @@ import io.dure.mirror.admin.Mirrors;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Sources;
+import io.dure.rpc.CopyProgress;
+import io.dure.rpc.SyncStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.partition.api.Partitions;
@@ -32,6 +34,7 @@ import io.dure.txn.TxnSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -163,6 +166,24 @@ final class Brokers implements FaultyCluster.Listener {
         .flatMap(asked -> asked.view.leaderForClients(partition))
         .flatMap(leadership -> cluster.process(leadership.leader()))
         .map(leader -> brokers.get(leader.id()));
+  }
+
+  /** Returns the findings of the mirror's coordinator, if the controller has any. */
+  Optional<SyncStatus> status() {
+    return copies
+        .mirror()
+        .flatMap(mirror ->
+            running().stream()
+                .flatMap(it -> it.mirrors.coordinators().status(mirror.id()).stream())
+                .findFirst());
+  }
+
+  /** Returns the reports of the nodes that consider themselves the partition's leader. */
+  List<CopyProgress> progressOf(CopiedLog log) {
+    return running().stream()
+        .map(it -> it.mirrors.copiers().progress(log.topic.state.mirror()).get(log.id))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   Optional<Broker> coordinatorOf(String group) {

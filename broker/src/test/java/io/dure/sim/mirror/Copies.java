@@ -142,10 +142,9 @@ final class Copies {
         "a copy has only the partitions of its original",
         local::toString);
     Rules.require(
-        !source.profile.has(Misbehavior.RECREATIONS)
-            || topic.original.overrides.since(0).stream()
-                .map(SourceTopic::effective)
-                .anyMatch(local.configs()::equals),
+        topic.original.overrides.since(0).stream()
+            .map(SourceTopic::effective)
+            .anyMatch(local.configs()::equals),
         "a copy has only the settings of its original",
         () -> "%s has %s".formatted(local.name(), local.configs()));
     boolean isNew = topic.logs.isEmpty();

@@ -40,28 +40,20 @@ final class Coverage {
     REPORTS_IN_SYNC,
     COMPLETE_FAILOVERS,
     COMPACTED_COPIES,
-    THROTTLED_FETCHES(Misbehavior.QUOTAS),
-    ENDED_COMPACTIONS(Misbehavior.POLICY_CHANGES),
-    FETCHES_IN_END_GAPS(Misbehavior.END_GAPS),
-    DENIED_READS(Misbehavior.DENIALS),
-    DENIED_TOPICS(Misbehavior.DENIALS),
-    DENIED_SETTINGS(Misbehavior.DENIALS),
-    DENIED_GROUPS(Misbehavior.DENIALS),
-    DENIED_ACLS(Misbehavior.DENIALS),
-    REUSED_EPOCHS(Misbehavior.RESTORES),
-    HIDDEN_PENDING_OFFSETS(Misbehavior.PENDING_OFFSETS),
-    COMMITS_AHEAD_OF_THE_SOURCE(Misbehavior.LOCAL_COMMITS),
-    RECREATIONS_BETWEEN_READS(Misbehavior.RECREATIONS);
-
-    private final boolean reachable;
-
-    Case(Misbehavior... required) {
-      reachable = Stream.of(required).allMatch(Misbehavior::isEnabled);
-    }
-
-    boolean isReachable() {
-      return reachable;
-    }
+    THROTTLED_FETCHES,
+    ENDED_COMPACTIONS,
+    FETCHES_IN_END_GAPS,
+    REPORTED_END_GAPS,
+    ACCEPTED_DIFFERENCES,
+    DENIED_READS,
+    DENIED_TOPICS,
+    DENIED_SETTINGS,
+    DENIED_GROUPS,
+    DENIED_ACLS,
+    REUSED_EPOCHS,
+    HIDDEN_PENDING_OFFSETS,
+    COMMITS_AHEAD_OF_THE_SOURCE,
+    RECREATIONS_BETWEEN_READS;
 
     String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -74,7 +66,7 @@ final class Coverage {
     counts.merge(reached.label(), 1L, Long::sum);
   }
 
-  /** Counts the promotion of a topic in a run with this misbehavior. */
+  /** Counts a promotion without accepted differences, in a run with this misbehavior. */
   void countPromotion(Misbehavior despite) {
     counts.merge(promotionLabel(despite), 1L, Long::sum);
   }
@@ -86,10 +78,8 @@ final class Coverage {
   /** Returns the labels of everything that a long series of runs must reach. */
   static List<String> allLabels() {
     return Stream.concat(
-            Stream.of(Case.values()).filter(Case::isReachable).map(Case::label),
-            Stream.of(Misbehavior.values())
-                .filter(Misbehavior::isEnabled)
-                .map(Coverage::promotionLabel))
+            Stream.of(Case.values()).map(Case::label),
+            Stream.of(Misbehavior.values()).map(Coverage::promotionLabel))
         .toList();
   }
 

@@ -8,6 +8,7 @@ import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
 import io.dure.group.OffsetReader;
 import io.dure.group.StoredOffset;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.sim.SimRng;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.wire.WireError;
@@ -181,6 +182,7 @@ final class GroupOffsets {
         if (!log.topic.original.deleted) {
           switches
               .promotionOf(log.topic)
+              .filter(it -> !it.accepts(group.id, Code.GROUPS_UNKNOWN, Code.OFFSETS_NOT_COPIED))
               .ifPresent(period -> checkPromoted(group, log, stored, period));
         }
       }
@@ -208,7 +210,7 @@ final class GroupOffsets {
                     it -> new SourceGroup.Commit(it.offset(), it.leaderEpoch(), it.metadata())))
             || stored
                 .filter(it ->
-                    it.metadata().equals(LOCAL)
+                    it.copiedInStep().isEmpty()
                         && isHarmless(new LocalCommit(log.id, it.offset()), possible, period))
                 .isPresent(),
         "a promotion copies the group offsets",
@@ -217,12 +219,13 @@ final class GroupOffsets {
   }
 
   /**
-   * A commit in this cluster may remain if it equals the source's offset, if the source has none,
-   * or if it may have followed the final check.
+   * A commit in this cluster may remain if the operator has accepted it, if it may have followed
+   * the final check, or if the source has the same offset or none.
    */
   private boolean isHarmless(
       LocalCommit commit, List<Optional<SourceGroup.Commit>> onSource, SwitchRules.Period period) {
-    return answeredUs.getOrDefault(commit, 0L) >= period.fromUs()
+    return period.accepts(SourceApplications.SHARED_GROUP, Code.OFFSETS_AHEAD)
+        || answeredUs.getOrDefault(commit, 0L) >= period.fromUs()
         || onSource.stream()
             .anyMatch(each -> each.map(it -> it.offset() == commit.offset()).orElse(true));
   }

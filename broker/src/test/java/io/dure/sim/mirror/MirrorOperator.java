@@ -4,17 +4,20 @@ import io.dure.base.TopicId;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.SyncStatus;
 import io.dure.sim.SimRng;
 import io.dure.sim.Trace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Creates, pauses, repairs and switches the mirror. Its requests may be lost or arrive late. */
 final class MirrorOperator {
@@ -91,6 +94,8 @@ final class MirrorOperator {
     } else if (mirror.activeSwitch().isPresent()) {
       if (choice < 16) {
         cancel(mirror);
+      } else if (choice >= 34) {
+        acceptDifferences();
       } else if (choice < 30) {
         copies.readOnly().stream()
             .filter(it -> it.state.phase().isSwitching())
@@ -125,6 +130,74 @@ final class MirrorOperator {
 
   void recoverAll() {
     copies.readOnly().forEach(topic -> recover(topic, false));
+    copies.readOnly().forEach(topic -> topic.logs.forEach(this::fillGap));
+    recopyDifferent();
+  }
+
+  /** Writes one record on the source if the partition's leader advises it. */
+  private void fillGap(CopiedLog log) {
+    if (brokers.progressOf(log).stream()
+        .anyMatch(it -> it.problem().orElse("").contains("Write one record"))) {
+      log.require(log.original.hasEndedInGap(), "a reported gap exists", log.state()::toString);
+      if (log.original.stored().higherKey(log.committedEnd()) == null) {
+        source.coverage.count(Coverage.Case.REPORTED_END_GAPS);
+        applications.writeAfterGap(log.original, 0, 1);
+      }
+    }
+  }
+
+  /** Erases the topics in which the final check of a promotion has found other records. */
+  private void recopyDifferent() {
+    for (MirrorFinding blocker : blockers()) {
+      for (Copies.Topic topic : copies.readOnly()) {
+        if (blocker.code() == MirrorFinding.Code.RECORDS_DIFFER
+            && blocker.topics().contains(topic.state.name())) {
+          send(new MirrorChange.Recover(id, List.of(topic.state.id()), MirrorRecovery.RECOPY));
+        }
+      }
+    }
+  }
+
+  /**
+   * Repeats the promotion, and accepts by name the differences that block it. After the faults, it
+   * accepts only those that will not disappear.
+   */
+  void acceptDifferences() {
+    boolean acceptsAny = source.faulty || source.permissions.isAnyMissing();
+    List<String> names =
+        blockers().stream()
+            .filter(it -> it.code().kind() == MirrorFinding.Kind.DIFFERENCE)
+            .filter(it -> acceptsAny || it.code() == MirrorFinding.Code.OFFSETS_AHEAD)
+            .map(it -> it.name().isEmpty() ? it.code().name() : it.code() + ":" + it.name())
+            .toList();
+    copies
+        .mirror()
+        .ifPresent(mirror ->
+            mirror
+                .activeSwitch()
+                .filter(it ->
+                    it.phase() != MirrorPhase.FAILING_OVER && !it.accepted().containsAll(names))
+                .ifPresent(active -> {
+                  List<TopicId> topics =
+                      copies.readOnly().stream()
+                          .filter(it -> it.state.phase().isSwitching())
+                          .map(it -> it.state.id())
+                          .toList();
+                  send(
+                      new MirrorChange.BeginSwitch(
+                          id,
+                          mirror.step(),
+                          false,
+                          Optional.of(topics).filter(_ -> !active.whole()),
+                          active.allowActiveGroups(),
+                          Stream.concat(active.accepted().stream(), names.stream())
+                              .distinct()
+                              .toList()));
+                }));
+  }
+
+  private List<MirrorFinding> blockers() {
+    return brokers.status().map(SyncStatus::blockerCodes).orElse(List.of());
   }
 
   /** Requests the switch of the whole mirror, unless one is in progress. */
@@ -138,7 +211,7 @@ final class MirrorOperator {
   private void beginSwitch(MirrorImage mirror, boolean failover, Optional<List<TopicId>> topics) {
     send(
         new MirrorChange.BeginSwitch(
-            id, mirror.step(), failover, topics, rng.below(3) == 0, List.of("OFFSETS_AHEAD")));
+            id, mirror.step(), failover, topics, rng.below(3) == 0, List.of()));
   }
 
   private void cancel(MirrorImage mirror) {

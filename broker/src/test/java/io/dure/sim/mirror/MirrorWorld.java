@@ -3,7 +3,6 @@ package io.dure.sim.mirror;
 import io.dure.broker.request.InternalTopics;
 import io.dure.memory.Budget;
 import io.dure.metadata.MirrorImage;
-import io.dure.rpc.CopyProgress;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimRng;
 import io.dure.sim.Simulation;
@@ -12,11 +11,9 @@ import io.dure.sim.node.FaultyCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * One run with a mirror. During the faults of both clusters, an operator pauses, repairs and
@@ -142,7 +139,7 @@ final class MirrorWorld {
     action.run();
     every(100, () -> !met.get(), action);
     cluster.await(
-        () -> "%s; %s; %s".formatted(description.get(), copies.mirror(), reports.status()),
+        () -> "%s; %s; %s".formatted(description.get(), copies.mirror(), brokers.status()),
         TIMEOUT_MS,
         condition);
     met.set(true);
@@ -178,13 +175,9 @@ final class MirrorWorld {
             || log.start() != original.start()
             || log.committedEnd() != original.end()
             || !log.isPrefixOf(original.lineage(), original.start())) {
-          Stream<CopyProgress> progress =
-              brokers.running().stream()
-                  .map(it -> it.mirrors.copiers().progress(topic.state.mirror()).get(log.id))
-                  .filter(Objects::nonNull);
           found.add(
               "%s follows %s with %s and %s"
-                  .formatted(log, original, log.state(), progress.toList()));
+                  .formatted(log, original, log.state(), brokers.progressOf(log)));
         }
       }
     }
@@ -225,6 +218,7 @@ final class MirrorWorld {
       operator.switchAll(false);
       cluster.scheduler().runForMs(rng.between(1, 300));
       source.topics.values().forEach(applications::stop);
+      faults.denyPermanently();
       faults.misbehaveOnce();
     }
     await(
@@ -232,9 +226,11 @@ final class MirrorWorld {
         () -> {
           operator.recoverAll();
           operator.switchAll(profile.endsWithFailover());
+          operator.acceptDifferences();
         },
         this::isFinished);
     faults.setReachable(true);
+    source.permissions.grantAll();
   }
 
   private void checkGrowth() {

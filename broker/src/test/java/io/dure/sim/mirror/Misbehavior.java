@@ -24,13 +24,11 @@ enum Misbehavior {
   /** A topic is created again between two requests of the mirror. */
   RECREATIONS;
 
-  private static final Set<Misbehavior> ENABLED = EnumSet.noneOf(Misbehavior.class);
-
   /** Selects those of one run. {@code -Dsim.source=QUOTAS,RESTORES} overrides the choice. */
   static Set<Misbehavior> pick(SimRng rng) {
     Set<Misbehavior> picked = EnumSet.noneOf(Misbehavior.class);
     for (Misbehavior each : values()) {
-      if (rng.below(5) < 2 && each.isEnabled()) {
+      if (rng.below(5) < 2) {
         picked.add(each);
       }
     }
@@ -40,9 +38,5 @@ enum Misbehavior {
       Stream.of(selected.split(",")).map(Misbehavior::valueOf).forEach(picked::add);
     }
     return picked;
-  }
-
-  boolean isEnabled() {
-    return ENABLED.contains(this);
   }
 }

@@ -6,6 +6,7 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.share.ShareCommand;
 import io.dure.metadata.ConfigResource;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.ShareRequest.ListSummaries;
 import io.dure.rpc.ShareSummary;
 import io.dure.sim.mirror.SourceQueues.Queue;
@@ -40,6 +41,7 @@ final class QueueRules {
               stored.getOrDefault(log.id, Optional.empty()).map(ShareSummary::start);
           switches
               .promotionOf(log.topic)
+              .filter(it -> !it.accepts(queue.id, Code.GROUPS_UNKNOWN, Code.OFFSETS_NOT_COPIED))
               .ifPresentOrElse(
                   period -> checkPromoted(queue, log, start, period),
                   () -> start.ifPresent(it -> checkFailedOver(queue, log, it)));
@@ -100,7 +102,7 @@ final class QueueRules {
     Map<String, String> settings = copies.image().configs().of(ConfigResource.group(queue.id));
     List<Map<String, String>> possible = queue.settings.between(period.fromUs(), period.toUs());
     log.require(
-        possible.contains(settings),
+        possible.contains(settings) || period.accepts(queue.id, Code.GROUP_SETTINGS_NOT_COPIED),
         "a promotion copies the settings of a queue",
         () -> "%s has %s instead of %s".formatted(queue.id, settings, possible));
     // Without a start offset, the group would skip the records that follow the promotion.
@@ -112,7 +114,8 @@ final class QueueRules {
         "a promotion skips no waiting record of a queue",
         details);
     // Workers on the source are a difference that the operator may have accepted.
-    if (!queue.active.between(period.fromUs(), period.toUs()).contains(true)) {
+    if (!queue.active.between(period.fromUs(), period.toUs()).contains(true)
+        && !period.accepts(queue.id, Code.RECORDS_REDELIVERED, Code.GROUP_SETTINGS_NOT_COPIED)) {
       log.require(
           states.stream()
               .anyMatch(it -> start == next(queue, it, end) && it.orElseThrow().completed() == 0),

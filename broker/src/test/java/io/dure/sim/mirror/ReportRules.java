@@ -192,16 +192,6 @@ final class ReportRules {
         });
   }
 
-  /** Returns the findings of the mirror's coordinator, if the controller has any. */
-  Optional<SyncStatus> status() {
-    return copies
-        .mirror()
-        .flatMap(mirror ->
-            brokers.running().stream()
-                .flatMap(it -> it.mirrors.coordinators().status(mirror.id()).stream())
-                .findFirst());
-  }
-
   /** Waits until the coordinator reports that the source has grown beyond a writable partition. */
   void awaitGrowth(CopiedLog log) {
     var growth =
@@ -211,8 +201,8 @@ final class ReportRules {
             log.seal().orElseThrow().end(),
             log.original.end());
     cluster.await(
-        () -> "%s is reported: %s".formatted(growth, status()),
+        () -> "%s is reported: %s".formatted(growth, brokers.status()),
         MirrorWorld.TIMEOUT_MS,
-        () -> status().filter(it -> it.grown().contains(growth)).isPresent());
+        () -> brokers.status().filter(it -> it.grown().contains(growth)).isPresent());
   }
 }

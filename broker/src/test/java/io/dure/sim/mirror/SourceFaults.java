@@ -86,7 +86,23 @@ final class SourceFaults {
       source.permissions.grantAll();
       return;
     }
-    Permission permission = rng.pick(List.of(Permission.values()));
+    deny(topic, rng.pick(List.of(Permission.values())));
+  }
+
+  /** Sometimes removes a permission without which the operator can still promote. */
+  void denyPermanently() {
+    if (profile.has(Misbehavior.DENIALS) && rng.below(2) == 0) {
+      deny(
+          changes.anyTopic(),
+          rng.pick(
+              List.of(
+                  Permission.DESCRIBE_CONFIGS,
+                  Permission.DESCRIBE_GROUP,
+                  Permission.DESCRIBE_CLUSTER)));
+    }
+  }
+
+  private void deny(SourceTopic topic, Permission permission) {
     String resource =
         switch (permission) {
           case READ_TOPIC, DESCRIBE_TOPIC, DESCRIBE_CONFIGS -> topic.name;

@@ -247,6 +247,10 @@ final class SourceLog {
         .map(next -> new EpochEnd(found, next.getValue()));
   }
 
+  boolean hasEndedInGap() {
+    return hasEndedInGap;
+  }
+
   /** Returns true if compaction has ever removed a record. */
   boolean hasHoles() {
     return hasEndedInGap

@@ -42,6 +42,10 @@ final class SourcePermissions {
     missing.set(Optional.empty());
   }
 
+  boolean isAnyMissing() {
+    return missing.current().isPresent();
+  }
+
   /** Authorizes a request, and counts a denial. */
   boolean denies(Permission permission, String resource) {
     Optional<Permission> denied =

@@ -5,6 +5,8 @@ import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorImage;
 import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,15 +26,32 @@ import java.util.TreeMap;
 final class SwitchRules {
   private static final String EXACT = "a promotion is exact";
 
-  /** The period from the last seal of a promotion to its completion. */
-  record Period(long fromUs, long toUs) {}
+  /**
+   * The period from the last seal of a promotion to its completion.
+   *
+   * @param accepted the differences that the operator has accepted and that the mirror still
+   *     reports
+   */
+  record Period(long fromUs, long toUs, List<MirrorFinding> accepted) {
+    /** Returns true if one of these differences was accepted for the name, or for all names. */
+    boolean accepts(String name, Code... codes) {
+      return accepted.stream()
+          .anyMatch(it ->
+              List.of(codes).contains(it.code())
+                  && (it.name().isEmpty() || it.name().equals(name)));
+    }
+  }
 
   private record LogState(List<LogBatch> lineage, long start, long end) {}
 
   private record TopicState(boolean replaced, int partitions, List<LogState> logs) {}
 
   private record Sealed(
-      long step, long atUs, Map<TopicId, TopicState> topics, List<String> required) {}
+      long step,
+      long atUs,
+      MirrorImage.Switch request,
+      Map<TopicId, TopicState> topics,
+      List<String> required) {}
 
   private final SourceCluster source;
   private final Map<PartitionId, Contents> contents = new HashMap<>();
@@ -91,7 +110,12 @@ final class SwitchRules {
             .filter(it -> isWhole && source.publishedPartitions(it) > 0)
             .map(it -> it.name)
             .toList();
-    return new Sealed(mirror.step(), source.scheduler.nowUs(), states, required);
+    return new Sealed(
+        mirror.step(),
+        source.scheduler.nowUs(),
+        mirror.activeSwitch().orElseThrow(),
+        states,
+        required);
   }
 
   private void onWritable(ClusterImage image, Copies.Topic topic, List<Copies.Topic> all) {
@@ -121,6 +145,11 @@ final class SwitchRules {
         "a promotion uses the seals of its step",
         topic.state::toString);
     Sealed then = sealed.orElseThrow();
+    List<MirrorFinding> accepted =
+        image.mirrors().mirror(Copies.MIRROR).orElseThrow().remaining().stream()
+            .filter(it -> then.request().accepts(it.code(), it.name()))
+            .toList();
+    var period = new Period(then.atUs(), source.scheduler.nowUs(), accepted);
     TopicState state = then.topics().get(topic.state.id());
     Rules.require(
         !state.replaced() && topic.logs.size() >= state.partitions(),
@@ -130,16 +159,21 @@ final class SwitchRules {
         then.required().stream()
             .allMatch(name ->
                 all.stream().anyMatch(it -> it.state.name().equals(name))
+                    || period.accepts(
+                        name, Code.TOPIC_NOT_COPIED, Code.SETTINGS_NOT_COPIED, Code.ACLS_NOT_COPIED)
                     || source.permissions.hasHidden(name, then.atUs())),
         EXACT,
         () -> "one of these topics is missing: " + then.required());
     topic.logs.forEach(
         log -> checkRecords(image, log, state.logs().get(log.id.index()), then.atUs()));
-    var period = new Period(then.atUs(), source.scheduler.nowUs());
     checkSettings(image, topic, period);
     promotions.put(topic.state.id(), period);
     source.coverage.count(Coverage.Case.PROMOTED_TOPICS);
-    source.profile.misbehaviors().forEach(source.coverage::countPromotion);
+    if (accepted.stream().allMatch(it -> it.code() == Code.GROUP_ACTIVE)) {
+      source.profile.misbehaviors().forEach(source.coverage::countPromotion);
+    } else {
+      source.coverage.count(Coverage.Case.ACCEPTED_DIFFERENCES);
+    }
   }
 
   /** A writable topic is compacted by its own settings, which a failover does not copy again. */
@@ -217,12 +251,14 @@ final class SwitchRules {
             .map(SourceTopic::effective)
             .toList();
     Rules.require(
-        possible.contains(new TreeMap<>(settings)),
+        possible.contains(new TreeMap<>(settings))
+            || period.accepts(original.name, Code.SETTINGS_NOT_COPIED),
         "a promotion copies the effective settings",
         () -> "%s has %s instead of %s".formatted(original.name, settings, possible));
     boolean isReadable = image.acls().contains(original.readAcl());
     Rules.require(
         !source.profile.hasAcls()
+            || period.accepts("", Code.ACLS_NOT_COPIED)
             || original.readable.between(period.fromUs(), period.toUs()).contains(isReadable),
         "a promotion copies the ACLs",
         () -> "%s is readable: %s".formatted(original.name, isReadable));
