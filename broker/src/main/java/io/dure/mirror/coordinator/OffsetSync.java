@@ -152,9 +152,10 @@ final class OffsetSync {
     Set<String> topics = new TreeSet<>();
     for (var lag : group.lags().entrySet()) {
       MirrorTopics.Partition copy = copies.get(lag.getKey());
-      if (copy != null && copy.switching() && !group.active()) {
+      if (copy != null && copy.switching() && !group.active() && lag.getValue() != 0) {
         long start = Objects.requireNonNull(group.committed().get(lag.getKey())).offset();
-        long completed = Objects.requireNonNull(ends.get(copy.id())) - start - lag.getValue();
+        long completed =
+            Objects.requireNonNull(ends.get(copy.id())) - start - Math.max(0, lag.getValue());
         if (completed > 0) {
           records += completed;
           topics.add(lag.getKey().topic());
@@ -162,7 +163,7 @@ final class OffsetSync {
       }
     }
     String message =
-        "Share group %s has completed up to %d record(s) after one that still waits, and would receive them again. Let its workers complete the earlier records on the source."
+        "Share group %s has completed up to %d record(s) after the start offset that the source reports, and would receive them again. Let its workers complete all records on the source."
             .formatted(Messages.quoted(id), records);
     return Optional.of(
             Code.RECORDS_REDELIVERED.of(id, message).withAmount(records).in(List.copyOf(topics)))
@@ -195,9 +196,11 @@ final class OffsetSync {
         for (MirrorTopics.Partition partition : chunk) {
           var offset = Objects.requireNonNull(group.committed().get(partition.source()));
           long end = Objects.requireNonNull(ends.get(partition.id()));
+          // Kafka reports a share group's start offset from before its last acknowledgment.
+          long position = switching && group.hasDrained(partition.source()) ? end : offset.offset();
           offsets.put(
               partition.id(),
-              new MirrorRequest.CopiedOffset(Math.min(offset.offset(), end), offset.metadata()));
+              new MirrorRequest.CopiedOffset(Math.min(position, end), offset.metadata()));
         }
         batches.add(
             new Batch(

@@ -44,6 +44,11 @@ record SourceGroups(
       Map<SourcePartition, Long> lags,
       SourceResult<CopiedGroupSettings> settings) {
 
+    /** Returns whether a share group has no members, and has completed all of the partition. */
+    boolean hasDrained(SourcePartition partition) {
+      return !active && lags.getOrDefault(partition, -1L) == 0;
+    }
+
     /** Returns the offsets for the given partitions, or empty if there are none. */
     Optional<Positions> of(Set<SourcePartition> partitions) {
       Map<SourcePartition, MirrorRequest.CopiedOffset> offsets = new HashMap<>(committed);

@@ -159,7 +159,7 @@ final class GroupOffsetsQuery {
         var id = new SourcePartition(topic.topicName(), partition.partitionIndex());
         starts.put(id, new CopiedOffset(Math.max(-1, partition.startOffset()), ""));
         if (partition.startOffset() >= 0) {
-          lags.put(id, Math.max(0, partition.lag()));
+          lags.put(id, Math.max(-1, partition.lag()));
         }
       }
     }

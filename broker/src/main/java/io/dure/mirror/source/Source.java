@@ -134,7 +134,7 @@ public interface Source {
    * @param committed for a share group, the start offsets; -1 if the source has stored none yet
    * @param pending the partitions for which an open transaction has offsets, and whose committed
    *     offsets are therefore unknown
-   * @param lags for each start offset, the records that are known not to be completed
+   * @param lags for each start offset, the records that are not completed; -1 if that is unknown
    */
   record GroupOffsets(
       Map<SourcePartition, MirrorRequest.CopiedOffset> committed,

@@ -309,6 +309,23 @@ class QueueCopyTest {
     assertThat(stored(0)).contains(70L);
   }
 
+  /** Kafka stores the start offset from before the last acknowledgment. */
+  @Test
+  void queueWithoutLagIsPromotedAtItsEnd() {
+    start(90, 0);
+    assertThat(copied(0)).contains(90L);
+    node.promote();
+    assertPromoted();
+    assertThat(stored(0)).contains(100L);
+  }
+
+  @Test
+  void queueWithAnUnknownLagKeepsItsStartOffset() {
+    start(90, -1);
+    assertBlocked("up to 10 record(s)");
+    assertThat(stored(0)).contains(90L);
+  }
+
   @Test
   void busyWorkersDoNotDelayAPromotionThatAllowsThem() {
     source.writeTo("jobs", 0, 1_000_000);

@@ -349,6 +349,8 @@ class SourceTest {
                     new CopiedOffset(-1, "")),
                 Set.of(),
                 Map.of(first, 3L)));
+    started.setLag(-1);
+    assertThat(value(await(query)).lags()).containsEntry(first, -1L);
     unset.setErrorCode(WireError.LEADER_NOT_AVAILABLE.code());
     assertThat(reason(await(query))).contains("LEADER_NOT_AVAILABLE");
   }

@@ -15,36 +15,53 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Cases with a share group that has processed 10 records, and has 50 more waiting. */
+/**
+ * Cases with a share group that has completed 10 records. Kafka reports the start offset from
+ * before the last acknowledgment, so these records may be delivered again if others wait.
+ */
 final class QueueCases {
   private static final String SETTING = "share.record.lock.duration.ms";
+  private static final List<String> WAITING = List.of(numbered("waiting", 50));
 
   private QueueCases() {}
 
-  static void promotion(Clusters c) throws Exception {
-    String name = "queue-promoted";
+  /** Another 50 records wait. */
+  static void backlog(Clusters c) throws Exception {
+    String name = "queue-backlog";
+    c.source().create(name);
+    startQueue(c.source(), name).close();
+    c.source().write(name, WAITING.toArray(String[]::new));
+    Mirror mirror = c.mirror(name);
+    c.checkBlocked(mirror, "a repeated delivery", "RECORDS_REDELIVERED");
+    mirror.run("promote", "--yes", "--accept", "RECORDS_REDELIVERED:" + name);
+    checkDelivered(c, name, 10);
+    mirror.run("delete");
+  }
+
+  /** No record waits, and the next 50 are written to Dure before a worker starts. */
+  static void drained(Clusters c) throws Exception {
+    String name = "queue-drained";
     c.source().create(name);
     Mirror mirror = c.mirror(name);
-    try (var worker = startQueue(c.source(), name)) {
-      c.checkBlocked(mirror, "a worker on the source", name, "member");
-      mirror.run("promote", "--cancel");
+    try (var _ = startQueue(c.source(), name)) {
+      c.checkBlocked(mirror, "a worker on the source", "GROUP_ACTIVE", name);
     }
-    c.source().write(name, numbered("waiting", 50));
     mirror.promote();
-    checkQueue(c, name);
+    c.copy().write(name, WAITING.toArray(String[]::new));
+    checkDelivered(c, name, 0);
     mirror.run("delete");
   }
 
   static void failover(Clusters c) throws Exception {
-    String name = "queue-failed-over";
+    String name = "queue-failover";
     c.source().create(name);
     startQueue(c.source(), name).close();
-    c.source().write(name, numbered("waiting", 50));
+    c.source().write(name, WAITING.toArray(String[]::new));
     Mirror mirror = c.mirror(name);
     c.awaitCopied(name);
-    c.checkEventually("the start offset is copied", () -> startOffset(c.copy(), name) == 10);
+    mirror.await("the group is copied", status -> status.path("groups").asInt() == 1);
     mirror.run("failover", "--yes");
-    checkQueue(c, name);
+    checkDelivered(c, name, 10);
     mirror.run("delete");
   }
 
@@ -83,14 +100,14 @@ final class QueueCases {
     return values;
   }
 
-  private static void checkQueue(Clusters c, String name) throws Exception {
+  private static void checkDelivered(Clusters c, String name, int maxRepeated) throws Exception {
     try (var worker = Clients.shareConsumer(c.copy().bootstrap(), name, Map.of())) {
       worker.subscribe(List.of(name));
-      c.checks()
-          .checkEqual(
-              List.of(numbered("waiting", 50)),
-              receive(worker, "waiting-49"),
-              "a worker on Dure receives exactly the 50 waiting records");
+      List<String> values = receive(worker, WAITING.getLast());
+      c.check(
+          values.containsAll(WAITING) && values.size() <= WAITING.size() + maxRepeated,
+          "a worker on Dure receives the 50 records, and at most " + maxRepeated + " others",
+          values);
     }
     var settings = c.copy().admin().describeConfigs(List.of(group(name))).all().get();
     String value = settings.get(group(name)).get(SETTING).value();

@@ -106,7 +106,7 @@ final class RetentionCases {
     c.checkCopied("the copy continues without an operator", topic);
     JsonNode status = mirror.await("the lag is 0", it -> it.path("lag").asLong(-1) == 0);
     c.check(
-        status.findValues("skipped").stream().anyMatch(it -> it.path("offsets").asLong() > 0),
+        status.findValues("skipped").stream().anyMatch(it -> it.asLong() > 0),
         "the skipped offsets are counted",
         status);
     mirror.erase();
