@@ -2,6 +2,7 @@ package io.dure.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
@@ -146,6 +147,10 @@ class CopiersTest {
     assertThat(node.progress("a").start()).isEqualTo(8);
     assertThat(node.progress("a").skipped()).isEqualTo(4);
     assertThat(node.progress("a").findings().getFirst().message()).contains("4 offsets", "6 to 7");
+    assertThat(
+            new MetadataRecord.MirroredPartitionChanged(node.id("a"), node.state("a"))
+                .requiredLevel())
+        .isEqualTo(FeatureLevel.RELEASE_0_2);
   }
 
   @Test
