@@ -91,11 +91,15 @@ final class GrowthWatch {
             }
           }
         });
+    topics.switched().keySet().stream()
+        .filter(it -> !metadata.topics().containsKey(it))
+        .filter(it -> metadata.absent().get(it) != SourceMetadata.Absence.NONEXISTENT)
+        .forEach(it -> found.add(TopicComparison.hidden(it, metadata)));
     Consumer<Map<SourcePartition, SourceResult<Long>>> finish =
         ends -> {
           compare(round.mirror(), copiedEnds, ends, found);
           problems = found;
-          if (found.stream().noneMatch(it -> it.code() == Code.PARTITION_UNKNOWN)) {
+          if (found.stream().noneMatch(MirrorFinding::blocking)) {
             complete = Optional.of(round);
           }
           done.run();

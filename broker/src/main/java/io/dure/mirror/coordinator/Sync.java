@@ -12,6 +12,7 @@ import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,11 +52,11 @@ final class Sync {
           done.accept(metadata);
         };
     Consumer<String> remember = reason -> sourceProblem = Optional.of(reason);
+    Set<String> names = new HashSet<>(round.topics().readOnly().keySet());
+    names.addAll(round.topics().switched().keySet());
     round
         .source()
-        .metadataExpecting(
-            round.topics().readOnly().keySet(),
-            round.guard(it -> it.handle(received, remember.andThen(failed))));
+        .metadataExpecting(names, round.guard(it -> it.handle(received, remember.andThen(failed))));
   }
 
   /** Compares the source with the topics that have become writable. */

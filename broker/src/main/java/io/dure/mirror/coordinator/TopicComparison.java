@@ -79,7 +79,8 @@ record TopicComparison(
     return new TopicComparison(topics, followed, problems);
   }
 
-  private static MirrorFinding hidden(String topic, SourceMetadata source) {
+  /** Describes a topic that the source omits, but does not report as deleted. */
+  static MirrorFinding hidden(String topic, SourceMetadata source) {
     return source.absent().containsKey(topic)
         ? Code.TOPIC_DENIED.ofTopic(
             topic,
