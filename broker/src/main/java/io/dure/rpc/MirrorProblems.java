@@ -19,12 +19,6 @@ public final class MirrorProblems {
   private static final long MAX_BEHIND_MS = 300_000;
   private static final long MAX_READING_AGE_MS = 60_000;
 
-  private record Located(MirrorReport.Topic topic, MirrorReport.Partition partition) {
-    String name() {
-      return topic.name() + "-" + partition.index();
-    }
-  }
-
   private final MirrorReport mirror;
   private final List<MirrorProblem> problems = new ArrayList<>();
 
@@ -83,13 +77,13 @@ public final class MirrorProblems {
   }
 
   private void stops() {
-    Map<CopyStop.Cause, List<Located>> byCause = new EnumMap<>(CopyStop.Cause.class);
-    for (Located each : inState(MirrorState.STOPPED)) {
+    Map<CopyStop.Cause, List<MirrorRow>> byCause = new EnumMap<>(CopyStop.Cause.class);
+    for (MirrorRow each : inState(MirrorState.STOPPED)) {
       CopyStop stop = each.partition().stop().orElseThrow();
       byCause.computeIfAbsent(stop.cause(), _ -> new ArrayList<>()).add(each);
     }
-    for (List<Located> stopped : byCause.values()) {
-      Located first = stopped.getFirst();
+    for (List<MirrorRow> stopped : byCause.values()) {
+      MirrorRow first = stopped.getFirst();
       CopyStop stop = first.partition().stop().orElseThrow();
       String remedy = stop.remedy(mirror.name(), first.topic().name());
       add(Condition.STOPPED, stopped.size(), first.name(), sentence(stop.detail()) + " " + remedy);
@@ -109,18 +103,18 @@ public final class MirrorProblems {
   }
 
   private void waiting() {
-    List<Located> waiting =
+    List<MirrorRow> waiting =
         inState(MirrorState.WAITING).stream()
             .filter(it ->
                 it.partition().progress().filter(MirrorProblems::hasLastingProblem).isPresent())
             .toList();
     if (!waiting.isEmpty()) {
-      Located first = waiting.getFirst();
+      MirrorRow first = waiting.getFirst();
       add(
           Condition.WAITING,
           waiting.size(),
           first.name(),
-          sentence(summary(first).reason().orElseThrow()));
+          sentence(first.summary().reason().orElseThrow()));
     }
   }
 
@@ -134,13 +128,13 @@ public final class MirrorProblems {
   private void behind() {
     Stream.of(MirrorState.COPYING, MirrorState.PROMOTING)
         .flatMap(state -> inState(state).stream())
-        .max(Comparator.comparingLong(this::behindMs))
+        .max(Comparator.comparingLong(MirrorProblems::behindMs))
         .filter(it -> behindMs(it) >= MAX_BEHIND_MS)
         .ifPresent(it -> add(Condition.BEHIND, behindMs(it) / 60_000, it.name(), ""));
   }
 
-  private long behindMs(Located located) {
-    return summary(located).behindMs().orElse(0L);
+  private static long behindMs(MirrorRow row) {
+    return row.summary().behindMs().orElse(0L);
   }
 
   private void list(Condition condition, List<String> entries) {
@@ -149,15 +143,8 @@ public final class MirrorProblems {
     }
   }
 
-  private List<Located> inState(MirrorState state) {
-    return mirror.topics().stream()
-        .flatMap(topic -> topic.partitions().stream().map(it -> new Located(topic, it)))
-        .filter(it -> summary(it).state() == state)
-        .toList();
-  }
-
-  private MirrorSummary summary(Located located) {
-    return MirrorSummary.of(mirror, located.topic(), located.partition());
+  private List<MirrorRow> inState(MirrorState state) {
+    return MirrorRow.of(mirror).filter(it -> it.summary().state() == state).toList();
   }
 
   private void add(Condition condition, long amount, String subject, String detail) {

@@ -31,6 +31,17 @@ public record MirrorReport(
     List<Topic> topics,
     @Tag(1) List<MirrorFinding> remaining) {
 
+  /** Returns how much of the records is copied, in percent. Only a lag of 0 is 100%. */
+  public int percentCopied(long lag) {
+    double copied =
+        topics.stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .flatMap(partition -> partition.progress().stream())
+            .mapToDouble(it -> (double) Math.max(0, it.end() - it.start()))
+            .sum();
+    return lag == 0 ? 100 : (int) Math.min(99, 100 * copied / (copied + (double) lag));
+  }
+
   /** A topic that the mirror has created, with its partitions by index. */
   public record Topic(String name, MirrorPhase phase, List<Partition> partitions) {}
 

@@ -7,8 +7,8 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorRow;
 import io.dure.rpc.MirrorState;
-import io.dure.rpc.MirrorSummary;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,12 +111,9 @@ final class MirrorFailoverCommand implements Callable<Integer> {
    * The coordinator reads the source less often than the leaders, so they notice a failure first.
    */
   private static boolean isSourceReachable(MirrorReport mirror) {
-    List<MirrorState> states =
-        TopicPatterns.readOnly(mirror.topics()).stream()
-            .flatMap(topic ->
-                topic.partitions().stream().map(it -> MirrorSummary.of(mirror, topic, it).state()))
-            .toList();
-    return !states.stream().allMatch(MirrorState.WAITING::equals)
+    return MirrorRow.of(mirror)
+            .map(it -> it.summary().state())
+            .anyMatch(it -> !it.isWritable() && it != MirrorState.WAITING)
         && !mirror.paused()
         && mirror
             .sync()

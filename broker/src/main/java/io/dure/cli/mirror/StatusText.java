@@ -8,6 +8,7 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorRow;
 import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
@@ -24,17 +25,6 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
   static final int MAX_ROWS = 20;
 
   private static final int BAR_WIDTH = 30;
-
-  private record Row(
-      MirrorReport.Topic topic, MirrorReport.Partition partition, MirrorSummary summary) {
-    String name() {
-      return topic.name() + "-" + partition.index();
-    }
-
-    boolean needsAttention() {
-      return summary.reason().isPresent();
-    }
-  }
 
   void print() {
     MirrorSummary total = MirrorSummary.of(mirror);
@@ -59,12 +49,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
                   "source last checked for further writes " + Units.formatDuration(ms) + " ago")
               .orElse("source not checked for further writes"));
     }
-    List<Row> rows = new ArrayList<>();
-    for (MirrorReport.Topic topic : mirror.topics()) {
-      topic
-          .partitions()
-          .forEach(it -> rows.add(new Row(topic, it, MirrorSummary.of(mirror, topic, it))));
-    }
+    List<MirrorRow> rows = MirrorRow.of(mirror).toList();
     printPartitions(rows);
     printNotes(total, rows);
   }
@@ -87,13 +72,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
     if (total.state() == MirrorState.INCOMPLETE) {
       return "no lag in the topics that are being copied  " + rate;
     }
-    double copied =
-        mirror.topics().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .flatMap(partition -> partition.progress().stream())
-            .mapToDouble(it -> (double) Math.max(0, it.end() - it.start()))
-            .sum();
-    int percent = lag == 0 ? 100 : (int) Math.min(99, 100 * copied / (copied + (double) lag));
+    int percent = mirror.percentCopied(lag);
     int filled = percent * BAR_WIDTH / 100;
     return "[%s%s] %d%%  lag %s, %s behind  %s"
         .formatted(
@@ -118,12 +97,14 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
         + (mirror.options().copyAcls() ? ", " + Plural.count(sync.acls(), "ACL") : "");
   }
 
-  private void printPartitions(List<Row> all) {
-    List<Row> shown = new ArrayList<>(all.stream().filter(Row::needsAttention).toList());
+  private void printPartitions(List<MirrorRow> all) {
+    List<MirrorRow> shown =
+        new ArrayList<>(all.stream().filter(MirrorRow::needsAttention).toList());
     boolean hasReasons = !shown.isEmpty();
     all.stream()
         .filter(row -> !row.needsAttention())
-        .sorted(Comparator.comparingLong((Row row) -> row.summary().lag().orElse(-1L)).reversed())
+        .sorted(
+            Comparator.comparingLong((MirrorRow row) -> row.summary().lag().orElse(-1L)).reversed())
         .limit(MAX_ROWS)
         .forEach(shown::add);
     if (shown.isEmpty()) {
@@ -142,7 +123,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
     }
   }
 
-  private List<Cell> cells(Row row) {
+  private List<Cell> cells(MirrorRow row) {
     MirrorSummary summary = row.summary();
     Optional<CopyProgress> progress = row.partition().progress();
     boolean isWritable = summary.state().isWritable();
@@ -162,7 +143,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
   }
 
   /** Returns the source's end of a writable partition at the last check, if it is known. */
-  private Optional<Long> watchedEnd(Row row) {
+  private Optional<Long> watchedEnd(MirrorRow row) {
     Optional<SyncStatus> sync = mirror.sync();
     return sync.stream()
         .flatMap(it -> it.grown().stream())
@@ -180,7 +161,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
                 .flatMap(_ -> row.partition().seal().map(CopySeal::end)));
   }
 
-  private void printNotes(MirrorSummary total, List<Row> rows) {
+  private void printNotes(MirrorSummary total, List<MirrorRow> rows) {
     List<String> notes = new ArrayList<>();
     String problem = output.style(Style.BAD, "problem: ");
     rows.stream()
@@ -199,7 +180,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
           (mirror.finished() ? "the source is not being watched: " : problem)
               + sourceProblem.get());
     } else if (total.state() != MirrorState.INCOMPLETE
-        && rows.stream().noneMatch(Row::needsAttention)) {
+        && rows.stream().noneMatch(MirrorRow::needsAttention)) {
       total.reason().ifPresent(notes::add);
     }
     mirror

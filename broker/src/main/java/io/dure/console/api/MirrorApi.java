@@ -14,6 +14,7 @@ import io.dure.model.MirrorPhase;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorRow;
 import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
@@ -27,34 +28,6 @@ import java.util.stream.Stream;
 record MirrorApi(NodeView nodeView) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MAX_TRANSACTIONS = 100;
-
-  private record Row(
-      MirrorReport.Topic topic, MirrorReport.Partition partition, MirrorSummary summary) {
-    /** Orders the partitions that need attention first. */
-    int rank() {
-      return switch (summary.state()) {
-        case STOPPED -> 0;
-        case WAITING -> 1;
-        default -> 2;
-      };
-    }
-
-    /** Returns the seal if the transactions that were open in it have been aborted. */
-    Optional<CopySeal> failoverSeal() {
-      return partition.seal().filter(_ -> topic.phase() == MirrorPhase.FAILED_OVER);
-    }
-
-    Stream<Aborted> aborted() {
-      return failoverSeal().stream()
-          .flatMap(seal -> seal.transactions().stream())
-          .map(it ->
-              new Aborted(
-                  topic.name(),
-                  partition.index(),
-                  Long.toString(it.producerId()),
-                  it.firstOffset()));
-    }
-  }
 
   /** The producer ID is text, because it can exceed the precision of JavaScript's numbers. */
   private record Aborted(String topic, int partition, String producerId, long firstOffset) {}
@@ -79,11 +52,11 @@ record MirrorApi(NodeView nodeView) {
       return Response.rejected(404, "mirror " + name + " does not exist");
     }
     MirrorReport mirror = found.getFirst();
-    List<Row> rows = rows(mirror).toList();
-    List<Row> matching =
+    List<MirrorRow> rows = MirrorRow.of(mirror).toList();
+    List<MirrorRow> matching =
         rows.stream()
             .filter(it -> it.topic().name().contains(filter))
-            .sorted(Comparator.comparingInt(Row::rank))
+            .sorted(Comparator.comparingInt(MirrorApi::rank))
             .toList();
 
     JsonWriter json = writeTotals(new JsonWriter().begin(), mirror);
@@ -107,11 +80,30 @@ record MirrorApi(NodeView nodeView) {
             new ClusterClient.Rejected("this broker did not respond in time; try again shortly"));
   }
 
-  private static Stream<Row> rows(MirrorReport mirror) {
-    return mirror.topics().stream()
-        .flatMap(topic ->
-            topic.partitions().stream()
-                .map(it -> new Row(topic, it, MirrorSummary.of(mirror, topic, it))));
+  /** Orders the partitions that need attention first. */
+  private static int rank(MirrorRow row) {
+    return switch (row.summary().state()) {
+      case STOPPED -> 0;
+      case WAITING -> 1;
+      default -> 2;
+    };
+  }
+
+  /** Returns the seal if the transactions that were open in it have been aborted. */
+  private static Stream<CopySeal> failoverSeal(MirrorRow row) {
+    return row
+        .partition()
+        .seal()
+        .filter(_ -> row.topic().phase() == MirrorPhase.FAILED_OVER)
+        .stream();
+  }
+
+  private static Stream<Aborted> aborted(MirrorRow row) {
+    String topic = row.topic().name();
+    int index = row.partition().index();
+    return failoverSeal(row)
+        .flatMap(seal -> seal.transactions().stream())
+        .map(it -> new Aborted(topic, index, Long.toString(it.producerId()), it.firstOffset()));
   }
 
   private static JsonWriter writeTotals(JsonWriter json, MirrorReport mirror) {
@@ -125,15 +117,7 @@ record MirrorApi(NodeView nodeView) {
     total
         .lag()
         .filter(_ -> total.state() != MirrorState.INCOMPLETE)
-        .ifPresent(lag -> {
-          double copied =
-              rows(mirror)
-                  .flatMap(it -> it.partition().progress().stream())
-                  .mapToDouble(it -> (double) (it.end() - it.start()))
-                  .sum();
-          json.put(
-              "percent", lag == 0 ? 100 : Math.min(99, (long) (100 * copied / (copied + lag))));
-        });
+        .ifPresent(lag -> json.put("percent", mirror.percentCopied(lag)));
     mirror.sync().ifPresent(sync -> json.put("sourceAhead", MirrorProblems.missingOffsets(sync)));
     return json;
   }
@@ -160,13 +144,13 @@ record MirrorApi(NodeView nodeView) {
         .put("grown", grown.toList());
   }
 
-  private static void writeAborted(JsonWriter json, List<Row> rows) {
-    Stream<CopySeal> seals = rows.stream().flatMap(it -> it.failoverSeal().stream());
+  private static void writeAborted(JsonWriter json, List<MirrorRow> rows) {
+    Stream<CopySeal> seals = rows.stream().flatMap(MirrorApi::failoverSeal);
     json.put("abortedTotal", seals.mapToLong(CopySeal::transactionCount).sum())
-        .put("aborted", rows.stream().flatMap(Row::aborted).limit(MAX_TRANSACTIONS).toList());
+        .put("aborted", rows.stream().flatMap(MirrorApi::aborted).limit(MAX_TRANSACTIONS).toList());
   }
 
-  private static void write(JsonWriter json, Row row) {
+  private static void write(JsonWriter json, MirrorRow row) {
     Optional<CopyProgress> progress = row.partition().progress();
     Optional<CopySeal> seal = row.partition().seal();
     json.begin().put("topic", row.topic().name()).put("partition", row.partition().index());

@@ -2,6 +2,7 @@ package io.dure.console.metrics;
 
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.MirrorRow;
 import io.dure.rpc.MirrorState;
 import io.dure.rpc.MirrorSummary;
 import io.dure.rpc.SyncStatus;
@@ -21,11 +22,7 @@ final class MirrorMetrics {
     }
 
     long count(MirrorState state) {
-      return report.topics().stream()
-          .flatMap(
-              topic -> topic.partitions().stream().map(it -> MirrorSummary.of(report, topic, it)))
-          .filter(it -> it.state() == state)
-          .count();
+      return MirrorRow.of(report).filter(it -> it.summary().state() == state).count();
     }
   }
 
