@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 
 import io.dure.base.NodeId;
 import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
@@ -101,20 +102,11 @@ final class MirrorJson {
     return json;
   }
 
-  static List<Map<String, Object>> of(List<MirrorFinding> findings) {
+  record Finding(Code code, MirrorFinding.Kind kind, String name, long amount, String message) {}
+
+  static List<Finding> of(List<MirrorFinding> findings) {
     return findings.stream()
-        .map(it ->
-            object(
-                "code",
-                it.code(),
-                "kind",
-                it.code().kind(),
-                "name",
-                it.name(),
-                "amount",
-                it.amount(),
-                "message",
-                it.message()))
+        .map(it -> new Finding(it.code(), it.code().kind(), it.name(), it.amount(), it.message()))
         .toList();
   }
 

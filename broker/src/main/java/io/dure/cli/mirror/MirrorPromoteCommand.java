@@ -1,7 +1,5 @@
 package io.dure.cli.mirror;
 
-import static io.dure.text.Json.object;
-
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
@@ -13,7 +11,6 @@ import io.dure.text.Json;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -170,20 +167,19 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Map<String, Object> json(boolean promoted, List<String> names, MirrorReport mirror) {
+  private record Result(
+      String name,
+      boolean promoted,
+      List<String> topics,
+      List<String> blockers,
+      List<MirrorJson.Finding> blockerCodes,
+      List<MirrorJson.Finding> remaining) {}
+
+  private Result json(boolean promoted, List<String> names, MirrorReport mirror) {
     Optional<SyncStatus> sync = mirror.sync().filter(_ -> !promoted);
-    return object(
-        "name",
-        target.name,
-        "promoted",
-        promoted,
-        "topics",
-        names,
-        "blockers",
-        sync.map(SyncStatus::blockers).orElse(List.of()),
-        "blockerCodes",
-        MirrorJson.of(sync.map(SyncStatus::blockerCodes).orElse(List.of())),
-        "remaining",
-        MirrorJson.of(mirror.remaining()));
+    List<String> blockers = sync.map(SyncStatus::blockers).orElse(List.of());
+    var codes = MirrorJson.of(sync.map(SyncStatus::blockerCodes).orElse(List.of()));
+    return new Result(
+        target.name, promoted, names, blockers, codes, MirrorJson.of(mirror.remaining()));
   }
 }

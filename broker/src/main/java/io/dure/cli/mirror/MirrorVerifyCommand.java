@@ -1,7 +1,5 @@
 package io.dure.cli.mirror;
 
-import static io.dure.text.Json.object;
-
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -17,6 +15,7 @@ import io.dure.rpc.Verification;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicPartition;
@@ -43,6 +42,14 @@ final class MirrorVerifyCommand implements Callable<Integer> {
 
   private final TerminalOutput output = TerminalOutput.standard();
 
+  private record Result(
+      String name,
+      boolean equal,
+      long records,
+      long bytes,
+      List<Map<String, Object>> partitions,
+      List<String> notCopied) {}
+
   @Override
   public Integer call() throws Exception {
     AdminCalls admin = AdminCalls.to(target.cluster);
@@ -68,21 +75,9 @@ final class MirrorVerifyCommand implements Callable<Integer> {
     List<String> notCopied = topics.isAll() ? notCopied(admin.describe(target.name)) : List.of();
     boolean isEqual = equal.size() == results.size() && notCopied.isEmpty();
     if (target.cluster.json()) {
+      var compared = results.stream().map(Verifier.Result::asMap).toList();
       output.line(
-          Json.write(
-              object(
-                  "name",
-                  target.name,
-                  "equal",
-                  isEqual,
-                  "records",
-                  records,
-                  "bytes",
-                  bytes,
-                  "partitions",
-                  results.stream().map(Verifier.Result::asMap).toList(),
-                  "notCopied",
-                  notCopied)));
+          Json.write(new Result(target.name, isEqual, records, bytes, compared, notCopied)));
     } else {
       showUnequal(results);
       equal.stream()
