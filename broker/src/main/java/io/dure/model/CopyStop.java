@@ -33,15 +33,24 @@ public record CopyStop(Cause cause, long offset, String detail) {
     }
   }
 
+  /** Returns the sentence that tells how to make the copy of a topic writable as it is. */
+  public static String keep(String mirror, String topic) {
+    return "To keep the copy and make it writable, run: %s mirror failover %s --topics %s"
+        .formatted(ProgramName.DURE, mirror, topic);
+  }
+
+  /** Returns the options for a copy that no longer corresponds to the source's topic. */
+  public static String recopyOrKeep(String mirror, String topic) {
+    return "To copy the topic again, run: %s mirror resume %s --recopy --topics %s. %s"
+        .formatted(ProgramName.DURE, mirror, topic, keep(mirror, topic));
+  }
+
   /** Returns the operator's options, as a sentence. The names must be valid in a shell. */
   public String remedy(String mirror, String topic) {
     String resume = "%s mirror resume %s".formatted(ProgramName.DURE, mirror);
     String recopy = "%s --recopy --topics %s".formatted(resume, topic);
-    String recopyOrKeep =
-        "To copy the topic again, run: %s. To keep the copy and make it writable, run: %s mirror failover %s --topics %s"
-            .formatted(recopy, ProgramName.DURE, mirror, topic);
     return switch (cause) {
-      case SOURCE_TRUNCATED, TOPIC_RECREATED, RECORDS_DIFFER -> recopyOrKeep;
+      case SOURCE_TRUNCATED, TOPIC_RECREATED, RECORDS_DIFFER -> recopyOrKeep(mirror, topic);
       case RECORDS_DELETED ->
           "To continue at the source's first record, run: %s --skip-deleted --topics %s"
               .formatted(resume, topic);

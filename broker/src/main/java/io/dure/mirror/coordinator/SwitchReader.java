@@ -102,7 +102,7 @@ final class SwitchReader {
       case SETTINGS ->
           sync.copyTopicsAndAcls(
               round,
-              compare(metadata.orElseThrow()),
+              TopicComparison.of(round, metadata.orElseThrow()),
               true,
               () -> done.accept(sync.topicAndAclProblems()));
       case GROUPS -> readGroups(done);
@@ -131,14 +131,12 @@ final class SwitchReader {
     return partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
   }
 
-  private TopicComparison compare(SourceMetadata view) {
-    return TopicComparison.of(round.topics(), round.selection(), view);
-  }
-
   /** Before the seals, the pass creates what is missing, and reports what remains. */
   private List<MirrorFinding> onMetadata(SourceMetadata view) {
     metadata = Optional.of(view);
-    return round.isIn(MirrorPhase.SEALING) ? compare(view).differences() : List.of();
+    return round.isIn(MirrorPhase.SEALING)
+        ? TopicComparison.of(round, view).differences()
+        : List.of();
   }
 
   private MirrorFinding unreachable(String reason) {
@@ -183,7 +181,7 @@ final class SwitchReader {
     Consumer<String> unknown = text -> found.add(Code.SOURCE_UNREACHABLE.of("", text));
     Consumer<SourceMetadata> compare =
         view -> {
-          found.addAll(compare(view).differences());
+          found.addAll(TopicComparison.of(round, view).differences());
           if (!brokers.keySet().containsAll(view.brokers().keySet())) {
             unknown.accept("A broker has joined the source during the promotion.");
           }

@@ -75,17 +75,11 @@ final class Sync {
       nextThoroughMs = round.startMs() + round.timing().slowSyncMs();
       offsets.resendAll();
     }
-    TopicComparison before = TopicComparison.of(round.topics(), round.selection(), metadata);
     copyTopicsAndAcls(
         round,
-        before,
+        TopicComparison.of(round, metadata),
         thorough,
-        () ->
-            copyOffsets(
-                round,
-                TopicComparison.of(round.topics(), round.selection(), metadata),
-                metadata,
-                done));
+        () -> copyOffsets(round, metadata, done));
   }
 
   /** Copies the ACLs and then the topics that they protect. */
@@ -107,8 +101,8 @@ final class Sync {
     }
   }
 
-  private void copyOffsets(
-      Round round, TopicComparison comparison, SourceMetadata metadata, Consumer<Findings> done) {
+  private void copyOffsets(Round round, SourceMetadata metadata, Consumer<Findings> done) {
+    TopicComparison comparison = TopicComparison.of(round, metadata);
     List<MirrorTopics.Partition> partitions =
         comparison.topics().partitions().stream()
             .filter(it ->
@@ -156,7 +150,7 @@ final class Sync {
       SourceMetadata metadata,
       Set<SourcePartition> partitions,
       Consumer<SourceGroups> done) {
-    TopicComparison comparison = TopicComparison.of(round.topics(), round.selection(), metadata);
+    TopicComparison comparison = TopicComparison.of(round, metadata);
     boolean all =
         partitions.size() == comparison.topics().partitions().size()
             && comparison.followed().values().stream().allMatch(it -> it.local().isPresent());

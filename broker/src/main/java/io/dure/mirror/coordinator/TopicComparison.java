@@ -2,9 +2,9 @@ package io.dure.mirror.coordinator;
 
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
-import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourceMetadata.Absence;
+import io.dure.model.CopyStop;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
@@ -41,7 +41,8 @@ record TopicComparison(
     }
   }
 
-  static TopicComparison of(MirrorTopics topics, MirrorSelection selection, SourceMetadata source) {
+  static TopicComparison of(Round round, SourceMetadata source) {
+    MirrorTopics topics = round.topics();
     Map<String, Followed> followed = new TreeMap<>();
     List<MirrorFinding> problems = new ArrayList<>();
     topics
@@ -62,7 +63,7 @@ record TopicComparison(
         });
     new TreeMap<>(source.topics())
         .forEach((name, topic) -> {
-          if (topics.contains(name) || !selection.copiesTopic(name, topic.internal())) {
+          if (topics.contains(name) || !round.selection().copiesTopic(name, topic.internal())) {
             return;
           }
           if (topics.image().topic(name).isPresent()) {
@@ -94,12 +95,8 @@ record TopicComparison(
   private static Optional<String> difference(
       MirrorTopics topics, MirroredTopic topic, Optional<SourceMetadata.Topic> source) {
     String name = topic.name();
-    String keep =
-        "To keep the copy and make it writable, run: %s --topics %s"
-            .formatted(Messages.command("failover", topics.mirror()), name);
-    String recopyOrKeep =
-        "To copy the topic again, run: %s --recopy --topics %s. %s"
-            .formatted(Messages.command("resume", topics.mirror()), name, keep);
+    String keep = CopyStop.keep(topics.mirror().name(), name);
+    String recopyOrKeep = CopyStop.recopyOrKeep(topics.mirror().name(), name);
     if (source.isEmpty()) {
       return Optional.of(
           "Topic '%s' was deleted on the source. %s. To erase the copy, run: %s --erase-topics --topics %1$s"
