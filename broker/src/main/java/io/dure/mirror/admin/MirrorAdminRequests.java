@@ -114,14 +114,8 @@ public final class MirrorAdminRequests {
       RequestContext context,
       Consumer<SourceReport> done,
       Consumer<Denial> rejected) {
-    invalid(request.options())
-        .ifPresentOrElse(
-            rejected,
-            () ->
-                services
-                    .home()
-                    .execute(
-                        () -> checks.run(request.source(), request.options(), done, rejected)));
+    Runnable check = () -> checks.run(request.source(), request.options(), done, rejected);
+    invalid(request.options()).ifPresentOrElse(rejected, () -> services.home().execute(check));
   }
 
   private static Optional<Denial> invalid(MirrorOptions options) {
@@ -205,7 +199,8 @@ public final class MirrorAdminRequests {
         .home()
         .execute(() -> {
           switch (request) {
-            case CreateMirror it -> create(it, caller);
+            case CreateMirror it ->
+                invalid(it.options()).ifPresentOrElse(rejected, () -> create(it, caller));
             case AlterMirror it ->
                 it.options()
                     .flatMap(MirrorAdminRequests::invalid)
@@ -223,32 +218,25 @@ public final class MirrorAdminRequests {
 
   private void create(CreateMirror request, ChangeSender.Caller caller) {
     var id = new UUID(services.rng().nextLong(), services.rng().nextLong());
-    invalid(request.options())
-        .ifPresentOrElse(
-            caller.rejected(),
-            () ->
-                checks.identify(
-                    request.source(),
-                    clusterId -> sender.send(_ -> plans.create(request, id, clusterId), caller),
-                    caller.rejected()));
+    checks.identify(
+        request.source(),
+        clusterId -> sender.send(_ -> plans.create(request, id, clusterId), caller),
+        caller.rejected());
   }
 
   private void alter(AlterMirror request, ChangeSender.Caller caller) {
     Consumer<Optional<String>> send =
         clusterId ->
             send(request.name(), (mirror, _) -> plans.alter(request, mirror, clusterId), caller);
-    request
-        .source()
-        .ifPresentOrElse(
-            source ->
-                find(
-                    request.name(),
-                    services.home(),
-                    _ ->
-                        checks.identify(
-                            source, id -> send.accept(Optional.of(id)), caller.rejected()),
-                    caller.rejected()),
-            () -> send.accept(Optional.empty()));
+    if (request.source().isEmpty()) {
+      send.accept(Optional.empty());
+      return;
+    }
+    Consumer<MirrorImage> identify =
+        _ ->
+            checks.identify(
+                request.source().get(), id -> send.accept(Optional.of(id)), caller.rejected());
+    find(request.name(), services.home(), identify, caller.rejected());
   }
 
   /**

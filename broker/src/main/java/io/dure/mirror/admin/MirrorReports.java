@@ -77,18 +77,7 @@ final class MirrorReports {
           new MirrorRequest.DescribeCopies(mirror.id()),
           loop,
           pending,
-          response ->
-              response
-                  .partitions()
-                  .forEach((id, copy) -> {
-                    // A former leader may not know yet that it has been replaced.
-                    if (image
-                        .partition(id)
-                        .flatMap(PartitionImage::leader)
-                        .equals(Optional.of(leader))) {
-                      progress.put(id, copy);
-                    }
-                  }));
+          response -> response.partitions().forEach((id, copy) -> addIfLed(leader, id, copy)));
     }
     cluster
         .controller()
@@ -99,6 +88,13 @@ final class MirrorReports {
                 loop,
                 pending,
                 status -> findings.put(mirror.id(), status)));
+  }
+
+  /** A former leader may not know yet that it has been replaced. */
+  private void addIfLed(NodeId leader, PartitionId id, CopyProgress copy) {
+    if (image.partition(id).flatMap(PartitionImage::leader).equals(Optional.of(leader))) {
+      progress.put(id, copy);
+    }
   }
 
   private <R> void request(

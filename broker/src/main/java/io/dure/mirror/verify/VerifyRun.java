@@ -97,8 +97,7 @@ final class VerifyRun {
     SourceMetadata.Topic onSource = metadata.topics().get(topic.name());
     Optional<SourceMetadata.Leader> leader = metadata.leader(partition);
     if (onSource != null && topic.isReplacedBy(onSource.id())) {
-      finish(
-          Verification.State.DIFFERENT, "The topic was deleted on the source and created again.");
+      differ("The topic was deleted on the source and created again.");
     } else if (leader.isEmpty() || leader.get().epoch() < local.lastEpoch()) {
       fail("The source has no current leader for the partition.");
     } else {
@@ -140,14 +139,11 @@ final class VerifyRun {
           if (data.errorCode() != 0) {
             fail("The source has no offset %d, at which the copy ends.".formatted(local.end()));
           } else if (data.divergingEpoch().epoch() >= 0 || data.divergingEpoch().endOffset() >= 0) {
-            finish(
-                Verification.State.DIFFERENT,
+            differ(
                 "The source has truncated its log near offset %d."
                     .formatted(data.divergingEpoch().endOffset()));
           } else if (local.start() > sourceStart && !reader.topic().phase().isWritable()) {
-            finish(
-                Verification.State.DIFFERENT,
-                "The copy lacks offsets %d to %d.".formatted(sourceStart, local.start() - 1));
+            differ("The copy lacks offsets %d to %d.".formatted(sourceStart, local.start() - 1));
           } else {
             compareNext(begun);
           }
@@ -210,7 +206,7 @@ final class VerifyRun {
         comparison.compare(
             new LogComparison.Side(WireRecords.bytes(data), aborted), local.side(), current.end());
     if (difference.isPresent()) {
-      finish(Verification.State.DIFFERENT, difference.get());
+      differ(difference.get());
     } else if (comparison.position() == before) {
       // The copy's last stable offset is higher if it never had the start of an open transaction.
       boolean isUnstable =
@@ -275,8 +271,7 @@ final class VerifyRun {
         unmatched.firstOnSource().filter(it -> it >= local.start() && !local.writtenSince());
     Optional<Long> onCopy = unmatched.firstOnCopy().filter(it -> it >= local.start());
     if (onSource.isPresent()) {
-      finish(
-          Verification.State.DIFFERENT,
+      differ(
           "The last value of the key at offset %d is on the source only."
               .formatted(onSource.get()));
     } else if (onCopy.isEmpty()) {
@@ -286,9 +281,7 @@ final class VerifyRun {
           "The source may have compacted the record at offset %d because of records that are not copied yet."
               .formatted(onCopy.get()));
     } else {
-      finish(
-          Verification.State.DIFFERENT,
-          "The last value of the key at offset %d is in the copy only.".formatted(onCopy.get()));
+      differ("The last value of the key at offset %d is in the copy only.".formatted(onCopy.get()));
     }
   }
 
@@ -305,6 +298,10 @@ final class VerifyRun {
                       then,
                       () -> fail("The partition's leader has changed or cannot read its log.")));
         });
+  }
+
+  private void differ(String detail) {
+    finish(Verification.State.DIFFERENT, detail);
   }
 
   private void fail(String reason) {
