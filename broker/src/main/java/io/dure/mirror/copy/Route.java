@@ -1,6 +1,5 @@
 package io.dure.mirror.copy;
 
-import io.dure.cli.terminal.Plural;
 import io.dure.metadata.MirroredPartition;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.FetchQuery;
@@ -237,9 +236,10 @@ final class Route {
   private MirrorFinding finding(MirroredPartition.Skipped skipped) {
     SourcePartition partition = copier.onSource();
     String message =
-        "The source deleted %s of partition %s before they were copied, most recently %d to %d."
+        "The source deleted %d %s of partition %s before they were copied, most recently %d to %d."
             .formatted(
-                Plural.count(skipped.offsets(), "offset"),
+                skipped.offsets(),
+                skipped.offsets() == 1 ? "offset" : "offsets",
                 partition,
                 skipped.lastFrom(),
                 skipped.lastEnd() - 1);
