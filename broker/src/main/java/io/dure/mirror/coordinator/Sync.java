@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Copies the topics, settings, ACLs and group offsets of one mirror, and keeps the problems. */
+/** Reads the source of one mirror, copies all but its records, and keeps the findings. */
 final class Sync {
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
