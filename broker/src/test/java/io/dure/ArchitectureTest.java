@@ -209,7 +209,7 @@ class ArchitectureTest {
     allowedDependencies.put("mirror.link", union(DATA, Set.of("client")));
     String source = "mirror.core mirror.link mirror.source ";
     feature.accept("mirror.source", source);
-    feature.accept("mirror.check", source);
+    feature.accept("mirror.check", source + "mirror.coordinator");
     feature.accept("mirror.verify", source);
     feature.accept("mirror.copy", source + "mirror.verify");
     feature.accept("mirror.coordinator", source + "broker.coordinator broker.forward broker.topic");

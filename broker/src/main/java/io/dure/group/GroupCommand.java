@@ -125,6 +125,10 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
     }
   }
 
+  /** Determines whether a mirror may copy a group of this type; see {@link GroupTopics}. */
+  record DescribeUse(String groupId, boolean isShare, ClusterImage image)
+      implements GroupCommand<GroupResponse.Used> {}
+
   record FetchOffsets(String groupId, OffsetReader reader, List<OffsetKey> keys)
       implements GroupCommand<GroupResponse.Fetched> {
     public FetchOffsets {

@@ -7,6 +7,7 @@ import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.Topics;
+import io.dure.rpc.GroupUse;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +78,8 @@ public sealed interface GroupResponse {
    *     comes without an error if later offsets were committed in this cluster
    */
   record Copied(WireError error, Optional<String> message) implements GroupResponse {}
+
+  record Used(GroupUse use) implements GroupResponse {}
 
   /** {@code offsets} is empty if the whole request is rejected. */
   record Fetched(WireError error, List<FetchedOffset> offsets) implements GroupResponse {

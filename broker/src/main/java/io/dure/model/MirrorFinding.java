@@ -87,6 +87,8 @@ public record MirrorFinding(
     GROUPS_UNKNOWN(Kind.DIFFERENCE),
     /** The group's offsets have yet to be stored in this cluster. */
     OFFSETS_PENDING(Kind.OBSTACLE),
+    /** This cluster has its own group with the ID. */
+    GROUP_NOT_COPIED(Kind.DIFFERENCE),
     OFFSETS_NOT_COPIED(Kind.DIFFERENCE),
     /** The group has committed a later offset in this cluster, so it would skip records. */
     OFFSETS_AHEAD(Kind.DIFFERENCE),

@@ -66,6 +66,13 @@ public sealed interface MirrorRequest<R> extends TypedRequest<R> {
   @Id(60)
   record CopyStartOffsets(CopyOffsets copy) implements MirrorRequest<PeerRequest.Outcome> {}
 
+  /** Asks a group's coordinator how the ID is used. An unavailable one gives no response. */
+  @Id(61)
+  record DescribeGroup(String groupId, boolean isShare)
+      implements MirrorRequest<DescribeGroup.Response> {
+    public record Response(GroupUse use) {}
+  }
+
   /** A committed offset from the source, without the source's leader epoch. */
   record CopiedOffset(long offset, String metadata) {}
 }

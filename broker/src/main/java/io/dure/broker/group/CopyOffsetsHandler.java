@@ -55,6 +55,18 @@ public final class CopyOffsetsHandler {
                 command(request, cluster.image()),
                 GroupResponse.OfShare::response,
                 respond));
+    handlers.register(
+        MirrorRequest.DescribeGroup.class,
+        (request, respond) ->
+            groups.submitDirectly(
+                request.groupId(),
+                new GroupCommand.DescribeUse(request.groupId(), request.isShare(), cluster.image()),
+                reply ->
+                    respond.accept(
+                        GroupResponses.either(
+                            reply,
+                            it -> Optional.of(new MirrorRequest.DescribeGroup.Response(it.use())),
+                            _ -> Optional.empty()))));
   }
 
   private <R extends GroupResponse> void submit(

@@ -1,11 +1,15 @@
 package io.dure.group.share;
 
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ShareKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** The share groups of a shard, and their memory accounting. */
 public final class ShareTable {
@@ -30,6 +34,23 @@ public final class ShareTable {
 
   public boolean contains(String groupId) {
     return groups.containsKey(groupId);
+  }
+
+  /** Returns the topics to which the members of a group subscribe. */
+  public Set<String> subscribedTopics(String groupId) {
+    return find(groupId).map(ShareGroup::subscribedTopics).orElse(Set.of());
+  }
+
+  /**
+   * Visits the topic of each partition for which a group has state, and whether that state is an
+   * unused reset, which is how a copied start offset is stored.
+   */
+  public void forEachTopic(String groupId, BiConsumer<TopicId, Boolean> visitor) {
+    for (PartitionId id : find(groupId).map(ShareGroup::storedPartitions).orElse(List.of())) {
+      Optional<StateHeader> header =
+          find(new ShareKey(groupId, id)).flatMap(StoredPartition::header);
+      visitor.accept(id.topic(), header.filter(it -> it.owner().isEmpty()).isPresent());
+    }
   }
 
   public int size() {

@@ -3,10 +3,12 @@ package io.dure.mirror.check;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
+import io.dure.mirror.coordinator.GroupOwner;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +32,7 @@ final class GroupsCheck {
     return count;
   }
 
-  /** Returns the sampled groups that have offsets for the selected topics. */
+  /** Returns the sampled groups that would be copied. */
   List<String> withOffsets() {
     return withOffsets;
   }
@@ -82,12 +84,30 @@ final class GroupsCheck {
                               "The offsets of groups cannot be read: " + reason + ".",
                               REMEDY,
                               group)));
-              checkSettings(
-                  copied.stream()
-                      .filter(it -> it.hasSettings() && withOffsets.contains(it.id()))
-                      .toList(),
-                  done);
+              checkOwners(
+                  copied.stream().filter(it -> withOffsets.contains(it.id())).toList(), done);
             });
+  }
+
+  private void checkOwners(List<Source.Group> groups, Runnable done) {
+    Map<String, Boolean> isShare = new LinkedHashMap<>();
+    groups.forEach(it -> isShare.put(it.id(), it.isShare()));
+    GroupOwner.find(
+        inspection.services(),
+        isShare,
+        owners -> {
+          owners.forEach((id, owner) ->
+              owner
+                  .problem()
+                  .ifPresent(it ->
+                      inspection.findings().block("A group " + it.effect(), it.remedy(), id)));
+          withOffsets.removeIf(it -> owners.get(it) == GroupOwner.CLUSTER);
+          checkSettings(
+              groups.stream()
+                  .filter(it -> it.hasSettings() && withOffsets.contains(it.id()))
+                  .toList(),
+              done);
+        });
   }
 
   private void checkSettings(List<Source.Group> groups, Runnable done) {

@@ -44,6 +44,11 @@ final class AclSync {
     return problems;
   }
 
+  /** Returns whether the group was found to be the mirror's, and is still copied. */
+  boolean hasAdopted(String group) {
+    return groups.contains(group);
+  }
+
   /** Returns whether the last run failed, delays a promotion, or did not know of a topic. */
   boolean isOutdated(TopicComparison comparison) {
     boolean switching = comparison.topics().mirror().activeSwitch().isPresent();
@@ -76,8 +81,8 @@ final class AclSync {
       SourceGroups found,
       boolean everyPartition,
       Runnable done) {
-    groupsChanged |= groups.addAll(found.groups().keySet());
-    allGroups = everyPartition && found.failures().isEmpty();
+    groupsChanged |= groups.addAll(found.ownedBy(GroupOwner.MIRROR).groups().keySet());
+    allGroups = everyPartition && found.isComplete();
     if (allGroups) {
       groups.retainAll(found.groups().keySet());
     }

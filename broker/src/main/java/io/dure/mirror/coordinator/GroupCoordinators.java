@@ -1,5 +1,6 @@
 package io.dure.mirror.coordinator;
 
+import io.dure.base.NodeId;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.InternalTopics;
@@ -20,6 +21,13 @@ final class GroupCoordinators {
   private static final String CLIENT_ID = "dure-mirror";
 
   private GroupCoordinators() {}
+
+  /** Returns the coordinator of a group, if it has one. */
+  static Optional<NodeId> of(ClusterImage image, String group) {
+    return Coordinators.partitionFor(image, InternalTopics.OFFSETS, group)
+        .flatMap(image::partition)
+        .flatMap(PartitionImage::leader);
+  }
 
   /** Attempts to create the offsets topic if no client has used a group in this cluster yet. */
   static void create(Round round, Runnable done) {
@@ -51,10 +59,7 @@ final class GroupCoordinators {
       MirrorRequest.CopyOffsets request,
       boolean isShare,
       Consumer<Optional<PeerRequest.Outcome>> done) {
-    ClusterImage image = round.image();
-    Coordinators.partitionFor(image, InternalTopics.OFFSETS, request.groupId())
-        .flatMap(image::partition)
-        .flatMap(PartitionImage::leader)
+    of(round.image(), request.groupId())
         .ifPresentOrElse(
             leader ->
                 round.request(

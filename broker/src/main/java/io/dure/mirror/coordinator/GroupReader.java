@@ -55,7 +55,9 @@ final class GroupReader {
     var reader = new GroupReader(round, partitions);
     reader.list(
         metadata,
-        () -> done.accept(new SourceGroups(reader.groups, reader.unreadable, reader.incomplete)));
+        () ->
+            done.accept(
+                new SourceGroups(reader.groups, reader.unreadable, reader.incomplete, Map.of())));
   }
 
   private void list(SourceMetadata metadata, Runnable done) {

@@ -3,7 +3,6 @@ package io.dure.mirror.coordinator;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MirrorChange;
 import io.dure.mirror.source.CopiedGroupSettings;
-import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ final class GroupSettingsSync {
       Round round, SourceGroups source, Set<String> rejected, Consumer<List<MirrorFinding>> done) {
     List<MirrorFinding> findings = new ArrayList<>();
     Tasks.run(
-        source.groups().entrySet(),
+        source.ownedBy(GroupOwner.MIRROR).groups().entrySet(),
         CONCURRENT_REQUESTS,
         (group, next) -> {
           String id = group.getKey();
@@ -78,11 +77,6 @@ final class GroupSettingsSync {
             id,
             "The settings of group %s are not copied completely. %s"
                 .formatted(Messages.quoted(id), String.join(" ", why)))
-        .in(
-            group.committed().keySet().stream()
-                .map(SourcePartition::topic)
-                .distinct()
-                .sorted()
-                .toList());
+        .in(group.topics());
   }
 }

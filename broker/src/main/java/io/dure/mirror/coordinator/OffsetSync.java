@@ -72,15 +72,17 @@ final class OffsetSync {
    */
   void run(
       Round round,
-      SourceGroups source,
+      SourceGroups all,
       List<MirrorTopics.Partition> partitions,
       Map<PartitionId, Long> ends,
       Consumer<List<MirrorFinding>> done) {
+    SourceGroups source = all.ownedBy(GroupOwner.MIRROR, GroupOwner.UNSUPPORTED);
     Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
     partitions.stream()
         .filter(it -> ends.containsKey(it.id()))
         .forEach(it -> copies.put(it.source(), it));
     Set<String> incomplete = new HashSet<>(source.unreadable().keySet());
+    incomplete.addAll(all.ownedBy(GroupOwner.UNKNOWN).groups().keySet());
     List<Batch> batches = new ArrayList<>();
     source
         .groups()
@@ -100,7 +102,7 @@ final class OffsetSync {
         outcomes,
         ATTEMPTS,
         () -> {
-          List<MirrorFinding> problems = new ArrayList<>(source.failures());
+          List<MirrorFinding> problems = new ArrayList<>(all.failures());
           source
               .groups()
               .forEach((id, it) -> redelivery(id, it, copies, ends).ifPresent(problems::add));

@@ -22,11 +22,13 @@ import java.util.TreeMap;
  * @param groups by ID, in order
  * @param unreadable the reason for each group whose offsets could not be read
  * @param incomplete the reason why groups may be missing, if any may
+ * @param owners the owners of the IDs in this cluster. A group without an entry is the mirror's
  */
 record SourceGroups(
     Map<String, SourceGroups.Positions> groups,
     Map<String, String> unreadable,
-    Optional<String> incomplete) {
+    Optional<String> incomplete,
+    Map<String, GroupOwner> owners) {
 
   /**
    * The offsets and settings of one group.
@@ -49,6 +51,11 @@ record SourceGroups(
       return !active && lags.getOrDefault(partition, -1L) == 0;
     }
 
+    /** Returns the topics that the group has offsets for, in order. */
+    List<String> topics() {
+      return committed.keySet().stream().map(SourcePartition::topic).distinct().sorted().toList();
+    }
+
     /** Returns the offsets for the given partitions, or empty if there are none. */
     Optional<Positions> of(Set<SourcePartition> partitions) {
       Map<SourcePartition, MirrorRequest.CopiedOffset> offsets = new HashMap<>(committed);
@@ -67,10 +74,32 @@ record SourceGroups(
   SourceGroups of(Set<SourcePartition> partitions) {
     Map<String, Positions> found = new TreeMap<>();
     groups.forEach((id, positions) -> positions.of(partitions).ifPresent(it -> found.put(id, it)));
-    return new SourceGroups(found, unreadable, incomplete);
+    return new SourceGroups(found, unreadable, incomplete, owners);
   }
 
-  /** Returns the reasons why offsets may be missing. */
+  SourceGroups with(Map<String, GroupOwner> found) {
+    return new SourceGroups(groups, unreadable, incomplete, found);
+  }
+
+  /** Returns the groups whose IDs have one of these owners. */
+  SourceGroups ownedBy(GroupOwner... wanted) {
+    Map<String, Positions> found = new TreeMap<>(groups);
+    found.keySet().removeIf(id -> !List.of(wanted).contains(owner(id)));
+    return new SourceGroups(found, unreadable, incomplete, owners);
+  }
+
+  private GroupOwner owner(String id) {
+    return owners.getOrDefault(id, GroupOwner.MIRROR);
+  }
+
+  /** Returns whether all groups were read, and the owner of each is known. */
+  boolean isComplete() {
+    return incomplete.isEmpty()
+        && unreadable.isEmpty()
+        && ownedBy(GroupOwner.UNKNOWN, GroupOwner.UNSUPPORTED).groups.isEmpty();
+  }
+
+  /** Returns the reasons why offsets may be missing, and why groups are not copied. */
   List<MirrorFinding> failures() {
     List<MirrorFinding> failures = new ArrayList<>();
     incomplete.ifPresent(it -> failures.add(Code.GROUPS_UNKNOWN.of("", it)));
@@ -82,6 +111,8 @@ record SourceGroups(
                     "The offsets of group %s cannot be read from the source"
                         .formatted(Messages.quoted(id)),
                     reason))));
+    groups.forEach((id, group) ->
+        owner(id).problem().ifPresent(it -> failures.add(it.of(id).in(group.topics()))));
     return failures;
   }
 }

@@ -158,7 +158,19 @@ final class Sync {
         round,
         metadata,
         partitions,
-        groups -> acls.onGroups(round, comparison, groups, all, () -> done.accept(groups)));
+        read ->
+            findOwners(
+                round,
+                read,
+                groups ->
+                    acls.onGroups(round, comparison, groups, all, () -> done.accept(groups))));
+  }
+
+  private void findOwners(Round round, SourceGroups source, Consumer<SourceGroups> done) {
+    Map<String, Boolean> unknown = new LinkedHashMap<>();
+    source.groups().forEach((id, group) -> unknown.put(id, group.isShare()));
+    unknown.keySet().removeIf(acls::hasAdopted);
+    GroupOwner.find(round.services(), unknown, round.guard(it -> done.accept(source.with(it))));
   }
 
   /** Asks the leaders for their progress. A partition whose leader does not respond is omitted. */

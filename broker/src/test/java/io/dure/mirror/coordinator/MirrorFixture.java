@@ -145,6 +145,12 @@ final class MirrorFixture implements Cluster, BrokerRequests {
         (it, done) ->
             done.accept(
                 CopyOffsetsHandler.command(it, image()).map(each -> call(each).response())));
+    handlers.register(
+        MirrorRequest.DescribeGroup.class,
+        (it, done) -> {
+          var used = call(new GroupCommand.DescribeUse(it.groupId(), it.isShare(), image()));
+          done.accept(Optional.of(new MirrorRequest.DescribeGroup.Response(used.use())));
+        });
     change(
         new MirrorChange.Create(
             MIRROR, "old", "source", new MirrorSource("127.0.0.1:1", Map.of()), options));
