@@ -5,6 +5,7 @@ import static io.dure.security.ResourceType.TOPIC;
 import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
@@ -17,6 +18,8 @@ import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
 import io.dure.model.MirrorOptions;
+import io.dure.rpc.GroupUse;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SourceReport;
 import io.dure.security.Authorizer;
 import io.dure.security.ResourcePattern;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -522,6 +526,23 @@ class SourceCheckTest {
             "Affected: bob.",
             "Affected: user=<default>.");
     assertThat(report().users()).containsExactly("bob");
+  }
+
+  @Test
+  void groupThatThisClusterUsesBlocks() {
+    link.shareGroup("jobs", "orders", new DescribeShareGroupOffsetsResponsePartition());
+    cluster.topic("__consumer_offsets", 1);
+    var use = new AtomicReference<Optional<GroupUse>>(Optional.empty());
+    cluster
+        .handlersOf(new NodeId(1))
+        .register(
+            MirrorRequest.DescribeGroup.class,
+            (_, done) -> done.accept(use.get().map(MirrorRequest.DescribeGroup.Response::new)));
+    assertThat(findings()).contains("!A group is not copied yet");
+    use.set(Optional.of(GroupUse.LOCAL));
+    assertThat(findings()).contains("!A group is not copied, because this cluster has its own");
+    use.set(Optional.of(GroupUse.MIRRORED));
+    assertThat(findings()).doesNotContain("A group is not copied");
   }
 
   @Test

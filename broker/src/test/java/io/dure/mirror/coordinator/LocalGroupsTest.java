@@ -2,6 +2,7 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Incarnation;
 import io.dure.controller.TestCluster;
 import io.dure.group.GroupCommand;
 import io.dure.group.MemberRef;
@@ -23,7 +24,6 @@ import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -196,7 +196,17 @@ class LocalGroupsTest {
 
   @Test
   void coordinatorOfAnEarlierReleaseGetsOnlyOffsets() {
-    node.controller.registerAs(1, new UUID(9, 9), TestCluster.featuresWithout("dure.version"));
+    var broker = node.image().broker(node.self()).orElseThrow();
+    node.controller.configure(
+        new MetadataRecord.BrokerRegistered(
+            broker.node(),
+            broker.process(),
+            new Incarnation(1_000),
+            broker.endpoint(),
+            broker.rack(),
+            TestCluster.featuresWithout("dure.version"),
+            false,
+            false));
     assertUntouchedAndBlocked(Code.GROUPS_UNKNOWN);
     assertThat(node.offset(GROUP, "orders")).isPresent();
     assertThat(node.sent).noneMatch(MirrorRequest.DescribeGroup.class::isInstance);
