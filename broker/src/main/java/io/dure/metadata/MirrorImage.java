@@ -36,6 +36,9 @@ public record MirrorImage(
     boolean finished,
     @Tag(1) List<MirrorFinding> remaining) {
 
+  /** A switch changes all topics in one batch, which must fit into an inter-broker message. */
+  public static final int MAX_TOPICS = 10_000;
+
   /**
    * A promotion or failover.
    *

@@ -27,9 +27,6 @@ import java.util.Optional;
  * A topic or setting that is rejected becomes a problem and does not affect the others.
  */
 final class FollowedTopics {
-  /** A switch changes all topics in one batch, which must fit into an inter-broker message. */
-  private static final int MAX_TOPICS = 10_000;
-
   private final ControllerContext context;
   private final MirrorImage mirror;
   private final Map<String, MirroredTopic> byName = new HashMap<>();
@@ -70,10 +67,10 @@ final class FollowedTopics {
     if (source.partitions() < 1) {
       return Optional.of("The source reports no partitions for the topic.");
     }
-    if (byName.size() >= MAX_TOPICS) {
+    if (byName.size() >= MirrorImage.MAX_TOPICS) {
       return Optional.of(
           "A mirror can have at most %d topics. Create another mirror for the rest."
-              .formatted(MAX_TOPICS));
+              .formatted(MirrorImage.MAX_TOPICS));
     }
     return partitionLimit(source.partitions());
   }

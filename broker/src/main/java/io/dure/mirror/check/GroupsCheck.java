@@ -102,11 +102,7 @@ final class GroupsCheck {
                   .ifPresent(it ->
                       inspection.findings().block("A group " + it.effect(), it.remedy(), id)));
           withOffsets.removeIf(it -> owners.get(it) == GroupOwner.CLUSTER);
-          checkSettings(
-              groups.stream()
-                  .filter(it -> it.hasSettings() && withOffsets.contains(it.id()))
-                  .toList(),
-              done);
+          checkSettings(groups.stream().filter(it -> withOffsets.contains(it.id())).toList(), done);
         });
   }
 
@@ -114,26 +110,25 @@ final class GroupsCheck {
     inspection
         .source()
         .groupSettings(
-            groups.stream().map(Source.Group::id).toList(),
+            groups,
             results -> {
               groups.forEach(it -> check(it, Objects.requireNonNull(results.get(it.id()))));
               done.run();
             });
   }
 
-  private void check(Source.Group group, SourceResult<Map<String, Source.SettingValue>> result) {
+  private void check(Source.Group group, SourceResult<CopiedGroupSettings> result) {
     Findings findings = inspection.findings();
-    ClusterImage image = inspection.services().cluster().image();
+    ClusterImage image = inspection.image();
     if (group.isShare()) {
       FeatureLevel.SHARE_GROUPS
           .rejection(image)
           .ifPresent(why -> findings.block("Share groups cannot be copied.", why, group.id()));
     }
     result.handle(
-        all -> {
+        settings -> {
           for (String omitted :
-              CopiedGroupSettings.of(group, all)
-                  .omitted(image.configs().of(ConfigResource.group(group.id())))) {
+              settings.omitted(image.configs().of(ConfigResource.group(group.id())))) {
             findings.note(
                 "A group setting is not copied: " + omitted,
                 "It blocks a promotion until this cluster has it too, or you accept the difference.",

@@ -1,7 +1,7 @@
 package io.dure.mirror.check;
 
-import io.dure.base.Endpoint;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
@@ -10,11 +10,7 @@ import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.mirror.source.SourceRequests;
 import io.dure.model.MirrorOptions;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,9 +33,6 @@ record Inspection(
     long sampleUntilMs,
     Findings findings) {
 
-  /** The number of topics that a mirror can have. */
-  private static final int MAX_TOPICS = 10_000;
-
   static Inspection of(
       MirrorServices services,
       Source source,
@@ -53,12 +46,12 @@ record Inspection(
             .filter(it -> selection.copiesTopic(it.name(), it.internal()))
             .toList();
     var findings = new Findings();
-    if (topics.size() > MAX_TOPICS) {
+    if (topics.size() > MirrorImage.MAX_TOPICS) {
       findings.block(
           "%d topics are selected, but a mirror can have at most %d. The other topics were not checked."
-              .formatted(topics.size(), MAX_TOPICS),
+              .formatted(topics.size(), MirrorImage.MAX_TOPICS),
           "Divide the topics among several mirrors with --topics.");
-      topics = topics.subList(0, MAX_TOPICS);
+      topics = topics.subList(0, MirrorImage.MAX_TOPICS);
     }
     return new Inspection(
         services, source, metadata, version, options, selection, topics, sampleUntilMs, findings);
@@ -83,18 +76,6 @@ record Inspection(
   static Stream<SourcePartition> partitions(SourceMetadata.Topic topic) {
     return IntStream.range(0, topic.leaders().size())
         .mapToObj(index -> new SourcePartition(topic.name(), index));
-  }
-
-  /** Groups partitions by the address of their leader, and omits those without one. */
-  Map<Endpoint, List<SourcePartition>> byLeader(Collection<SourcePartition> partitions) {
-    var byLeader = new LinkedHashMap<Endpoint, List<SourcePartition>>();
-    for (SourcePartition partition : partitions) {
-      metadata
-          .leader(partition)
-          .ifPresent(
-              it -> byLeader.computeIfAbsent(it.endpoint(), _ -> new ArrayList<>()).add(partition));
-    }
-    return byLeader;
   }
 
   <T> void askAny(SourceRequests.Query<T> query, Consumer<SourceResult<T>> done) {

@@ -2,10 +2,11 @@ package io.dure.mirror.check;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.request.CompletionCounter;
+import io.dure.mirror.coordinator.RangeReader;
+import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Batches;
 import io.dure.mirror.source.FetchQuery;
-import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.wire.WireError;
 import java.util.HashSet;
@@ -39,36 +40,27 @@ final class RecordsCheck {
 
   void run(Runnable done) {
     List<SourcePartition> partitions = inspection.partitions();
-    Source source = inspection.source();
-    source.offsets(
+    RangeReader.read(
+        inspection.source(),
         inspection.metadata(),
         partitions,
-        Source.Boundary.LOG_START,
-        starts ->
-            source.offsets(
-                inspection.metadata(),
-                partitions,
-                Source.Boundary.HIGH_WATERMARK,
-                ends -> {
-                  starts.forEach((partition, start) ->
-                      addRange(partition, start, Objects.requireNonNull(ends.get(partition))));
-                  checkPermissions(() ->
-                      new FormatCheck(
-                              inspection,
-                              ranges.values().stream().filter(this::isReadable).toList(),
-                              done)
-                          .start());
-                }));
+        read -> {
+          partitions.forEach(it -> addRange(it, Objects.requireNonNull(read.get(it))));
+          checkPermissions(() -> {
+            var readable = ranges.values().stream().filter(this::isReadable).toList();
+            new FormatCheck(inspection, readable, done).start();
+          });
+        });
   }
 
   private boolean isReadable(FormatCheck.Range range) {
     return range.end() > range.start() && !denied.contains(range.partition().topic());
   }
 
-  private void addRange(
-      SourcePartition partition, SourceResult<Long> start, SourceResult<Long> end) {
-    start
-        .flatMap(from -> end.map(to -> new FormatCheck.Range(partition, from, Math.max(from, to))))
+  private void addRange(SourcePartition partition, SourceResult<SourceRange> result) {
+    result
+        .map(it ->
+            new FormatCheck.Range(partition, it.start(), Math.max(it.start(), it.highWatermark())))
         .handle(
             range -> ranges.put(partition, range),
             reason ->
@@ -86,6 +78,7 @@ final class RecordsCheck {
     ranges.keySet().forEach(partition -> onePerTopic.putIfAbsent(partition.topic(), partition));
     var parts = new CompletionCounter(done);
     inspection
+        .metadata()
         .byLeader(onePerTopic.values())
         .forEach((leader, partitions) ->
             Batches.send(

@@ -1,5 +1,6 @@
 package io.dure.mirror.check;
 
+import io.dure.base.TopicId;
 import io.dure.config.Scope;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Checks the settings of the source's topics. */
 final class SettingsCheck {
@@ -42,10 +42,13 @@ final class SettingsCheck {
   }
 
   void run(Runnable done) {
+    Map<String, TopicId> ids = new TreeMap<>();
+    inspection.topics().forEach(it -> ids.put(it.name(), it.id()));
     inspection
         .source()
-        .settings(
-            inspection.names(),
+        .settingsOf(
+            Optional.empty(),
+            ids,
             results -> {
               var verdicts = new HashMap<Map<String, Source.SettingValue>, Verdict>();
               results.forEach((topic, result) ->
@@ -65,15 +68,7 @@ final class SettingsCheck {
   }
 
   private static Verdict judge(Map<String, Source.SettingValue> settings) {
-    var effective = new TreeMap<String, String>();
-    var overridden = new TreeSet<String>();
-    settings.forEach((key, setting) -> {
-      effective.put(key, setting.value());
-      if (setting.overridden()) {
-        overridden.add(key);
-      }
-    });
-    CopiedSettings copied = CopiedSettings.of(effective, overridden);
+    CopiedSettings copied = Source.SettingValue.copied(settings);
     var values = new TreeMap<String, Optional<String>>();
     copied.values().forEach((key, value) -> values.put(key, Optional.of(value)));
     var rejections = new ArrayList<String>();

@@ -37,6 +37,7 @@ final class SizeCheck {
   void run(Runnable done) {
     var parts = new CompletionCounter(done);
     inspection
+        .metadata()
         .byLeader(inspection.partitions())
         .forEach((leader, partitions) ->
             Batches.send(

@@ -135,25 +135,16 @@ final class GroupReader {
       List<Source.Group> chunk,
       Map<String, SourceResult<Source.GroupOffsets>> offsets,
       Runnable done) {
-    List<String> ids =
-        chunk.stream().filter(Source.Group::hasSettings).map(Source.Group::id).toList();
-    Consumer<Map<String, SourceResult<Map<String, Source.SettingValue>>>> addAll =
+    Consumer<Map<String, SourceResult<CopiedGroupSettings>>> addAll =
         settings -> {
           for (Source.Group group : chunk) {
-            SourceResult<CopiedGroupSettings> own =
-                settings
-                    .getOrDefault(group.id(), new SourceResult.Ok<>(Map.of()))
-                    .map(it -> CopiedGroupSettings.of(group, it));
+            var own = Objects.requireNonNull(settings.get(group.id()));
             Objects.requireNonNull(offsets.get(group.id()))
                 .handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
           }
           done.run();
         };
-    if (ids.isEmpty()) {
-      addAll.accept(Map.of());
-    } else {
-      round.source().groupSettings(ids, round.guard(addAll));
-    }
+    round.source().groupSettings(chunk, round.guard(addAll));
   }
 
   /**

@@ -13,19 +13,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Reads the {@link SourceRange} of partitions. */
-final class RangeReader {
+public final class RangeReader {
   private RangeReader() {}
 
   /**
    * Looks up the offsets, in the order of the components, so that a last stable offset below the
    * high watermark proves an open transaction. The result has an entry for each partition.
    */
-  static void read(
-      Round round,
+  public static void read(
+      Source source,
       SourceMetadata metadata,
-      List<MirrorTopics.Partition> copies,
+      List<SourcePartition> partitions,
       Consumer<Map<SourcePartition, SourceResult<SourceRange>>> done) {
-    List<SourcePartition> partitions = copies.stream().map(MirrorTopics.Partition::source).toList();
     Map<SourcePartition, List<Long>> offsets = new HashMap<>();
     Map<SourcePartition, SourceResult<SourceRange>> ranges = new HashMap<>();
     BiConsumer<SourcePartition, SourceResult<Long>> add =
@@ -38,16 +37,14 @@ final class RangeReader {
             Source.Boundary.LOG_START, Source.Boundary.HIGH_WATERMARK, Source.Boundary.LAST_STABLE),
         1,
         (boundary, next) ->
-            round
-                .source()
-                .offsets(
-                    metadata,
-                    partitions.stream().filter(it -> !ranges.containsKey(it)).toList(),
-                    boundary,
-                    round.guard(results -> {
-                      results.forEach(add);
-                      next.run();
-                    })),
+            source.offsets(
+                metadata,
+                partitions.stream().filter(it -> !ranges.containsKey(it)).toList(),
+                boundary,
+                results -> {
+                  results.forEach(add);
+                  next.run();
+                }),
         () -> {
           offsets.forEach((partition, it) ->
               ranges.computeIfAbsent(

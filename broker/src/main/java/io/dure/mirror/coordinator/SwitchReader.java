@@ -116,14 +116,14 @@ final class SwitchReader {
               it -> done.accept(GroupFindings.afterCopy(copiedGroups.orElseThrow(), it)));
       case RANGES ->
           RangeReader.read(
-              round,
+              round.source(),
               metadata.orElseThrow(),
-              partitions,
-              it -> {
+              partitions.stream().map(MirrorTopics.Partition::source).toList(),
+              round.guard(it -> {
                 ranges = it;
                 activity.observe(round, it);
                 done.accept(List.of());
-              });
+              }));
     }
   }
 

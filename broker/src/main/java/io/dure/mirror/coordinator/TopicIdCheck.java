@@ -41,7 +41,7 @@ final class TopicIdCheck {
                 .source()
                 .metadataFrom(
                     broker,
-                    names,
+                    Optional.of(names),
                     round.guard(result -> {
                       result.handle(compare, reasons::add);
                       next.run();

@@ -10,13 +10,10 @@ import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -68,7 +65,7 @@ final class TopicSync {
     for (TopicComparison.Followed topic : topics) {
       failures.remove(topic.name());
       Objects.requireNonNull(settings.get(topic.name()))
-          .map(TopicSync::translated)
+          .map(Source.SettingValue::copied)
           .handle(
               copied -> {
                 if (!copied.isComplete()) {
@@ -83,18 +80,6 @@ final class TopicSync {
                   fail(topic.name(), Messages.because("Its settings cannot be read", reason)));
     }
     return changes;
-  }
-
-  private static CopiedSettings translated(Map<String, Source.SettingValue> settings) {
-    Map<String, String> effective = new HashMap<>();
-    Set<String> overridden = new HashSet<>();
-    settings.forEach((key, setting) -> {
-      effective.put(key, setting.value());
-      if (setting.overridden()) {
-        overridden.add(key);
-      }
-    });
-    return CopiedSettings.of(effective, overridden);
   }
 
   private static MirrorChange.FollowedTopic change(

@@ -260,7 +260,7 @@ final class Fetcher {
           .source()
           .metadataFrom(
               broker,
-              topics,
+              Optional.of(topics),
               result ->
                   result.handle(
                       it -> deliver(request, response, Optional.of(it)),

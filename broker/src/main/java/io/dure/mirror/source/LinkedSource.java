@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,14 +62,6 @@ final class LinkedSource implements Source {
   }
 
   @Override
-  public void settings(
-      Collection<String> topics,
-      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
-    new SettingsQuery(SettingsQuery.Resource.TOPIC)
-        .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), topics, done);
-  }
-
-  @Override
   public void settingsOf(
       Optional<Endpoint> broker,
       Map<String, TopicId> topics,
@@ -117,10 +110,20 @@ final class LinkedSource implements Source {
 
   @Override
   public void groupSettings(
-      Collection<String> groups,
-      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
+      Collection<Group> groups, Consumer<Map<String, SourceResult<CopiedGroupSettings>>> done) {
     new SettingsQuery(SettingsQuery.Resource.GROUP)
-        .run(brokers.sender(ApiKeys.DESCRIBE_CONFIGS), requests.home(), groups, done);
+        .run(
+            brokers.sender(ApiKeys.DESCRIBE_CONFIGS),
+            requests.home(),
+            groups.stream().filter(Group::hasSettings).map(Group::id).toList(),
+            read -> {
+              Map<String, SourceResult<CopiedGroupSettings>> results = new LinkedHashMap<>();
+              for (Group group : groups) {
+                var all = read.getOrDefault(group.id(), new SourceResult.Ok<>(Map.of()));
+                results.put(group.id(), all.map(it -> CopiedGroupSettings.of(group, it)));
+              }
+              done.accept(results);
+            });
   }
 
   @Override

@@ -1,17 +1,13 @@
 package io.dure.mirror.source;
 
-import io.dure.base.Endpoint;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceResult;
 import io.dure.wire.WireError;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -39,16 +35,9 @@ final class OffsetsQuery {
   void run(
       Collection<SourcePartition> partitions,
       Consumer<Map<SourcePartition, SourceResult<Long>>> done) {
-    var byLeader = new LinkedHashMap<Endpoint, List<SourcePartition>>();
-    for (SourcePartition partition : new LinkedHashSet<>(partitions)) {
-      Optional<SourceMetadata.Leader> leader = metadata.leader(partition);
-      if (leader.isPresent()) {
-        results.put(partition, SourceErrors.omitted());
-        byLeader.computeIfAbsent(leader.get().endpoint(), _ -> new ArrayList<>()).add(partition);
-      } else {
-        fail(partition, "the partition has no leader on the source");
-      }
-    }
+    partitions.forEach(it -> fail(it, "the partition has no leader on the source"));
+    var byLeader = metadata.byLeader(results.keySet());
+    byLeader.values().forEach(led -> led.forEach(it -> results.put(it, SourceErrors.omitted())));
     var parts = new CompletionCounter(() -> done.accept(results));
     byLeader.forEach((leader, led) ->
         Batches.send(

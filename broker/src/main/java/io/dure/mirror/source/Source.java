@@ -2,14 +2,17 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
+import io.dure.mirror.core.CopiedSettings;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest;
 import io.dure.security.Acl;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -62,12 +65,6 @@ public interface Source {
   void metadataFrom(
       Endpoint broker, Optional<Set<String>> topics, Consumer<SourceResult<SourceMetadata>> done);
 
-  /** Reads the metadata of the given topics from the given broker. */
-  default void metadataFrom(
-      Endpoint broker, Set<String> topics, Consumer<SourceResult<SourceMetadata>> done) {
-    metadataFrom(broker, Optional.of(topics), done);
-  }
-
   /** The offsets that can be looked up. */
   enum Boundary {
     LOG_START,
@@ -90,16 +87,21 @@ public interface Source {
    *
    * @param overridden whether it is set on the topic itself
    */
-  record SettingValue(String value, boolean overridden) {}
-
-  /** Reads the effective settings of topics. The result has an entry for each topic. */
-  void settings(
-      Collection<String> topics,
-      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
+  record SettingValue(String value, boolean overridden) {
+    /** Translates the settings of a topic for this cluster. */
+    public static CopiedSettings copied(Map<String, SettingValue> settings) {
+      Map<String, String> effective = new HashMap<>();
+      settings.forEach((key, it) -> effective.put(key, it.value()));
+      Set<String> overridden = new HashSet<>(settings.keySet());
+      overridden.removeIf(key -> !Objects.requireNonNull(settings.get(key)).overridden());
+      return CopiedSettings.of(effective, overridden);
+    }
+  }
 
   /**
-   * Like {@link #settings}, but fails for a topic unless the same broker afterwards reports the
-   * expected ID. Settings are read by name, and may otherwise be those of a recreated topic.
+   * Reads the effective settings of topics. The result has an entry for each topic, which fails
+   * unless the same broker afterwards reports the expected ID. Settings are read by name, and may
+   * otherwise be those of a recreated topic.
    *
    * @param broker empty for any broker
    */
@@ -163,10 +165,9 @@ public interface Source {
       Optional<Set<SourcePartition>> named,
       Consumer<Map<String, SourceResult<GroupOffsets>>> done);
 
-  /** Reads the effective settings of groups. The result has an entry for each group. */
+  /** Reads the settings of groups that a mirror copies. The result has an entry for each group. */
   void groupSettings(
-      Collection<String> groups,
-      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
+      Collection<Group> groups, Consumer<Map<String, SourceResult<CopiedGroupSettings>>> done);
 
   /**
    * The ACLs of the source.

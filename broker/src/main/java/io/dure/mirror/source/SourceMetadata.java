@@ -2,6 +2,9 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +45,17 @@ public record SourceMetadata(
         && !known.equals(TopicId.ZERO)
         && !topic.id().equals(TopicId.ZERO)
         && !topic.id().equals(known);
+  }
+
+  /** Groups partitions by the address of their leader, and omits those without one. */
+  public Map<Endpoint, List<SourcePartition>> byLeader(Collection<SourcePartition> partitions) {
+    var byLeader = new LinkedHashMap<Endpoint, List<SourcePartition>>();
+    for (SourcePartition partition : partitions) {
+      leader(partition)
+          .ifPresent(
+              it -> byLeader.computeIfAbsent(it.endpoint(), _ -> new ArrayList<>()).add(partition));
+    }
+    return byLeader;
   }
 
   public Optional<Leader> leader(SourcePartition partition) {

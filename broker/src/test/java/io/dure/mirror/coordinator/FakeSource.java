@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
@@ -166,20 +167,14 @@ final class FakeSource implements Source {
   }
 
   @Override
-  public void settings(
-      Collection<String> names,
-      Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
-    Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
-    names.forEach(name -> results.put(name, result("settings", Map.copyOf(settings.get(name)))));
-    reply(done, results);
-  }
-
-  @Override
   public void settingsOf(
       Optional<Endpoint> broker,
       Map<String, TopicId> ids,
       Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
-    settings(ids.keySet(), done);
+    Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
+    ids.keySet()
+        .forEach(name -> results.put(name, result("settings", Map.copyOf(settings.get(name)))));
+    reply(done, results);
   }
 
   @Override
@@ -209,11 +204,14 @@ final class FakeSource implements Source {
 
   @Override
   public void groupSettings(
-      Collection<String> ids, Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done) {
-    Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
-    ids.forEach(id ->
-        results.put(
-            id, result("groupSettings", Map.copyOf(groupSettings.getOrDefault(id, Map.of())))));
+      Collection<Group> listed, Consumer<Map<String, SourceResult<CopiedGroupSettings>>> done) {
+    Map<String, SourceResult<CopiedGroupSettings>> results = new HashMap<>();
+    for (Group group : listed) {
+      var own = CopiedGroupSettings.of(group, groupSettings.getOrDefault(group.id(), Map.of()));
+      results.put(
+          group.id(),
+          group.hasSettings() ? result("groupSettings", own) : new SourceResult.Ok<>(own));
+    }
     reply(done, results);
   }
 
