@@ -1,6 +1,7 @@
 package io.dure.sim.mirror;
 
 import io.dure.base.Endpoint;
+import io.dure.mirror.link.SourceLink;
 import io.dure.sim.SimScheduler;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,12 +23,12 @@ final class Contacts {
   }
 
   /** A fetch by name is complete only when the same broker has returned its metadata. */
-  void onResponse(Endpoint broker, ApiKeys api, long sentUs) {
+  void onResponse(Endpoint broker, SourceLink.Channel channel, ApiKeys api, long sentUs) {
     lastMs = scheduler.nowMs();
-    if (api == ApiKeys.FETCH) {
+    if (channel == SourceLink.Channel.COPY) {
       lastFetchesUs.put(broker, sentUs);
     }
-    if (api == ApiKeys.FETCH || api == ApiKeys.METADATA) {
+    if (channel == SourceLink.Channel.COPY || api == ApiKeys.METADATA) {
       fetchesUs.merge(lastMs, lastFetchesUs.getOrDefault(broker, sentUs), Math::min);
     }
   }

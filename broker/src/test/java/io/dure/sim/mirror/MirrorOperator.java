@@ -151,7 +151,7 @@ final class MirrorOperator {
     for (MirrorFinding blocker : blockers()) {
       for (Copies.Topic topic : copies.readOnly()) {
         if (blocker.code() == MirrorFinding.Code.RECORDS_DIFFER
-            && blocker.topics().contains(topic.state.name())) {
+            && blocker.name().startsWith(topic.state.name() + "-")) {
           send(new MirrorChange.Recover(id, List.of(topic.state.id()), MirrorRecovery.RECOPY));
         }
       }

@@ -110,7 +110,10 @@ final class MirrorWorld {
     every(80, () -> !isFinished(), clients::act);
     every(60, () -> !isFinished(), offsets::act);
     every(100, () -> !isFinished(), reports::act);
-    cluster.runFaults(faults::end);
+    cluster.runFaults(() -> {
+      faults.end();
+      applications.setSuspended(true);
+    });
   }
 
   private void every(long ms, BooleanSupplier isActive, Runnable action) {
@@ -147,7 +150,6 @@ final class MirrorWorld {
 
   /** The copies must reach the high watermarks of the source, although transactions are open. */
   private void catchUp() {
-    applications.setSuspended(true);
     // Requests that the operator sent during the faults expire.
     cluster.scheduler().runForMs(MirrorOperator.REQUEST_TIMEOUT_MS);
     await(

@@ -8,6 +8,7 @@ import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -42,7 +43,7 @@ final class SimSourceLink implements SourceLink {
               .findFirst()
               .orElseThrow(
                   () -> new Violation("the source has no broker at " + connection.broker()));
-      restarts = broker.restarts;
+      restarts = connected.computeIfAbsent(connection, _ -> broker.restarts);
       short version =
           (short) Math.min(call.maxVersion(), source.profile.release().maxVersion(call.api()));
       if (version < call.minVersion()) {
@@ -85,6 +86,9 @@ final class SimSourceLink implements SourceLink {
     }
 
     void fail(String reason) {
+      if (equals(queues.get(connection).peek())) {
+        connected.remove(connection);
+      }
       finish(new SourceResult.Failed<>(connection.broker() + ": " + reason));
     }
 
@@ -105,6 +109,10 @@ final class SimSourceLink implements SourceLink {
   private final SimRng rng;
   private final Contacts contacts;
   private final Map<Connection, Deque<Exchange>> queues = new LinkedHashMap<>();
+
+  /** The broker's restarts when each connection was opened. After another, the next use fails. */
+  private final Map<Connection, Integer> connected = new HashMap<>();
+
   private boolean closed;
 
   SimSourceLink(SourceCluster source, SimNode process, SimRng rng, Contacts contacts) {
@@ -130,7 +138,7 @@ final class SimSourceLink implements SourceLink {
             result ->
                 caller.execute(() -> {
                   if (result instanceof SourceResult.Ok<Response>) {
-                    contacts.onResponse(broker, call.api(), sentUs);
+                    contacts.onResponse(broker, channel, call.api(), sentUs);
                   }
                   done.accept(result);
                 }));

@@ -171,8 +171,15 @@ final class SourceChanges {
     loseLastBatches(log, () -> log.elect(source.anyBroker(), log.end()));
   }
 
-  /** Like {@link #truncate}, but the elections since then are lost too, and most are repeated. */
-  void restore(SourceLog log) {
+  /**
+   * Like {@link #truncate}, but the new batches have the epoch of the lost ones. Compaction could
+   * remove the only evidence of that, so a topic that may be compacted gets a new epoch.
+   */
+  void restore(SourceTopic topic, SourceLog log) {
+    if (topic.mayBeCompacted()) {
+      truncate(log);
+      return;
+    }
     int epoch = log.epoch();
     loseLastBatches(
         log,

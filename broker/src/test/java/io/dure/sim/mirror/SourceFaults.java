@@ -56,7 +56,7 @@ final class SourceFaults {
       case POLICY_CHANGES -> every(500, (topic, _) -> changes.changePolicy(topic));
       case END_GAPS -> every(400, changes::leaveEndGap);
       case DENIALS -> every(600, (topic, _) -> deny(topic));
-      case RESTORES -> every(2_000, (_, log) -> restore(log));
+      case RESTORES -> every(1_200, this::restore);
       case PENDING_OFFSETS -> every(1_500, (_, log) -> applications.commitSlowly(log));
       case RECREATIONS -> source.beforeRequest = this::recreateBefore;
       case LOCAL_COMMITS -> {} // GroupOffsets commits them.
@@ -114,13 +114,13 @@ final class SourceFaults {
   }
 
   /** Restarts all brokers from a snapshot in which one partition has fewer records. */
-  private void restore(SourceLog log) {
+  private void restore(SourceTopic topic, SourceLog log) {
     source.log(() -> "is restored from a snapshot");
     for (SourceBroker broker : source.brokers) {
       broker.restart();
       broker.state = SourceBroker.Health.DOWN;
     }
-    changes.restore(log);
+    changes.restore(topic, log);
     source.publish(false);
     source.scheduler.afterMs(
         rng.between(20, 400), () -> when(source.faulty, () -> setReachable(true)));
@@ -174,7 +174,7 @@ final class SourceFaults {
             case 9 -> moveCoordinator(source.group(SourceApplications.groupOf(topic.name)));
             case 10 -> changes.changePolicy(topic);
             case 11 -> when(profile.has(Misbehavior.DENIALS), () -> deny(topic));
-            case 12 -> when(profile.has(Misbehavior.RESTORES), () -> restore(log));
+            case 12 -> when(profile.has(Misbehavior.RESTORES), () -> restore(topic, log));
             case 13 ->
                 when(
                     profile.has(Misbehavior.PENDING_OFFSETS), () -> applications.commitSlowly(log));
