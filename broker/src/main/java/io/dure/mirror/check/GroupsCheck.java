@@ -38,6 +38,7 @@ final class GroupsCheck {
   }
 
   void run(Runnable done) {
+    inspection.metadata().unlistedGroups().ifPresent(it -> inspection.findings().block(it, ""));
     inspection
         .source()
         .groups(

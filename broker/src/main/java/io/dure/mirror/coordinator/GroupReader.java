@@ -1,7 +1,6 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.HeapSize;
-import io.dure.broker.request.InternalTopics;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
@@ -65,7 +64,7 @@ final class GroupReader {
       done.run();
       return;
     }
-    incomplete = offline(metadata);
+    incomplete = metadata.unlistedGroups();
     Consumer<String> failed =
         reason -> {
           incomplete =
@@ -99,16 +98,6 @@ final class GroupReader {
           }
           done.run();
         });
-  }
-
-  /** No broker lists the groups of a coordinator that is offline, and none reports an error. */
-  private static Optional<String> offline(SourceMetadata metadata) {
-    return Optional.ofNullable(metadata.topics().get(InternalTopics.OFFSETS))
-        .filter(topic -> topic.leaders().stream().anyMatch(Optional::isEmpty))
-        .map(topic ->
-            ("Some groups of the source cannot be listed, because a partition of %s has no leader."
-                    + " Start the source's brokers.")
-                .formatted(topic.name()));
   }
 
   private void readOffsets(List<Source.Group> listed, Runnable done) {

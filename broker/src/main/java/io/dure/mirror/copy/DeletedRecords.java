@@ -1,5 +1,6 @@
 package io.dure.mirror.copy;
 
+import io.dure.broker.request.InternalTopics;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.link.SourceResult;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -18,7 +20,7 @@ import java.util.function.Consumer;
  * them: its offset on the source is before the source's first record, but not before the copy's.
  * The offsets are read after the deletion, because applications delete what they have consumed.
  */
-record DeletedRecords(Source source, SourceMetadata metadata, MirrorSelection selection) {
+record DeletedRecords(Source source, MirrorSelection selection) {
   /** A partition's log start offset on the source, which is beyond the fetch offset. */
   record Overtaken(Route route, long fetchOffset, long logStart) {}
 
@@ -28,6 +30,20 @@ record DeletedRecords(Source source, SourceMetadata metadata, MirrorSelection se
           partitions.forEach(it -> it.route().fail(unknown(reason)));
           done.run();
         };
+    source.metadata(
+        Optional.of(Set.of(InternalTopics.OFFSETS)),
+        result ->
+            result.handle(
+                it ->
+                    it.unlistedGroups()
+                        .ifPresentOrElse(
+                            _ -> failed.accept("a group coordinator of the source is offline"),
+                            () -> readGroups(it, partitions, failed, done)),
+                failed));
+  }
+
+  private void readGroups(
+      SourceMetadata metadata, List<Overtaken> partitions, Consumer<String> failed, Runnable done) {
     source.groups(
         metadata,
         listed ->
@@ -60,10 +76,16 @@ record DeletedRecords(Source source, SourceMetadata metadata, MirrorSelection se
     List<String> failures = new ArrayList<>();
     groups.forEach((id, result) ->
         result.handle(
-            offsets ->
-                Optional.ofNullable(offsets.committed().get(copier.onSource()))
-                    .filter(it -> it.offset() >= first && it.offset() < partition.logStart())
-                    .ifPresent(_ -> needing.add(id)),
+            offsets -> {
+              if (offsets.pending().contains(copier.onSource())) {
+                failures.add(
+                    "group '%s' has offsets in an open transaction"
+                        .formatted(SourceErrors.quote(id)));
+              }
+              Optional.ofNullable(offsets.committed().get(copier.onSource()))
+                  .filter(it -> it.offset() >= first && it.offset() < partition.logStart())
+                  .ifPresent(_ -> needing.add(id));
+            },
             failures::add));
     if (!needing.isEmpty()) {
       String why =

@@ -231,16 +231,15 @@ final class MirrorCopier implements Fetcher.Owner {
     if (waiting.isEmpty()) {
       onRefreshed();
     } else {
-      new OffsetLookup(source(), metadata, waiting, deletedRecords(metadata))
-          .run(this::onRefreshed);
+      new OffsetLookup(source(), metadata, waiting, deletedRecords()).run(this::onRefreshed);
     }
   }
 
   /** Records are skipped only if their number can be stored. */
-  private Optional<DeletedRecords> deletedRecords(SourceMetadata metadata) {
+  private Optional<DeletedRecords> deletedRecords() {
     return FeatureLevel.RELEASE_0_2.isReached(services.cluster().image())
             && !mirror.options().stopOnDeleted()
-        ? Optional.of(new DeletedRecords(source(), metadata, MirrorSelection.of(mirror.options())))
+        ? Optional.of(new DeletedRecords(source(), MirrorSelection.of(mirror.options())))
         : Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.base.TopicId;
+import io.dure.broker.request.InternalTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -45,6 +46,19 @@ public record SourceMetadata(
         && !known.equals(TopicId.ZERO)
         && !topic.id().equals(TopicId.ZERO)
         && !topic.id().equals(known);
+  }
+
+  /**
+   * Returns why a listing would omit groups. No broker lists the groups of a coordinator that is
+   * offline, and none reports an error.
+   */
+  public Optional<String> unlistedGroups() {
+    return Optional.ofNullable(topics.get(InternalTopics.OFFSETS))
+        .filter(topic -> topic.leaders().stream().anyMatch(Optional::isEmpty))
+        .map(topic ->
+            ("Some groups of the source cannot be listed, because a partition of %s has no leader."
+                    + " Start the source's brokers.")
+                .formatted(topic.name()));
   }
 
   /** Groups partitions by the address of their leader, and omits those without one. */

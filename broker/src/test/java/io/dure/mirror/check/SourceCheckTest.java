@@ -529,6 +529,12 @@ class SourceCheckTest {
   }
 
   @Test
+  void offlineCoordinatorOfTheSourceBlocks() {
+    link.metadata.topics().find("__consumer_offsets").partitions().getFirst().setLeaderId(-1);
+    assertThat(findings()).contains("!Some groups of the source cannot be listed");
+  }
+
+  @Test
   void groupThatThisClusterUsesBlocks() {
     link.shareGroup("jobs", "orders", new DescribeShareGroupOffsetsResponsePartition());
     cluster.topic("__consumer_offsets", 1);

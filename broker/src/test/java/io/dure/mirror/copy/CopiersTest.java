@@ -8,6 +8,7 @@ import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.rpc.CopyProgress;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
@@ -171,6 +172,28 @@ class CopiersTest {
     node.whilePaused(this::overtake);
     assertThat(node.progress("a").end()).isEqualTo(3);
     assertThat(node.progress("a").lag()).isEmpty();
+  }
+
+  @Test
+  void deletedRecordsAreNotSkippedWhileATransactionHidesAnOffset() {
+    var unstable =
+        new OffsetFetchResponseData.OffsetFetchResponsePartition()
+            .setErrorCode(WireError.UNSTABLE_OFFSET_COMMIT.code());
+    var topic =
+        new OffsetFetchResponseData.OffsetFetchResponseTopic()
+            .setName("a")
+            .setPartitions(List.of(unstable));
+    node.link.on(
+        ApiKeys.OFFSET_FETCH, _ -> new OffsetFetchResponseData().setTopics(List.of(topic)));
+    node.whilePaused(this::overtake);
+    assertThat(node.progress("a").end()).isEqualTo(3);
+  }
+
+  @Test
+  void deletedRecordsAreNotSkippedWhileACoordinatorOfTheSourceIsOffline() {
+    node.link.topic("__consumer_offsets", 1).partitions().getFirst().setLeaderId(-1);
+    node.whilePaused(this::overtake);
+    assertThat(node.progress("a").end()).isEqualTo(3);
   }
 
   @Test
