@@ -212,9 +212,12 @@ class ArchitectureTest {
     feature.accept("mirror.check", source + "mirror.coordinator");
     feature.accept("mirror.verify", source);
     feature.accept("mirror.copy", source + "mirror.verify");
-    feature.accept("mirror.coordinator", source + "broker.coordinator broker.forward broker.topic");
     feature.accept(
-        "mirror.admin", source + "mirror.check mirror.copy mirror.coordinator broker.operation");
+        "mirror.coordinator",
+        source + "mirror.verify broker.coordinator broker.forward broker.topic");
+    feature.accept(
+        "mirror.admin",
+        source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
     allowedDependencies.put("doctor", Set.of("base", "text", "model"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));

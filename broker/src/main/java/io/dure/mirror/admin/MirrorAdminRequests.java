@@ -27,6 +27,7 @@ import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.verify.VerifiedStops;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;

@@ -4,7 +4,9 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
 import io.dure.metadata.PartitionImage;
+import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.mirror.verify.VerifiedStops;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
@@ -75,6 +77,11 @@ final class TailCheck {
               response.orElseGet(() -> Verification.failed("its leader did not respond"));
           if (result.state() == Verification.State.RUNNING) {
             compare(partition, run, part + 1, done);
+          } else if (result.state() == Verification.State.DIFFERENT) {
+            // Further records would move the difference out of the next attempt's range.
+            MirrorServices services = round.services();
+            Consumer<Verification> saved = round.guard(_ -> done.accept(result));
+            new VerifiedStops(services.cluster(), services.home(), partition, result, saved).save();
           } else {
             done.accept(result);
           }

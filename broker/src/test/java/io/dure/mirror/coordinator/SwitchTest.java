@@ -267,12 +267,12 @@ class SwitchTest {
   }
 
   @Test
-  void differentTailBlocksWithoutFrequentAttempts() {
-    node.verification = Verification.State.DIFFERENT;
+  void failedComparisonBlocksWithoutFrequentAttempts() {
+    node.verification = Verification.State.FAILED;
     node.promote();
     node.loop.advance(600_000);
 
-    assertBlocked("differs from the source", "offset 3");
+    assertBlocked("cannot be compared", "offset 3");
     assertThat(node.mirror().step()).isBetween(30L, 55L);
   }
 

@@ -131,7 +131,6 @@ final class MirrorOperator {
   void recoverAll() {
     copies.readOnly().forEach(topic -> recover(topic, false));
     copies.readOnly().forEach(topic -> topic.logs.forEach(this::fillGap));
-    recopyDifferent();
   }
 
   /** Writes one record on the source if the partition's leader advises it. */
@@ -142,18 +141,6 @@ final class MirrorOperator {
       if (log.original.stored().higherKey(log.committedEnd()) == null) {
         source.coverage.count(Coverage.Case.REPORTED_END_GAPS);
         applications.writeAfterGap(log.original, 0, 1);
-      }
-    }
-  }
-
-  /** Erases the topics in which the final check of a promotion has found other records. */
-  private void recopyDifferent() {
-    for (MirrorFinding blocker : blockers()) {
-      for (Copies.Topic topic : copies.readOnly()) {
-        if (blocker.code() == MirrorFinding.Code.RECORDS_DIFFER
-            && blocker.name().startsWith(topic.state.name() + "-")) {
-          send(new MirrorChange.Recover(id, List.of(topic.state.id()), MirrorRecovery.RECOPY));
-        }
       }
     }
   }

@@ -57,7 +57,7 @@ final class ReportRules {
     }
   }
 
-  private static boolean mayDiffer(CopiedLog log) {
+  static boolean mayDiffer(CopiedLog log) {
     SourceTopic topic = log.topic.original;
     return log.topic.isWritable()
         || topic.deleted

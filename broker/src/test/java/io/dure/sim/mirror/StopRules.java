@@ -20,7 +20,8 @@ final class StopRules {
               log.start() > stop.offset() && stop.offset() >= copy.committedEnd();
           case COMPACTION_MISSED -> topic.expiresTombstones() && log.hasHoles();
           case INVALID_BATCH -> log.servedCorrupt;
-          case OLD_FORMAT, RECORDS_DIFFER -> false;
+          case RECORDS_DIFFER -> ReportRules.mayDiffer(copy);
+          case OLD_FORMAT -> false;
         };
     copy.require(hasOccurred, RULE, stop::toString);
     return switch (stop.cause()) {

@@ -1,4 +1,4 @@
-package io.dure.mirror.admin;
+package io.dure.mirror.verify;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Records the result of a comparison before it is returned. A difference stops the partition, and a
  * later comparison without a difference resumes it. Confined to {@code loop}.
  */
-record VerifiedStops(
+public record VerifiedStops(
     Cluster cluster,
     Executor loop,
     PartitionId id,
@@ -27,7 +27,7 @@ record VerifiedStops(
   private static final int ATTEMPTS = 3;
   private static final long TIMEOUT_MS = 2_000;
 
-  void save() {
+  public void save() {
     save(cluster.image().mirrors().partition(id), ATTEMPTS);
   }
 
