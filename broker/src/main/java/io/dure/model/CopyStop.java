@@ -27,9 +27,9 @@ public record CopyStop(Cause cause, long offset, String detail) {
     /** A comparison found other records in the copy than on the source. */
     RECORDS_DIFFER;
 
-    /** Returns whether the source's offsets refer to another log than the one that was copied. */
+    /** Returns whether the source's offsets may refer to other records than the copy's. */
     public boolean isDivergence() {
-      return this == SOURCE_TRUNCATED || this == TOPIC_RECREATED;
+      return this == SOURCE_TRUNCATED || this == TOPIC_RECREATED || this == RECORDS_DIFFER;
     }
   }
 

@@ -61,7 +61,6 @@ public record VerifiedStops(
     if (result.state() == Verification.State.EQUAL && differs) {
       return Optional.of(state.resumed(false));
     } else if (result.state() != Verification.State.DIFFERENT
-        || differs
         || stopped.filter(CopyStop.Cause::isDivergence).isPresent()) {
       return Optional.empty();
     }

@@ -186,6 +186,16 @@ class FollowingTest {
   }
 
   @Test
+  void offsetsOfADifferentSourceAreNotCopied() {
+    node.loop.advance(100);
+    node.stop("orders", CopyStop.Cause.RECORDS_DIFFER);
+    source.commit("app", "orders", 9);
+    node.loop.advance(SYNC_MS);
+
+    assertThat(offset()).isEqualTo(7);
+  }
+
+  @Test
   void deletionsAreReportedAndNotPassedOn() {
     node.loop.advance(100);
     source.topics.clear();
