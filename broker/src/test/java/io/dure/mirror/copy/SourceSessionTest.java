@@ -54,6 +54,16 @@ class SourceSessionTest {
   }
 
   @Test
+  void requestCarriesTheEpochOfTheLastBatch() {
+    session.set(new SourcePartition("t", 0), Optional.of(new FetchQuery.Position(TOPIC, 9, 3, 4)));
+
+    var partition = session.request(1, 1).topics().getFirst().partitions().getFirst();
+
+    assertThat(partition.lastFetchedEpoch()).isEqualTo(3);
+    assertThat(partition.currentLeaderEpoch()).isEqualTo(4);
+  }
+
+  @Test
   void partitionThatHasAdvancedIsListedLastWithoutASession() {
     IntStream.range(0, 3).forEach(index -> set(index, 0));
     exchange(0);

@@ -135,6 +135,9 @@ final class Copies {
       Rules.require(!before.isWritable(), "a switch is final", state::toString);
       if (state.phase() == MirrorPhase.SEALING) {
         onSealing.accept(topic.original);
+      } else if (state.phase().isCopying()
+          && topic.logs.stream().anyMatch(it -> it.seal().isPresent())) {
+        source.coverage.count(Coverage.Case.ABANDONED_SEALS);
       }
     }
     Rules.require(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Under any faults of both clusters, a mirror copies exactly or stops with the real cause. */
 class MirrorSimulationTest {
-  private static final int SOAK_SEEDS = 30;
+  private static final int SOAK_SEEDS = 50;
 
   private final MirrorSimulation simulation = new MirrorSimulation();
 

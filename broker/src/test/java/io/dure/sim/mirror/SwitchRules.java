@@ -8,7 +8,6 @@ import io.dure.model.CopySeal;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,9 +83,6 @@ final class SwitchRules {
     if (!sealing.isEmpty()
         && areSealed
         && sealed.filter(it -> it.step() == mirror.step()).isEmpty()) {
-      sealed
-          .filter(it -> Collections.disjoint(it.topics().keySet(), promotions.keySet()))
-          .ifPresent(_ -> source.coverage.count(Coverage.Case.ABANDONED_SEALS));
       sealed = Optional.of(capture(mirror, sealing));
     }
   }
