@@ -56,8 +56,11 @@ final class MirrorDeleteCommand implements Callable<Integer> {
             && warnOfWrites(admin, mirror);
     if (!yes && (eraseTopics || missesWrites)) {
       if (eraseTopics) {
-        String text = "This erases the copy of %s. Erased topics cannot be restored.";
-        target.messages().line(text.formatted(MirrorTarget.list("topic", readOnly)));
+        target
+            .messages()
+            .line(
+                "This erases the copy of %s. Erased topics cannot be restored."
+                    .formatted(MirrorTarget.list("topic", readOnly)));
       }
       Confirmation.require(topics.isAll() ? "Delete mirror " + target.name + "?" : "Erase?");
     }

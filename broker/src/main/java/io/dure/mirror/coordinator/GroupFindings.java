@@ -10,8 +10,10 @@ final class GroupFindings {
   private GroupFindings() {}
 
   static MirrorFinding committing(String group) {
-    String text = "Group %s still commits offsets on the source. Stop its consumers.";
-    return Code.GROUP_ACTIVE.of(group, text.formatted(Messages.quoted(group)));
+    return Code.GROUP_ACTIVE.of(
+        group,
+        "Group %s still commits offsets on the source. Stop its consumers."
+            .formatted(Messages.quoted(group)));
   }
 
   static List<MirrorFinding> of(SourceGroups source) {
@@ -20,14 +22,18 @@ final class GroupFindings {
         .groups()
         .forEach((id, group) -> {
           if (group.active()) {
-            String text =
-                "Group %s has members on the source. Stop its consumers and wait until their sessions have ended.";
-            found.add(Code.GROUP_ACTIVE.of(id, text.formatted(Messages.quoted(id))));
+            found.add(
+                Code.GROUP_ACTIVE.of(
+                    id,
+                    "Group %s has members on the source. Stop its consumers and wait until their sessions have ended."
+                        .formatted(Messages.quoted(id))));
           }
           if (!group.pending().isEmpty()) {
-            String text =
-                "Group %s has offsets in an open transaction on the source. Stop its application, and wait until the transaction ends or times out.";
-            found.add(Code.OPEN_TRANSACTION.of(id, text.formatted(Messages.quoted(id))));
+            found.add(
+                Code.OPEN_TRANSACTION.of(
+                    id,
+                    "Group %s has offsets in an open transaction on the source. Stop its application, and wait until the transaction ends or times out."
+                        .formatted(Messages.quoted(id))));
           }
         });
     return found;
@@ -41,9 +47,11 @@ final class GroupFindings {
         .forEach((id, group) -> {
           SourceGroups.Positions before = copied.groups().get(id);
           if (before == null) {
-            String text =
-                "Group %s has appeared on the source, and its offsets are not copied yet.";
-            found.add(Code.OFFSETS_PENDING.of(id, text.formatted(Messages.quoted(id))));
+            found.add(
+                Code.OFFSETS_PENDING.of(
+                    id,
+                    "Group %s has appeared on the source, and its offsets are not copied yet."
+                        .formatted(Messages.quoted(id))));
           } else if (!before.committed().equals(group.committed())) {
             found.add(committing(id));
           }

@@ -128,8 +128,11 @@ record TopicComparison(
     List<MirrorFinding> found = new ArrayList<>(problems);
     followed.forEach((name, topic) -> {
       if (!topic.hasAllPartitions()) {
-        String text = "Topic %s has partitions on the source that have not been created here yet.";
-        found.add(Code.PARTITIONS_MISSING.ofTopic(name, text.formatted(Messages.quoted(name))));
+        found.add(
+            Code.PARTITIONS_MISSING.ofTopic(
+                name,
+                "Topic %s has partitions on the source that have not been created here yet."
+                    .formatted(Messages.quoted(name))));
       }
     });
     return found;

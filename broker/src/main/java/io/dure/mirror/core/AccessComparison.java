@@ -62,11 +62,12 @@ public record AccessComparison(CopiedAcls rules, Optional<Authorizer> authorizer
       boolean all = acl.principal().equals(Acl.EVERYONE) || traced++ >= MAX_TRACED;
       List<String> topics = all ? List.of() : topicsOf(acl, source, granted);
       if (all || !topics.isEmpty()) {
-        String message =
-            "%s would be denied in this cluster what the source allows, such as: %s. Create its ACLs for groups and transactional IDs here, or copy them with --wide-acls.";
         found.add(
             Code.ACCESS_DENIED
-                .of(acl.principal(), message.formatted(acl.principal(), acl.text()))
+                .of(
+                    acl.principal(),
+                    "%s would be denied in this cluster what the source allows, such as: %s. Create its ACLs for groups and transactional IDs here, or copy them with --wide-acls."
+                        .formatted(acl.principal(), acl.text()))
                 .in(topics));
       }
     }
@@ -88,9 +89,13 @@ public record AccessComparison(CopiedAcls rules, Optional<Authorizer> authorizer
         List<String> topics =
             rules.copiedBy(acl.resource()).filter(it -> takesAway(acl, it, source)).toList();
         if (!topics.isEmpty()) {
-          String message = "An ACL of this cluster denies what the source allows: %s. Remove it.";
           found.add(
-              Code.ACCESS_DENIED.of(acl.principal(), message.formatted(acl.text())).in(topics));
+              Code.ACCESS_DENIED
+                  .of(
+                      acl.principal(),
+                      "An ACL of this cluster denies what the source allows: %s. Remove it."
+                          .formatted(acl.text()))
+                  .in(topics));
         }
       }
     });

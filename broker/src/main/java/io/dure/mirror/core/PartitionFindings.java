@@ -78,36 +78,43 @@ public final class PartitionFindings {
       Partition partition, SourceRange source, long start, long end) {
     long sourceEnd = source.highWatermark();
     if (source.lastStable() < sourceEnd) {
-      String text =
-          "has an open transaction on the source at offset %d. Wait until it ends or times out, or abort it.";
       return Optional.of(
           of(
               Code.OPEN_TRANSACTION,
               partition,
               source.lastStable(),
-              text.formatted(source.lastStable())));
+              "has an open transaction on the source at offset %d. Wait until it ends or times out, or abort it."
+                  .formatted(source.lastStable())));
     } else if (source.lastStable() > sourceEnd) {
       return Optional.of(written(partition));
     } else if (end < sourceEnd) {
       String text = "has a lag of %d. Wait until it has caught up.".formatted(sourceEnd - end);
       return Optional.of(of(Code.LAG, partition, sourceEnd - end, text));
     } else if (end > sourceEnd) {
-      String text =
-          "ends at offset %d, but at %d on the source. Check whether the source has lost records.";
       return Optional.of(
-          of(Code.COPY_AHEAD, partition, end - sourceEnd, text.formatted(end, sourceEnd)));
+          of(
+              Code.COPY_AHEAD,
+              partition,
+              end - sourceEnd,
+              "ends at offset %d, but at %d on the source. Check whether the source has lost records."
+                  .formatted(end, sourceEnd)));
     } else if (start < source.start()) {
-      String text =
-          "has records before offset %d, which the source has deleted. Wait until the copy has deleted them too.";
       return Optional.of(
-          of(Code.DELETION_PENDING, partition, source.start(), text.formatted(source.start())));
+          of(
+              Code.DELETION_PENDING,
+              partition,
+              source.start(),
+              "has records before offset %d, which the source has deleted. Wait until the copy has deleted them too."
+                  .formatted(source.start())));
     }
     return Optional.empty();
   }
 
   public static MirrorFinding notIdle(MirrorTiming timing) {
-    String text = "The source has not been observed to be idle for %s yet.";
-    return Code.SOURCE_NOT_IDLE.of("", text.formatted(Units.formatDuration(timing.quietMs())));
+    return Code.SOURCE_NOT_IDLE.of(
+        "",
+        "The source has not been observed to be idle for %s yet."
+            .formatted(Units.formatDuration(timing.quietMs())));
   }
 
   static MirrorFinding unsealed(Partition partition) {
@@ -125,8 +132,12 @@ public final class PartitionFindings {
   }
 
   private static MirrorFinding noLeader(Partition partition) {
-    String text = "has no responding leader in this cluster. To find the cause, run: %s doctor";
-    return of(Code.NO_LEADER, partition, 0, text.formatted(ProgramName.DURE));
+    return of(
+        Code.NO_LEADER,
+        partition,
+        0,
+        "has no responding leader in this cluster. To find the cause, run: %s doctor"
+            .formatted(ProgramName.DURE));
   }
 
   private static MirrorFinding unreadable(Partition partition, String reason) {

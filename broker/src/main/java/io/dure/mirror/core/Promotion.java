@@ -153,8 +153,13 @@ public final class Promotion {
       return Optional.empty();
     }
     String when = ageMs.map(ms -> "for " + Units.formatDuration(ms)).orElse("by this controller");
-    String text = "The source's topics, settings, group offsets and ACLs have not been read %s.";
-    return Optional.of(Code.READING_OLD.of("", text.formatted(when)).withAmount(ageMs.orElse(0L)));
+    return Optional.of(
+        Code.READING_OLD
+            .of(
+                "",
+                "The source's topics, settings, group offsets and ACLs have not been read %s."
+                    .formatted(when))
+            .withAmount(ageMs.orElse(0L)));
   }
 
   /** Waits for the seals of this step. A leader is named only once it is late. */

@@ -7,8 +7,6 @@ import io.dure.text.ErrorText;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Repeatedly requests the inter-broker address of each voter from its voter address, until stopped.
@@ -16,7 +14,6 @@ import org.slf4j.LoggerFactory;
  * of the inter-broker listener. Uses one virtual thread per voter. Thread-safe.
  */
 final class VoterLocator {
-  private static final Logger log = LoggerFactory.getLogger(VoterLocator.class);
   private static final long RETRY_MS = 200;
 
   /**

@@ -254,7 +254,7 @@ class PromotionTest {
       it.sealStep = STEP - choose.below(2);
       it.notBeforeMs = NOW_MS + choose.below(2);
       it.start = choose.below(2);
-      it.end = 1 + choose.below(3);
+      it.end = 1L + choose.below(3);
       boolean equal = false;
       boolean quiet = false;
       it.source = new OnSource.Unknown("throttled");
