@@ -172,11 +172,23 @@ final class ReportRules {
    * copy may never have had that record, so its last stable offset can be higher.
    */
   private static boolean isBlocked(CopiedLog log, Verification result) {
+    return isBeforeGap(log, result)
+        || result.state() == Verification.State.FAILED
+            && result.detail().contains("open transaction")
+            && log.topic.original.mayBeCompacted()
+            && log.original.transactions().open().values().stream()
+                .anyMatch(it -> it.getFirst().base() < log.original.start());
+  }
+
+  /** A committed read cannot cross a gap that ends at the first record of an open transaction. */
+  private static boolean isBeforeGap(CopiedLog log, Verification result) {
+    SourceLog original = log.original;
     return result.state() == Verification.State.FAILED
-        && result.detail().contains("open transaction")
-        && log.topic.original.mayBeCompacted()
-        && log.original.transactions().open().values().stream()
-            .anyMatch(it -> it.getFirst().base() < log.original.start());
+        && result.detail().contains("returned no records")
+        && original.lastStable() < original.end()
+        && Optional.ofNullable(original.stored().higherEntry(result.position()))
+            .filter(it -> it.getValue().batch().base() >= original.lastStable())
+            .isPresent();
   }
 
   private void verifyUntilDecided(CopiedLog log, List<Verification> results) {
