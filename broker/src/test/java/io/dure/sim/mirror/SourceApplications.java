@@ -155,6 +155,9 @@ final class SourceApplications {
 
   /** Commits an offset near the end, or resets the group to an earlier one. */
   void commit(SourceTopic topic, SourceLog log) {
+    if (!source.isPublished(log)) {
+      return;
+    }
     SourceGroup group = source.group(rng.below(4) == 0 ? SHARED_GROUP : groupOf(topic.name));
     SourceGroup.Commit commit = nextCommit(log);
     group.endTransaction(true);
@@ -171,7 +174,7 @@ final class SourceApplications {
   /** Commits an offset in a transaction that has no records, and that ends some time later. */
   void commitSlowly(SourceLog log) {
     SourceGroup group = source.group(MEMBERLESS_GROUP);
-    if (!group.hasTransaction()) {
+    if (!group.hasTransaction() && source.isPublished(log)) {
       SourceGroup.Commit commit = nextCommit(log);
       source.log(() -> "%s: %s has %s in a transaction".formatted(log, group.id, commit));
       group.pendingOf(log).set(Optional.of(commit));

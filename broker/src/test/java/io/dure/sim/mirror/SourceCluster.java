@@ -154,6 +154,12 @@ final class SourceCluster {
     brokers.forEach(SourceBroker::wakeFetches);
   }
 
+  /** Returns true if every broker knows the partition. Groups commit offsets for it only then. */
+  boolean isPublished(SourceLog log) {
+    return topics.values().stream()
+        .anyMatch(it -> it.logs.subList(0, publishedPartitions(it)).contains(log));
+  }
+
   /** Returns the number of the topic's partitions that every broker knows of. */
   int publishedPartitions(SourceTopic topic) {
     return brokers.stream()

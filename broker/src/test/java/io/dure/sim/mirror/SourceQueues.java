@@ -77,6 +77,9 @@ final class SourceQueues {
 
     private void act(SourceTopic original) {
       SourceLog log = rng.pick(original.logs);
+      if (!source.isPublished(log)) {
+        return;
+      }
       if (rng.below(20) == 0 && original.inUse) {
         settings.set(anySettings());
       } else if (active.current() && (!original.inUse || rng.below(10) == 0)) {
