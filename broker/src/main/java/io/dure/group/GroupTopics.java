@@ -60,7 +60,8 @@ final class GroupTopics {
     if (isMirrored(topic)) {
       hasMirroredOffset = true;
       hasCopiedOffset |= isCopied;
-    } else {
+    } else if (topic.flatMap(image::topic).isPresent()) {
+      // The state for an erased topic, such as one that is copied again, may remain for some time.
       usesLocalTopic = true;
     }
   }
