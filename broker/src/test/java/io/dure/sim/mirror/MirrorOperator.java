@@ -131,6 +131,9 @@ final class MirrorOperator {
   void recoverAll() {
     copies.readOnly().forEach(topic -> recover(topic, false));
     copies.readOnly().forEach(topic -> topic.logs.forEach(this::fillGap));
+    if (blockers().stream().anyMatch(it -> it.code() == MirrorFinding.Code.PARTITIONS_MISSING)) {
+      source.permissions.grantAll(); // A topic cannot be created without its settings.
+    }
   }
 
   /** Writes one record on the source if the partition's leader advises it. */
