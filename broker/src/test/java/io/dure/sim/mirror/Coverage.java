@@ -44,6 +44,7 @@ final class Coverage {
     ENDED_COMPACTIONS,
     FETCHES_IN_END_GAPS,
     REPORTED_END_GAPS,
+    EXACT_PROMOTIONS,
     ACCEPTED_DIFFERENCES,
     DENIED_READS,
     DENIED_TOPICS,
@@ -66,7 +67,7 @@ final class Coverage {
     counts.merge(reached.label(), 1L, Long::sum);
   }
 
-  /** Counts a promotion without accepted differences, in a run with this misbehavior. */
+  /** Counts a promotion in a run with this misbehavior. */
   void countPromotion(Misbehavior despite) {
     counts.merge(promotionLabel(despite), 1L, Long::sum);
   }

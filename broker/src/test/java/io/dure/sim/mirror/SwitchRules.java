@@ -165,11 +165,9 @@ final class SwitchRules {
     checkSettings(image, topic, period);
     promotions.put(topic.state.id(), period);
     source.coverage.count(Coverage.Case.PROMOTED_TOPICS);
-    if (accepted.stream().allMatch(it -> it.code() == Code.GROUP_ACTIVE)) {
-      source.profile.misbehaviors().forEach(source.coverage::countPromotion);
-    } else {
-      source.coverage.count(Coverage.Case.ACCEPTED_DIFFERENCES);
-    }
+    source.profile.misbehaviors().forEach(source.coverage::countPromotion);
+    source.coverage.count(
+        accepted.isEmpty() ? Coverage.Case.EXACT_PROMOTIONS : Coverage.Case.ACCEPTED_DIFFERENCES);
   }
 
   /** A writable topic is compacted by its own settings, which a failover does not copy again. */
