@@ -289,7 +289,7 @@ class DocsTest {
         boolean known =
             at.getCommandSpec().options().isEmpty()
                 ? MAIN.contains('"' + option + '"')
-                : at.getCommandSpec().findOption(option) != null;
+                : hasOption(at, option);
         if (!known) {
           return Optional.of(option + " is not a known option");
         }
@@ -328,8 +328,13 @@ class DocsTest {
     return Optional.empty();
   }
 
-  private static boolean isOptionOfAny(CommandLine command, String option) {
+  private static boolean hasOption(CommandLine command, String option) {
     return command.getCommandSpec().findOption(option) != null
+        || command.getCommandSpec().negatedOptionsMap().containsKey(option);
+  }
+
+  private static boolean isOptionOfAny(CommandLine command, String option) {
+    return hasOption(command, option)
         || command.getSubcommands().values().stream().anyMatch(each -> isOptionOfAny(each, option));
   }
 
