@@ -32,6 +32,7 @@ final class GroupReader {
   private static final int OFFSET_BYTES = 300;
 
   private final Round round;
+  private final Map<String, Source.Group> known;
   private final Set<SourcePartition> partitions;
   private final Map<String, List<SourcePartition>> byTopic;
   private final Map<String, SourceGroups.Positions> groups = new TreeMap<>();
@@ -39,19 +40,25 @@ final class GroupReader {
   private Optional<String> incomplete = Optional.empty();
   private long remainingBytes;
 
-  private GroupReader(Round round, Set<SourcePartition> partitions) {
+  private GroupReader(
+      Round round, Set<SourcePartition> partitions, Map<String, Source.Group> known) {
+    this.known = known;
     this.round = round;
     this.partitions = partitions;
     this.byTopic = partitions.stream().collect(Collectors.groupingBy(SourcePartition::topic));
     this.remainingBytes = round.services().memory().heapBytes() / HEAP_DIVISOR;
   }
 
+  /**
+   * @param known the groups that had offsets in earlier reads, which this read updates
+   */
   static void read(
       Round round,
       SourceMetadata metadata,
       Set<SourcePartition> partitions,
+      Map<String, Source.Group> known,
       Consumer<SourceGroups> done) {
-    var reader = new GroupReader(round, partitions);
+    var reader = new GroupReader(round, partitions, known);
     reader.list(
         metadata,
         () ->
@@ -101,11 +108,15 @@ final class GroupReader {
   }
 
   private void readOffsets(List<Source.Group> listed, Runnable done) {
+    // The list omits a group that the user may no longer describe, as if it had been deleted.
+    Map<String, Source.Group> all = new TreeMap<>();
+    known.forEach((id, group) -> all.put(id, new Source.Group(id, group.type(), true)));
+    listed.forEach(it -> all.put(it.id(), it));
     // Naming every partition for every group is expensive, so only the final check does it.
     var named = Optional.of(partitions).filter(_ -> round.isIn(MirrorPhase.SEALING));
     Tasks.run(
         Tasks.chunks(
-            listed.stream().filter(it -> round.selection().copiesGroup(it.id())).toList(),
+            all.values().stream().filter(it -> round.selection().copiesGroup(it.id())).toList(),
             GROUPS_PER_QUERY),
         1,
         (chunk, next) -> {
@@ -164,6 +175,9 @@ final class GroupReader {
       Source.Group listed,
       Source.GroupOffsets offsets,
       SourceResult<CopiedGroupSettings> settings) {
+    if (offsets.committed().isEmpty()) {
+      known.remove(listed.id());
+    }
     new SourceGroups.Positions(
             listed.isShare(),
             listed.active(),
@@ -184,6 +198,7 @@ final class GroupReader {
           }
           if (remainingBytes >= 0) {
             groups.put(listed.id(), group);
+            known.put(listed.id(), listed);
           } else {
             incomplete =
                 Optional.of(

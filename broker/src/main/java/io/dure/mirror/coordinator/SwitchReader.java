@@ -113,6 +113,7 @@ final class SwitchReader {
               round,
               metadata.orElseThrow(),
               names(),
+              sync.knownGroups,
               it -> done.accept(GroupFindings.afterCopy(copiedGroups.orElseThrow(), it)));
       case RANGES ->
           RangeReader.read(

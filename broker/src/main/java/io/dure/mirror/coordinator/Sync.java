@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.Promotion;
+import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
@@ -28,6 +29,7 @@ final class Sync {
   private final AclSync acls = new AclSync();
   private final OffsetSync offsets = new OffsetSync();
   private final GrowthWatch watch = new GrowthWatch();
+  final Map<String, Source.Group> knownGroups = new HashMap<>();
   private long nextThoroughMs = Long.MIN_VALUE;
   private Optional<Long> contactMs = Optional.empty();
   private Optional<String> sourceProblem = Optional.empty();
@@ -158,6 +160,7 @@ final class Sync {
         round,
         metadata,
         partitions,
+        knownGroups,
         read ->
             findOwners(
                 round,

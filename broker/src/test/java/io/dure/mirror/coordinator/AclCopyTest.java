@@ -106,6 +106,7 @@ class AclCopyTest {
     assertThat(allows("ann", GROUP, "mailer")).isTrue();
 
     source.groups.remove("mailer");
+    source.groupOffsets.remove("mailer");
     node.loop.advance(SLOW_MS);
     assertThat(allows("ann", GROUP, "mailer")).isFalse();
 

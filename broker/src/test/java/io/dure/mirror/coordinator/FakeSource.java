@@ -50,6 +50,9 @@ final class FakeSource implements Source {
   /** The names of the queries that fail. */
   final Set<String> failing = new HashSet<>();
 
+  /** The groups that the user may not describe. Kafka omits them from its list. */
+  final Set<String> deniedGroups = new HashSet<>();
+
   /** Runs when group offsets are about to be read. */
   Runnable beforeRead = () -> {};
 
@@ -179,7 +182,11 @@ final class FakeSource implements Source {
 
   @Override
   public void groups(SourceMetadata metadata, Consumer<SourceResult<List<Group>>> done) {
-    reply(done, result("groups", List.copyOf(groups.values())));
+    reply(
+        done,
+        result(
+            "groups",
+            groups.values().stream().filter(it -> !deniedGroups.contains(it.id())).toList()));
   }
 
   @Override
@@ -190,7 +197,12 @@ final class FakeSource implements Source {
     beforeRead.run();
     Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
     for (Group group : listed) {
-      GroupOffsets all = groupOffsets.get(group.id());
+      if (deniedGroups.contains(group.id())) {
+        results.put(group.id(), new SourceResult.Failed<>("denied"));
+        continue;
+      }
+      GroupOffsets all =
+          groupOffsets.getOrDefault(group.id(), new GroupOffsets(Map.of(), Set.of(), Map.of()));
       Set<SourcePartition> pending = new HashSet<>(all.pending());
       firstPending.getOrDefault(group.id(), Set.of()).stream()
           .filter(named.orElse(Set.of())::contains)

@@ -29,4 +29,25 @@ class PendingOffsetsTest {
     assertThat(node.phase("orders")).isEqualTo(MirrorPhase.PROMOTED);
     assertThat(node.offset("app", "orders").orElseThrow().offset()).isEqualTo(9);
   }
+
+  @Test
+  void copiedGroupThatIsDeniedLaterBlocksUntilItIsDeleted() {
+    var node = new MirrorFixture();
+    node.source.create("orders", 10);
+    node.source.commit("app", "orders", 1);
+    node.loop.advance(45_000);
+    node.source.commit("app", "orders", 9);
+    node.source.deniedGroups.add("app");
+    node.promote("orders");
+    node.loop.advance(45_000);
+    assertThat(node.status().blockerCodes())
+        .extracting(it -> it.code() + ":" + it.name())
+        .containsExactly("GROUPS_UNKNOWN:app");
+
+    node.source.deniedGroups.clear();
+    node.source.groups.clear();
+    node.source.groupOffsets.clear();
+    node.loop.advance(45_000);
+    assertThat(node.phase("orders")).isEqualTo(MirrorPhase.PROMOTED);
+  }
 }
