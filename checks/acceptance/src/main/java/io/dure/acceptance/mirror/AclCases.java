@@ -65,12 +65,12 @@ final class AclCases {
           "with ACLs on Dure, check passes, and lists the hidden topic and the quota",
           check);
       mirror.run("create", from(c, "steps-.*"));
-      c.checkCopied("both topics are copied", topic, "steps-guarded");
+      checkValues(c, "the topic is copied", topic, "steps-guarded");
       runCommands(c, check, "fence");
       c.checkEventually("the printed fence stops the producer", () -> isDenied(app, topic));
     }
     mirror.promote();
-    c.checkCopied("the mirror has kept its access", topic);
+    checkValues(c, "the mirror has kept its access", topic);
     checkOnDure(c, topic, group);
     mirror.run("delete");
   }
@@ -149,9 +149,17 @@ final class AclCases {
     mirror.run("promote", "--cancel");
     mirror.run("alter", "--no-acls", "--exclude", "", "--groups", "options-.*");
     mirror.promote();
-    c.checkCopied("alter changes the ACLs and the topics", "options-a", "options-b");
-    c.checks().checkEqual(1L, c.copy().committed("options-b", "options-b"), "and the groups");
+    checkValues(c, "alter lets the promotion complete", "options-a", "options-b");
+    c.checks().checkEqual(1L, c.copy().committed("options-b", "options-b"), "alter adds a group");
     mirror.run("delete");
+  }
+
+  /** Compares the topics through consumers, because {@link RawLog} cannot authenticate. */
+  private static void checkValues(Clusters c, String what, String... topics) throws Exception {
+    c.awaitCopied(topics);
+    for (String topic : topics) {
+      c.checks().checkEqual(c.source().values(topic), c.copy().values(topic), what + ": " + topic);
+    }
   }
 
   /** Checks that the application can write, consume and commit on Dure. */

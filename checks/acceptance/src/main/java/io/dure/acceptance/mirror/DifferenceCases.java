@@ -130,7 +130,7 @@ final class DifferenceCases {
     c.copy().create("taken-local");
     c.source().create("taken-local");
     JsonNode status =
-        mirror.await("the topic is reported", it -> it.toString().contains("already exists"));
+        mirror.await("the topic is reported", it -> it.toString().contains("TOPIC_NOT_COPIED"));
     c.check(status.path("state").asText().equals("INCOMPLETE"), "the mirror is incomplete", status);
     Mirror.Output verification = mirror.attempt("verify");
     c.check(

@@ -45,7 +45,9 @@ final class LossCases {
     Mirror mirror = c.mirror(topic);
     c.awaitCopied(topic);
     source.admin().deleteTopics(List.of(topic)).all().get();
-    mirror.await("the lag of a deleted topic is unknown", status -> status.path("lag").isNull());
+    mirror.await(
+        "the lag of a deleted topic is unknown",
+        status -> Mirror.topic(status, topic).path("lag").isNull());
     checkKept(c, topic, "old-0", "old-1");
     source.create(topic);
     source.write(topic, "new-0", "new-1", "new-2");

@@ -59,7 +59,7 @@ final class QueueCases {
     c.source().write(name, WAITING.toArray(String[]::new));
     Mirror mirror = c.mirror(name);
     c.awaitCopied(name);
-    mirror.await("the group is copied", status -> status.path("groups").asInt() == 1);
+    mirror.await("the group is copied", status -> status.path("offsetsAgeMs").isNumber());
     mirror.run("failover", "--yes");
     checkDelivered(c, name, 10);
     mirror.run("delete");

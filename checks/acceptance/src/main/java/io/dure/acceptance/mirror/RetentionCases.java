@@ -78,7 +78,7 @@ final class RetentionCases {
     source.write(input, "0", "1");
     var builder = new StreamsBuilder();
     builder.stream(input, Consumed.with(Serdes.String(), Serdes.String()))
-        .repartition(Repartitioned.as("step"))
+        .repartition(Repartitioned.with(Serdes.String(), Serdes.String()).withName("step"))
         .foreach((_, _) -> {});
     var settings = new Properties();
     settings.put("application.id", "purged");
