@@ -94,8 +94,22 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
   }
 
   private static Record row(GroupLag.Lag it, GroupProgress progress) {
-    record Row(@Inline GroupLag.Lag measured, long lag, @Inline Owner owner) {}
-    return new Row(it, it.records(), Owner.of(progress, it.topic(), it.partition()));
+    record Row(
+        String topic,
+        int partition,
+        long committed,
+        long end,
+        long lag,
+        double seconds,
+        @Inline Owner owner) {}
+    return new Row(
+        it.topic(),
+        it.partition(),
+        it.committed(),
+        it.end(),
+        it.records(),
+        it.seconds(),
+        Owner.of(progress, it.topic(), it.partition()));
   }
 
   /** Writes all members, or one page of them if {@code membersFrom} is given. */
