@@ -38,7 +38,8 @@ final class AccountsCheck {
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
             0,
             0,
-            _ -> new DescribeUserScramCredentialsRequestData().setUsers(null),
+            // Null also means all users, but Kafka then never responds if it denies the request.
+            _ -> new DescribeUserScramCredentialsRequestData().setUsers(List.of()),
             it -> users((DescribeUserScramCredentialsResponseData) it.body())),
         result -> {
           result.handle(

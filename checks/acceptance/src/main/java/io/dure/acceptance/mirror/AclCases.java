@@ -141,6 +141,8 @@ final class AclCases {
     Mirror mirror = c.named("options");
     Mirror.Output output = mirror.attempt("create", from(c, "options-.*"));
     c.check(output.status() == 1 && output.mentions("--no-acls"), "create fails", output);
+    output = mirror.check(from(c, "options-.*", "--no-acls"));
+    c.check(output.status() == 0, "with --no-acls, the check passes", output);
     mirror.run(
         "create",
         from(c, "options-.*", "--skip-check", "--exclude", ".*-b", "--groups", "options-a"));
