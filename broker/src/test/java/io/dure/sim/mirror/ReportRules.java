@@ -173,11 +173,11 @@ final class ReportRules {
    */
   private static boolean isBlocked(CopiedLog log, Verification result) {
     return isBeforeGap(log, result)
-        || result.state() == Verification.State.FAILED
+        || (result.state() == Verification.State.FAILED
             && result.detail().contains("open transaction")
             && log.topic.original.mayBeCompacted()
             && log.original.transactions().open().values().stream()
-                .anyMatch(it -> it.getFirst().base() < log.original.start());
+                .anyMatch(it -> it.getFirst().base() < log.original.start()));
   }
 
   /** A committed read cannot cross a gap that ends at the first record of an open transaction. */
