@@ -60,7 +60,7 @@ class GroupListTest {
     assertThat(observe("90 90 90"))
         .contains("\"total\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0}]");
     assertThat(api.get("group", "group=billing"))
-        .contains("\"seconds\":30.0,\"lag\":10,\"member\":\"m-1\",\"client\":\"app\"");
+        .contains("\"lag\":10,\"seconds\":30.0,\"member\":\"m-1\",\"client\":\"app\"");
   }
 
   @Test
