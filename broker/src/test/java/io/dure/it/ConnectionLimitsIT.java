@@ -24,10 +24,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the connection limits of real brokers with clients at several loopback addresses. */
+@Tag("soak")
 class ConnectionLimitsIT {
   private static final ConfigResource ALL = new ConfigResource(ConfigResource.Type.BROKER, "");
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -5,12 +5,14 @@ import static io.dure.base.JsonAssertions.assertJson;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that write JSON from records keep their released fields. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 class JsonOutputIT {
   @SuppressWarnings("NullAway.Init")
   private ClusterFork cluster;

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that output for programs and other brokers does not depend on a broker's locale. */
+@Tag("soak")
 class LocaleIT {
   /** Locales with a decimal comma, a dotless i, and non-ASCII digits. */
   private static final List<String> LANGUAGES = List.of("de-DE", "tr-TR", "ar-EG");

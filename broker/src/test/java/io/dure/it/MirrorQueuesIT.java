@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves a queue from one cluster to another, with unmodified share consumers. */
+@Tag("soak")
 class MirrorQueuesIT {
   @TempDir private Path directory;
 
