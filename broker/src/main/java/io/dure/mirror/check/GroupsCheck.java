@@ -69,7 +69,7 @@ final class GroupsCheck {
     Set<String> topics = Set.copyOf(inspection.names());
     inspection
         .source()
-        .groupOffsets(
+        .committedOffsets(
             copied.subList(0, Math.min(copied.size(), MAX_SAMPLED)),
             results -> {
               results.forEach((group, result) ->

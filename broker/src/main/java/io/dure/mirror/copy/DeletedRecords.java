@@ -49,7 +49,7 @@ record DeletedRecords(Source source, MirrorSelection selection) {
         listed ->
             listed.handle(
                 groups ->
-                    source.groupOffsets(
+                    source.committedOffsets(
                         groups.stream().filter(it -> selection.copiesGroup(it.id())).toList(),
                         offsets -> {
                           var sorted = new TreeMap<>(offsets);
@@ -76,16 +76,10 @@ record DeletedRecords(Source source, MirrorSelection selection) {
     List<String> failures = new ArrayList<>();
     groups.forEach((id, result) ->
         result.handle(
-            offsets -> {
-              if (offsets.pending().contains(copier.onSource())) {
-                failures.add(
-                    "group '%s' has offsets in an open transaction"
-                        .formatted(SourceErrors.quote(id)));
-              }
-              Optional.ofNullable(offsets.committed().get(copier.onSource()))
-                  .filter(it -> it.offset() >= first && it.offset() < partition.logStart())
-                  .ifPresent(_ -> needing.add(id));
-            },
+            offsets ->
+                Optional.ofNullable(offsets.committed().get(copier.onSource()))
+                    .filter(it -> it.offset() >= first && it.offset() < partition.logStart())
+                    .ifPresent(_ -> needing.add(id)),
             failures::add));
     if (!needing.isEmpty()) {
       String why =

@@ -139,7 +139,9 @@ final class Route {
 
   void onOutOfRange(long offset) {
     unconfirm();
-    state = new OutOfRange("The source has no offset %d.".formatted(offset));
+    // An earlier problem may be the reason why the last lookup did not help.
+    Optional<String> earlier = state instanceof Unconfirmed it ? it.problem() : Optional.empty();
+    state = new OutOfRange(earlier.orElse("The source has no offset %d.".formatted(offset)));
   }
 
   void onLookedUp() {

@@ -51,6 +51,7 @@ final class GroupOffsetsQuery {
   private final SourceCoordinators coordinators;
   private final Map<String, SourceResult<Source.GroupOffsets>> results = new LinkedHashMap<>();
   private final int groupsPerRequest;
+  private final boolean requireStable;
 
   /** The named partitions by topic. Without any, all committed offsets are requested. */
   private final Map<String, List<Integer>> indexes = new TreeMap<>();
@@ -60,7 +61,9 @@ final class GroupOffsetsQuery {
   GroupOffsetsQuery(
       SourceRequests requests,
       SourceCoordinators coordinators,
-      Optional<Set<SourcePartition>> named) {
+      Optional<Set<SourcePartition>> named,
+      boolean requireStable) {
+    this.requireStable = requireStable;
     this.requests = requests;
     this.coordinators = coordinators;
     named.ifPresent(all ->
@@ -173,7 +176,7 @@ final class GroupOffsetsQuery {
   }
 
   private OffsetFetchRequestData request(List<String> batch, int version) {
-    var request = new OffsetFetchRequestData().setRequireStable(true);
+    var request = new OffsetFetchRequestData().setRequireStable(requireStable);
     if (version < FIRST_BATCH_VERSION) {
       var topics =
           indexes.entrySet().stream()

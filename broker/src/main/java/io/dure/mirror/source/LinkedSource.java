@@ -105,7 +105,13 @@ final class LinkedSource implements Source {
       Collection<Group> groups,
       Optional<Set<SourcePartition>> named,
       Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    new GroupOffsetsQuery(requests, coordinators, named).run(groups, done);
+    new GroupOffsetsQuery(requests, coordinators, named, true).run(groups, done);
+  }
+
+  @Override
+  public void committedOffsets(
+      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    new GroupOffsetsQuery(requests, coordinators, Optional.empty(), false).run(groups, done);
   }
 
   @Override

@@ -148,14 +148,15 @@ public interface Source {
     }
   }
 
-  /** Reads all offsets of groups. The result has an entry for each group, even an unknown one. */
-  default void groupOffsets(
-      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    groupOffsets(groups, Optional.empty(), done);
-  }
+  /**
+   * Reads all committed offsets of groups, regardless of open transactions. The result has an entry
+   * for each group, even an unknown one.
+   */
+  void committedOffsets(
+      Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done);
 
   /**
-   * Reads offsets of groups.
+   * Reads offsets of groups, and reports those that an open transaction may change as pending.
    *
    * @param named the partitions to request from consumer groups; empty for those with a committed
    *     offset. Only a named partition is reported as pending if it has no committed offset yet

@@ -190,6 +190,12 @@ final class FakeSource implements Source {
   }
 
   @Override
+  public void committedOffsets(
+      Collection<Group> listed, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
+    groupOffsets(listed, Optional.empty(), done);
+  }
+
+  @Override
   public void groupOffsets(
       Collection<Group> listed,
       Optional<Set<SourcePartition>> named,

@@ -8,7 +8,6 @@ import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.rpc.CopyProgress;
 import io.dure.wire.WireError;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
@@ -172,21 +171,24 @@ class CopiersTest {
     node.whilePaused(this::overtake);
     assertThat(node.progress("a").end()).isEqualTo(3);
     assertThat(node.progress("a").lag()).isEmpty();
+    for (int step = 0; step < 100; step++) {
+      node.loop.advance(50);
+      assertThat(node.progress("a").problem()).get().asString().contains("whether a group needs");
+    }
   }
 
   @Test
-  void deletedRecordsAreNotSkippedWhileATransactionHidesAnOffset() {
-    var unstable =
-        new OffsetFetchResponseData.OffsetFetchResponsePartition()
-            .setErrorCode(WireError.UNSTABLE_OFFSET_COMMIT.code());
-    var topic =
-        new OffsetFetchResponseData.OffsetFetchResponseTopic()
-            .setName("a")
-            .setPartitions(List.of(unstable));
-    node.link.on(
-        ApiKeys.OFFSET_FETCH, _ -> new OffsetFetchResponseData().setTopics(List.of(topic)));
+  void offsetInAnOpenTransactionDoesNotDelaySkipping() {
+    node.groupOffset = Optional.of(5L);
+    node.hasPendingOffset = true;
     node.whilePaused(this::overtake);
-    assertThat(node.progress("a").end()).isEqualTo(3);
+    assertInSync("a");
+  }
+
+  @Test
+  void offsetInAnOpenTransactionDoesNotHideThatAGroupNeedsDeletedRecords() {
+    node.hasPendingOffset = true;
+    deletedRecordsThatAGroupNeedsStopThePartition();
   }
 
   @Test

@@ -52,6 +52,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -103,6 +104,8 @@ final class CopyFixture implements MirrorLogs {
   /** The offset of the only group of the source for topic a. */
   Optional<Long> groupOffset = Optional.empty();
 
+  boolean hasPendingOffset;
+
   /** The settings of all topics on the source. Those of the copies are always the initial ones. */
   final Map<String, String> settings =
       new HashMap<>(
@@ -149,7 +152,7 @@ final class CopyFixture implements MirrorLogs {
     link.on(
         ApiKeys.FIND_COORDINATOR,
         _ -> new FindCoordinatorResponseData().setNodeId(1).setHost("127.0.0.1").setPort(1));
-    link.on(ApiKeys.OFFSET_FETCH, _ -> groupOffsets());
+    link.on(ApiKeys.OFFSET_FETCH, sent -> groupOffsets((OffsetFetchRequestData) sent.body()));
     link.on(ApiKeys.DESCRIBE_CONFIGS, _ -> describeSettings());
     copiers = new Copiers(services());
     change(
@@ -336,13 +339,16 @@ final class CopyFixture implements MirrorLogs {
     return response;
   }
 
-  private OffsetFetchResponseData groupOffsets() {
+  private OffsetFetchResponseData groupOffsets(OffsetFetchRequestData request) {
+    boolean unstable = hasPendingOffset && request.requireStable();
     var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic().setName("a");
     groupOffset.ifPresent(it ->
         topic
             .partitions()
             .add(
-                new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(it)));
+                new OffsetFetchResponseData.OffsetFetchResponsePartition()
+                    .setCommittedOffset(unstable ? -1 : it)
+                    .setErrorCode(unstable ? WireError.UNSTABLE_OFFSET_COMMIT.code() : 0)));
     return new OffsetFetchResponseData().setTopics(List.of(topic));
   }
 

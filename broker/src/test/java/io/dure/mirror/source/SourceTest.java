@@ -202,7 +202,9 @@ class SourceTest {
   private Map<String, SourceResult<Source.GroupOffsets>> groupOffsets(List<String> groups) {
     return await(done ->
         source.groupOffsets(
-            groups.stream().map(it -> new Source.Group(it, "classic", false)).toList(), done));
+            groups.stream().map(it -> new Source.Group(it, "classic", false)).toList(),
+            Optional.empty(),
+            done));
   }
 
   private static final List<String> GROUPS =
@@ -335,7 +337,7 @@ class SourceTest {
     link.shareGroup("jobs", "t", started, unset);
     Consumer<Consumer<SourceResult<Source.GroupOffsets>>> query =
         done ->
-            source.groupOffsets(
+            source.committedOffsets(
                 List.of(new Source.Group("jobs", "share", false)),
                 it -> done.accept(it.get("jobs")));
     var first = new SourcePartition("t", 0);
