@@ -316,8 +316,11 @@ public final class PartitionCopy {
       return new CopyStep.Trim(startBelow(log.committed()));
     }
     long intervalMs = Math.max(compaction.deleteRetentionMs() / 4, compaction.checkpointMs());
+    // Each checkpoint interrupts fetching, which would prevent a gap from being recognized.
+    boolean awaitsFirstBatch = log.end() <= origin() && sourceEnd.orElse(0L) > origin();
     boolean checkpointDue =
         compaction.enabled()
+            && !awaitsFirstBatch
             && state.origin().isPresent()
             && horizon.completeAtMs() - state.completeAtMs() >= intervalMs;
     return checkpointDue ? log.save(state.completeAt(horizon.completeAtMs())) : IDLE;

@@ -68,6 +68,14 @@ class PartitionCopyTest {
   }
 
   @Test
+  void emptyCopyAtAGapStoresNoCheckpoints() {
+    fetch(0, 4);
+    wallMs += RETENTION_MS;
+    fetch(0, 4);
+    assertThat(copy.state().version()).isEqualTo(1);
+  }
+
+  @Test
   void contiguousBatchesAreAppendedUnchangedWithoutTheCutOne() {
     ByteBuffer whole = join(data(0, 4, "a=1", "b=1"), data(2, 4, "a=2"));
     copy.beginAt(0);
