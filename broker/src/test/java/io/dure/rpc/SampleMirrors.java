@@ -3,6 +3,7 @@ package io.dure.rpc;
 import io.dure.base.NodeId;
 import io.dure.model.CopySeal;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import java.util.Collections;
@@ -34,6 +35,23 @@ public final class SampleMirrors {
         grown,
         List.of(),
         List.of(),
+        Optional.of(0L));
+  }
+
+  /** Returns the status of a reachable source with these problems. */
+  public static SyncStatus finding(List<MirrorFinding> problems) {
+    List<MirrorFinding> shown = MirrorFinding.limited(problems);
+    return new SyncStatus(
+        Optional.empty(),
+        Optional.of(1_000L),
+        List.of(),
+        shown.stream().map(MirrorFinding::message).toList(),
+        2,
+        Optional.of(4_000L),
+        3,
+        List.of(),
+        List.of(),
+        shown,
         Optional.of(0L));
   }
 

@@ -35,7 +35,11 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   private static final long PROGRESS_MS = 3_000;
   private static final int MAX_FAILED_ROWS = 20;
   private static final Set<Code> MISSING =
-      Set.of(Code.TOPIC_NOT_COPIED, Code.PARTITIONS_MISSING, Code.READING_OLD);
+      Set.of(
+          Code.TOPIC_NOT_COPIED,
+          Code.PARTITIONS_MISSING,
+          Code.SETTINGS_NOT_COPIED,
+          Code.READING_OLD);
 
   @Mixin MirrorTarget target = new MirrorTarget();
   @Mixin TopicPatterns topics = new TopicPatterns();
@@ -97,18 +101,25 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   }
 
   /** Returns why selected topics or partitions have no copy, or why that is unknown. */
-  private static List<String> notCopied(MirrorReport mirror) {
-    List<String> copied = TopicPatterns.names(mirror.topics());
-    return mirror
-        .sync()
-        .map(sync ->
-            sync.problemCodes().stream()
-                .filter(it ->
-                    MISSING.contains(it.code())
-                        || (it.code() == Code.SETTINGS_NOT_COPIED && !copied.contains(it.name())))
-                .map(MirrorFinding::message)
-                .toList())
-        .orElse(List.of(SyncStatus.UNKNOWN));
+  static List<String> notCopied(MirrorReport mirror) {
+    if (mirror.sync().isEmpty()) {
+      return List.of(SyncStatus.UNKNOWN);
+    }
+    SyncStatus sync = mirror.sync().get();
+    if (mirror.paused()
+        || mirror.switchPhase().filter(it -> !it.isCopying()).isPresent()
+        || sync.sourceProblem().isPresent()
+        || sync.contactAgeMs().isEmpty()) {
+      return List.of(
+          "It is unknown whether every selected topic has a copy, because the mirror is paused, is switching or has not reached the source. To compare only the existing copies, add: --topics '.*'");
+    }
+    // A controller of the previous release reports no codes.
+    return sync.problemCodes().isEmpty()
+        ? sync.problems()
+        : sync.problemCodes().stream()
+            .filter(it -> MISSING.contains(it.code()))
+            .map(MirrorFinding::message)
+            .toList();
   }
 
   private void showUnequal(List<Verifier.Result> results) {

@@ -210,8 +210,9 @@ final class Sync {
     return Stream.concat(topicProblems.stream(), acls.problems().stream()).toList();
   }
 
+  /** Returns the findings about topics first, so that a shortened list still has them. */
   List<MirrorFinding> problems() {
-    return Stream.of(topicAndAclProblems(), copyProblems, offsetProblems)
+    return Stream.of(topicProblems, copyProblems, acls.problems(), offsetProblems)
         .flatMap(List::stream)
         .toList();
   }
@@ -232,9 +233,9 @@ final class Sync {
           topicProblems.stream().map(MirrorFinding::name).collect(Collectors.toSet());
       found.removeIf(it ->
           it.code() == MirrorFinding.Code.PARTITIONS_MISSING && explained.contains(it.name()));
-      if (sourceProblem.isEmpty() && !mirror.paused() && mirror.activeSwitch().isEmpty()) {
+      if (sourceProblem.isEmpty() && !mirror.paused()) {
         Promotion.unknownPass(endedMs.map(it -> nowMs - it), round.timing().maxReadingAgeMs())
-            .ifPresent(found::add);
+            .ifPresent(found::addFirst);
       }
     }
     List<MirrorFinding> blockers = Messages.limited(waitingFor);
