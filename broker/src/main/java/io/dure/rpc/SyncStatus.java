@@ -2,6 +2,7 @@ package io.dure.rpc;
 
 import io.dure.codec.Tag;
 import io.dure.model.MirrorFinding;
+import io.dure.text.ProgramName;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,11 @@ public record SyncStatus(
   /** Describes a report that has no status. */
   public static final String UNKNOWN =
       "The controller did not respond, so the state of topics, settings, group offsets and ACLs is unknown.";
+
+  /** Describes what a failover means for a group whose offsets were not copied. */
+  public static final String WITHOUT_OFFSETS =
+      "Without copied offsets, a group starts at its auto.offset.reset, and a queue by default at the end, which skips its backlog. Before starting its application, run '%s group reset --create' or '%1$s queue reset' with its name, --topic and --to."
+          .formatted(ProgramName.DURE);
 
   /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */
   public record Growth(String topic, int partition, long copiedEnd, long sourceEnd) {}

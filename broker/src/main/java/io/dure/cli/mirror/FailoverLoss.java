@@ -145,6 +145,7 @@ record FailoverLoss(
                         + " before the failover")
                 .orElse("The age of the group offsets is unknown")
             + "; consumers repeat what they have read since.");
+    lines.add(SyncStatus.WITHOUT_OFFSETS);
     return lines;
   }
 

@@ -46,7 +46,15 @@ final class OffsetSync {
   /** For each group that the last run skipped, the last time at which it was copied, if known. */
   private Map<String, Optional<Long>> skipped = Map.of();
 
+  /** The partitions for which a run has read all groups, and had a response for every offset. */
+  private final Set<PartitionId> covered = new HashSet<>();
+
   private int groupCount;
+
+  /** Returns whether the offsets for each of the partitions have been copied at least once. */
+  boolean hasCopied(List<MirrorTopics.Partition> partitions) {
+    return partitions.stream().allMatch(it -> covered.contains(it.id()));
+  }
 
   int groupCount() {
     return groupCount;
@@ -127,6 +135,9 @@ final class OffsetSync {
             if (outcome.isEmpty()) {
               incomplete.add(id);
             }
+          }
+          if (all.isComplete() && outcomes.keySet().containsAll(batches)) {
+            copies.values().forEach(it -> covered.add(it.id()));
           }
           outcomes.values().removeIf(it -> it.errorCode() != WireError.NONE.code());
           stored = outcomes;

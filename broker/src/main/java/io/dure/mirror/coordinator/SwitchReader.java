@@ -49,6 +49,9 @@ final class SwitchReader {
     // A failover does not contact the source, so it has only the pass of an earlier round.
     if (round.isIn(MirrorPhase.FAILING_OVER)) {
       sync.endedMs().ifPresent(ms -> readings.put(Subject.PASS, new Reading(ms, sync.problems())));
+      sync.endedMs()
+          .filter(_ -> sync.offsets.hasCopied(partitions))
+          .ifPresent(ms -> readings.put(Subject.OFFSETS, new Reading(ms, List.of())));
     }
   }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class Sync {
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
-  private final OffsetSync offsets = new OffsetSync();
+  final OffsetSync offsets = new OffsetSync();
   private final GrowthWatch watch = new GrowthWatch();
   final Map<String, Source.Group> knownGroups = new HashMap<>();
   private long nextThoroughMs = Long.MIN_VALUE;

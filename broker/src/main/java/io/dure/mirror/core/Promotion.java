@@ -8,6 +8,7 @@ import io.dure.model.CopySeal;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
+import io.dure.rpc.SyncStatus;
 import io.dure.text.ProgramName;
 import io.dure.text.ShellWord;
 import io.dure.text.Units;
@@ -141,6 +142,10 @@ public final class Promotion {
   private Decision failOver() {
     Optional<Reading> pass = Optional.ofNullable(known.readings().get(Subject.PASS));
     unknownPass(pass.map(it -> nowMs - it.atMs()), timing.slowSyncMs()).ifPresent(found::add);
+    if (!known.readings().containsKey(Subject.OFFSETS)) {
+      String text = "The offsets of some groups or queues may never have been copied. ";
+      found.add(Code.OFFSETS_NOT_COPIED.of("", text + SyncStatus.WITHOUT_OFFSETS));
+    }
     pass.ifPresent(it -> found.addAll(it.findings()));
     known.partitions().forEach(it -> PartitionFindings.ofStop(mirror, it).ifPresent(found::add));
     return awaitSeals(CopySeal::closed)

@@ -29,7 +29,9 @@ class FailoverLossTest {
             "20s before",
             "later records are lost too",
             "a-0: offsets 10 to 14",
-            "copied 4s before")
+            "copied 4s before",
+            "skips its backlog",
+            "queue reset")
         .doesNotContain("a-1");
   }
 

@@ -293,12 +293,17 @@ class PromotionTest {
         it.readings.put(
             Subject.PASS, new Reading(NOW_MS - TIMING.slowSyncMs() - pass, List.of(known)));
       }
+      boolean hasOffsets = choose.flag();
+      if (hasOffsets) {
+        it.readings.put(Subject.OFFSETS, new Reading(NOW_MS, List.of()));
+      }
       choose.require(it.advances() == (it.closed && it.sealStep == STEP), it);
       List<Code> codes = it.findings().stream().map(MirrorFinding::code).toList();
       choose.require(
           !it.advances()
               || (codes.contains(Code.READING_OLD) == (pass > 0)
                   && codes.contains(Code.OFFSETS_AHEAD) == (pass < 2)
+                  && codes.contains(Code.OFFSETS_NOT_COPIED) != hasOffsets
                   && codes.contains(Code.PARTITION_STOPPED) == it.stopped),
           it);
     });
