@@ -158,13 +158,18 @@ public record MirrorFinding(
     return new MirrorFinding(code, name, amount, topics, text);
   }
 
-  /** Returns at most {@link #MAX_ENTRIES} distinct findings, with the blocking ones first. */
+  /**
+   * Returns at most {@link #MAX_ENTRIES} distinct findings, with the blocking ones first and {@link
+   * Code#RECORDS_SKIPPED} last.
+   */
   public static List<MirrorFinding> limited(List<MirrorFinding> findings) {
     List<MirrorFinding> all =
         findings.stream()
             .filter(it -> it.code != Code.MORE)
             .distinct()
-            .sorted(Comparator.comparing(it -> !it.blocking()))
+            .sorted(
+                Comparator.comparing((MirrorFinding it) -> !it.blocking())
+                    .thenComparing(it -> it.code == Code.RECORDS_SKIPPED))
             .toList();
     long omitted =
         findings.stream().filter(it -> it.code == Code.MORE).mapToLong(it -> it.amount).sum();

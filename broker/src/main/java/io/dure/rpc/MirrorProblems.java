@@ -39,7 +39,7 @@ public final class MirrorProblems {
           .ifPresentOrElse(
               sync -> {
                 found.list(Condition.PROMOTION_BLOCKED, sync.blockers());
-                found.list(Condition.NOT_COPIED, sync.problems());
+                found.list(Condition.NOT_COPIED, sync.unresolved());
               },
               () -> found.list(Condition.NOT_COPIED, List.of(SyncStatus.UNKNOWN)));
     }

@@ -48,6 +48,13 @@ public record SyncStatus(
       "Without copied offsets, a group starts at its auto.offset.reset, and a queue by default at the end, which skips its backlog. Before starting its application, run '%s group reset --create' or '%1$s queue reset' with its name, --topic and --to."
           .formatted(ProgramName.DURE);
 
+  /** Returns the problems before the totals of skipped records, which need no action. */
+  public List<String> unresolved() {
+    var codes = problemCodes.stream().map(MirrorFinding::code).toList();
+    int first = codes.indexOf(MirrorFinding.Code.RECORDS_SKIPPED);
+    return first < 0 ? problems : problems.subList(0, first);
+  }
+
   /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */
   public record Growth(String topic, int partition, long copiedEnd, long sourceEnd) {}
 }

@@ -16,10 +16,14 @@ import static io.dure.rpc.SampleMirrors.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +115,22 @@ class MirrorCheckTest {
         .satisfiesExactly(
             it -> assertThat(it).contains("blocked by 2 conditions. The first").endsWith("Stop a."),
             it -> assertThat(it).contains("has 1 problem ").endsWith("Topic x exists."));
+  }
+
+  @Test
+  void skippedRecordsAreNoProblemAndHideNone() {
+    var found = new ArrayList<MirrorFinding>();
+    for (int i = 0; i < 2 * MirrorFinding.MAX_ENTRIES; i++) {
+      found.add(Code.RECORDS_SKIPPED.ofPartition("orders", i, "Skipped."));
+    }
+    assertThat(findings(mirror(SampleMirrors.finding(found), orders(lagging(0, 0, 0))))).isEmpty();
+
+    found.add(Code.ACLS_KEPT.of("", "Kept."));
+    assertThat(findings(mirror(SampleMirrors.finding(found), orders(lagging(0, 0, 0)))))
+        .singleElement()
+        .asString()
+        .contains("has 1 problem ")
+        .endsWith("Kept.");
   }
 
   @Test

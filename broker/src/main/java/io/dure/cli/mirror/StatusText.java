@@ -186,7 +186,9 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
     mirror
         .sync()
         .ifPresent(sync -> {
-          sync.problems().forEach(it -> notes.add(problem + it));
+          List<String> unresolved = sync.unresolved();
+          sync.problems()
+              .forEach(it -> notes.add((unresolved.contains(it) ? problem : "note: ") + it));
           sync.blockers()
               .forEach(it -> notes.add(output.style(Style.WARN, "promotion waits: ") + it));
           notes.addAll(growth(sync.grown()));

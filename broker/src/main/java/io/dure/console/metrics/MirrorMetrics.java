@@ -84,7 +84,7 @@ final class MirrorMetrics {
     gauge(
         "dure_mirror_problems",
         "Topics, settings, offsets and ACLs that a mirror could not copy",
-        it -> it.sync().map(sync -> sync.problems().size()));
+        it -> it.sync().map(sync -> sync.unresolved().size()));
     gauge(
         "dure_mirror_promotion_blockers",
         "Conditions that block the promotion of a mirror",

@@ -12,8 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.CopyStop;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
 import io.dure.text.Json;
 import java.io.ByteArrayOutputStream;
@@ -80,5 +82,18 @@ class StatusTextTest {
 
     assertThat(text(mirror(grown, topic("a", MirrorPhase.PROMOTED, sealed(0, 7, Optional.of(7L))))))
         .contains("WARNING", "a-0: offsets 7 to 9");
+  }
+
+  @Test
+  void skippedRecordsAreANote() {
+    SyncStatus sync =
+        SampleMirrors.finding(
+            List.of(
+                Code.RECORDS_SKIPPED.ofPartition("a", 0, "Skipped."),
+                Code.NO_ACL.of("a", "No ACL.")));
+
+    assertThat(text(mirror(sync, topic("a", MirrorPhase.FOLLOWING, copying(0, 7, 7)))))
+        .contains("note: Skipped.", "problem: No ACL.")
+        .containsOnlyOnce("Skipped.");
   }
 }

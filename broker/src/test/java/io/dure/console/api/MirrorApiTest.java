@@ -18,8 +18,10 @@ import io.dure.console.login.FakeAccounts;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +62,14 @@ class MirrorApiTest {
             "dure_mirror_lag_seconds{mirror=\"old\"} 1.5",
             "dure_mirror_group_offsets_age_seconds{mirror=\"old\"} 4.0",
             "dure_mirror_source_unreachable{mirror=\"old\"} 0.0");
+  }
+
+  @Test
+  void skippedRecordsAreNotCountedAsAProblem() throws IOException {
+    var found = List.of(Code.RECORDS_SKIPPED.of("orders-0", "S."), Code.NO_ACL.of("orders", "N."));
+    node.mirror = mirror(SampleMirrors.finding(found), orders(lagging(0, 0, 0)));
+
+    assertThat(metrics()).contains("dure_mirror_problems{mirror=\"old\"} 1.0");
   }
 
   @Test
