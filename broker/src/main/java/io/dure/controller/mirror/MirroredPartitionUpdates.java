@@ -28,14 +28,25 @@ public final class MirroredPartitionUpdates {
     Set<PartitionId> changed = new HashSet<>();
     for (MirrorChange.PartitionUpdate update : updates) {
       if (isAccepted(update) && changed.add(update.partition())) {
-        context.enqueue(
-            new MetadataRecord.MirroredPartitionChanged(update.partition(), update.state()));
+        enqueue(update.partition(), update.state());
       }
     }
     context.flush();
     MirrorsImage mirrors = context.image().mirrors();
     return new CommandResult.MirroredPartitions(
         updates.stream().map(it -> mirrors.partition(it.partition())).toList());
+  }
+
+  /** Only a change of the stop has a cause for the audit log, because a cause ends the batch. */
+  private void enqueue(PartitionId id, MirroredPartition state) {
+    MirrorsImage mirrors = context.image().mirrors();
+    Runnable enqueue =
+        () -> context.enqueue(new MetadataRecord.MirroredPartitionChanged(id, state));
+    mirrors
+        .topic(id.topic())
+        .filter(_ -> !state.stop().equals(mirrors.partition(id).stop()))
+        .flatMap(it -> mirrors.mirror(it.mirror()))
+        .ifPresentOrElse(it -> context.because("mirror " + it.name(), enqueue), enqueue);
   }
 
   private boolean isAccepted(MirrorChange.PartitionUpdate update) {

@@ -51,6 +51,17 @@ final class OwnChanges {
                         r.value()
                             .map(it -> "set " + r.key() + "=" + it)
                             .orElse("unset " + r.key())));
+        case MetadataRecord.MirroredPartitionChanged(var id, var state)
+            when !state.stop().equals(before.mirrors().partition(id).stop()) -> {
+          String name = before.topic(id.topic()).orElseThrow().name() + "-" + id.index();
+          changes.add(
+              state
+                  .stop()
+                  .map(it ->
+                      "stopped partition %s at offset %d: %s"
+                          .formatted(name, it.offset(), it.cause()))
+                  .orElse("resumed partition " + name));
+        }
         case MetadataRecord.TopicDeleted r -> {
           TopicImage topic = before.topic(r.topic()).orElseThrow();
           if (topic.isDeleted()) {

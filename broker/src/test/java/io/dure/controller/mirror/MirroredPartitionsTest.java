@@ -39,6 +39,19 @@ class MirroredPartitionsTest {
   }
 
   @Test
+  void stopAndItsEndAreAudited() {
+    cluster.audited.clear();
+    mirror.stop("a", 1, CopyStop.Cause.RECORDS_DIFFER);
+    mirror.submit(mirror.update("a", 1, mirror.state("a", 1).completeAt(9)));
+    mirror.submit(mirror.update("a", 1, mirror.state("a", 1).resumed(false)));
+
+    assertThat(cluster.audited)
+        .containsExactly(
+            "mirror old: stopped partition a-1 at offset 7: RECORDS_DIFFER",
+            "mirror old: resumed partition a-1");
+  }
+
+  @Test
   void formerLeaderIsFenced() {
     MirrorChange.PartitionUpdate late = mirror.update("a", 1, FIRST);
     cluster.disconnect(2);
