@@ -3,6 +3,7 @@ package io.dure.acceptance.mirror;
 import static io.dure.acceptance.mirror.Side.send;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dure.acceptance.Await;
 import java.util.Map;
 
 /** Cases in which a batch cannot be fetched. */
@@ -16,13 +17,18 @@ final class LimitCases {
     Side source = c.source();
     source.create("quota-large");
     source.create("quota-small");
+    source.create("unmirrored-quota");
     Mirror mirror = c.mirror("quota");
     mirror.await("the copy is in sync", it -> it.path("state").asText().equals("IN_SYNC"));
     source.setQuota(CLIENT_ID, 70_000.0);
     try (var producer = source.producer(Map.of("linger.ms", 0))) {
-      // Clients cannot see when a broker has applied a quota.
-      Thread.sleep(2_000);
-      send(producer, "quota-large", "k", "x".repeat(900_000));
+      String large = "x".repeat(900_000);
+      send(producer, "unmirrored-quota", "k", large);
+      Await.until(
+          "the source applies the quota",
+          Side.TIMEOUT,
+          () -> RawLog.isThrottled(source.bootstrap(), Side.first("unmirrored-quota"), CLIENT_ID));
+      send(producer, "quota-large", "k", large);
       for (int i = 0; i < 1_000; i++) {
         send(producer, "quota-small", "k", "v");
       }

@@ -30,6 +30,7 @@ import org.apache.kafka.common.utils.Utils;
  * batches nor markers. It shares no code with Dure, and works with both systems.
  */
 final class RawLog {
+  private static final String CLIENT_ID = "raw-log";
   private static final short FETCH_VERSION = 12;
   private static final short METADATA_VERSION = 9;
   private static final int TIMEOUT_MS = 30_000;
@@ -81,7 +82,7 @@ final class RawLog {
   /** Returns the addresses of the live brokers by ID, as the given broker reports them. */
   static Map<Integer, String> brokers(String address) throws IOException {
     var request = new MetadataRequest(new MetadataRequestData(), METADATA_VERSION);
-    return ((MetadataResponse) exchange(address, request))
+    return ((MetadataResponse) exchange(address, request, CLIENT_ID))
         .brokers().stream().collect(Collectors.toMap(Node::id, n -> n.host() + ":" + n.port()));
   }
 
@@ -102,16 +103,25 @@ final class RawLog {
     return batches;
   }
 
-  private static ByteBuffer fetch(String leader, TopicPartition partition, long offset)
+  /** Returns whether the leader throttles this client's fetch of the partition's first batches. */
+  static boolean isThrottled(String leader, TopicPartition partition, String clientId)
       throws IOException {
+    return exchange(leader, fetchRequest(partition, 0), clientId).throttleTimeMs() > 0;
+  }
+
+  private static FetchRequest fetchRequest(TopicPartition partition, long offset) {
     var wanted =
         new FetchPartition()
             .setPartition(partition.partition())
             .setFetchOffset(offset)
             .setPartitionMaxBytes(8 << 20);
     var topic = new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(wanted));
-    var request = new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), FETCH_VERSION);
-    var response = (FetchResponse) exchange(leader, request);
+    return new FetchRequest(new FetchRequestData().setTopics(List.of(topic)), FETCH_VERSION);
+  }
+
+  private static ByteBuffer fetch(String leader, TopicPartition partition, long offset)
+      throws IOException {
+    var response = (FetchResponse) exchange(leader, fetchRequest(partition, offset), CLIENT_ID);
     var data = response.data().responses().getFirst().partitions().getFirst();
     if (data.errorCode() != 0) {
       throw new IOException(
@@ -139,9 +149,9 @@ final class RawLog {
     return batches;
   }
 
-  private static AbstractResponse exchange(String address, AbstractRequest request)
+  private static AbstractResponse exchange(String address, AbstractRequest request, String clientId)
       throws IOException {
-    var header = new RequestHeader(request.apiKey(), request.version(), "raw-log", 1);
+    var header = new RequestHeader(request.apiKey(), request.version(), clientId, 1);
     byte[] body = Utils.toArray(request.serializeWithHeader(header));
     try (var socket = new Socket(Utils.getHost(address), Utils.getPort(address))) {
       socket.setSoTimeout(TIMEOUT_MS);
