@@ -48,6 +48,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -526,6 +527,16 @@ class SourceCheckTest {
             "Affected: bob.",
             "Affected: user=<default>.");
     assertThat(report().users()).containsExactly("bob");
+  }
+
+  /** Kafka sends no response if it denies a request whose list of users is null. */
+  @Test
+  void allUsersAreRequestedWithAnEmptyList() {
+    report();
+
+    assertThat(link.sent(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS))
+        .map(it -> ((DescribeUserScramCredentialsRequestData) it.body()).users())
+        .containsExactly(List.of());
   }
 
   @Test

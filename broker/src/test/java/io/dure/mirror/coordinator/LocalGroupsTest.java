@@ -15,6 +15,8 @@ import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
+import io.dure.model.MirrorRecovery;
+import io.dure.rpc.GroupUse;
 import io.dure.rpc.MirrorRequest;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -125,6 +127,19 @@ class LocalGroupsTest {
     setType("share");
     startQueueHere("payroll");
     assertUntouchedAndBlocked(Code.GROUP_NOT_COPIED);
+  }
+
+  @Test
+  void stateForAnErasedCopyDoesNotMakeAQueueLocal() {
+    startQueueHere("orders");
+    node.change(
+        new MirrorChange.Recover(
+            node.mirror().id(),
+            List.of(node.controller.topic("orders").id()),
+            MirrorRecovery.RECOPY));
+
+    assertThat(node.call(new GroupCommand.DescribeUse(GROUP, true, node.image())).use())
+        .isEqualTo(GroupUse.MIRRORED);
   }
 
   @Test
