@@ -45,7 +45,7 @@ public record SyncStatus(
 
   /** Describes what a failover means for a group whose offsets were not copied. */
   public static final String WITHOUT_OFFSETS =
-      "Without copied offsets, a group starts at its auto.offset.reset, and a queue by default at the end, which skips its backlog. Before starting its application, run '%s group reset --create' or '%1$s queue reset' with its name, --topic and --to."
+      "Without copied offsets, a group starts at its auto.offset.reset, and a queue by default at the end, which skips its backlog. Before starting its application, set its position with '%s group reset --create', '%1$s queue create --start earliest' or, if the queue exists, '%1$s queue reset'."
           .formatted(ProgramName.DURE);
 
   /** Returns the problems before the totals of skipped records, which need no action. */

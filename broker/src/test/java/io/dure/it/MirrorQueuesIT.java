@@ -49,4 +49,30 @@ class MirrorQueuesIT {
       after.awaitDeadLetter("a2");
     }
   }
+
+  @Test
+  void queueThatWasNotCopiedGetsItsBacklogWithTheRemedyOfTheFailover() throws Exception {
+    try (var pair = new MirrorPair(directory);
+        var after = new ShareQueue(pair.target.address(), "orders")) {
+      MirrorPair.Side target = pair.target;
+      pair.source.createOrders();
+      pair.source.write("a", "b");
+      pair.mirror(2);
+      target.ok("mirror pause old");
+      target.broker().kill();
+      target.broker().restart();
+      target.broker().awaitReady();
+
+      var verification = target.run("mirror verify old");
+      assertThat(verification.status()).isEqualTo(1);
+      assertThat(verification.out()).contains("1 of 1 partition equal", "It is unknown");
+      target.ok("mirror verify old --topics .*");
+
+      assertThat(target.ok("mirror failover old --yes")).contains("queue reset");
+      assertThat(target.ok("mirror status old"))
+          .contains("[OFFSETS_NOT_COPIED]", "queue create --start earliest");
+      target.ok("queue create orders --topic orders --start earliest");
+      assertThat(ShareQueue.accept(after.consumer(), 2)).hasToString("[a#1, b#1]");
+    }
+  }
 }
