@@ -80,6 +80,8 @@ public record MirrorFinding(
 
     /** The source deleted {@code amount} offsets before they were copied. */
     RECORDS_SKIPPED(Kind.NOTE),
+    /** The copy was compacted up to offset {@code amount}, and the source no longer compacts. */
+    RECORDS_COMPACTED(Kind.DIFFERENCE),
 
     // Groups
 

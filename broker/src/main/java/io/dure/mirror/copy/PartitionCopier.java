@@ -58,6 +58,7 @@ final class PartitionCopier implements StateSaver.Requester {
   private boolean everLoaded;
   private int uncommittedAppends;
   private long copiedBytes;
+  private long compactedEnd;
   private Optional<FetchMemory.Reservation> response = Optional.empty();
   private Optional<String> problem = Optional.empty();
 
@@ -103,6 +104,12 @@ final class PartitionCopier implements StateSaver.Requester {
     return copiedBytes;
   }
 
+  /** Returns the offset before which the copy may lack records that the source now keeps. */
+  Optional<Long> formerlyCompactedEnd() {
+    return Optional.of(compactedEnd)
+        .filter(it -> it > copy.start() && !orders.compaction().enabled());
+  }
+
   /** Returns the condition in this cluster that prevents progress, if any. */
   Optional<String> problem() {
     return problem;
@@ -124,6 +131,9 @@ final class PartitionCopier implements StateSaver.Requester {
   }
 
   void onImage(Orders next, MirroredPartition stored) {
+    if (!next.equals(orders)) {
+      describe(_ -> {});
+    }
     if (!next.equals(orders) || stored.version() > copy.state().version()) {
       orders = next;
       update(it -> it.onState(stored));
@@ -183,21 +193,28 @@ final class PartitionCopier implements StateSaver.Requester {
     }
   }
 
-  private void load() {
-    state = new Busy();
+  private void describe(Consumer<Optional<MirrorLogs.Tail>> done) {
     logs.describe(
         id,
         epoch,
         context.home(),
         tail -> {
-          tail.ifPresent(
-              it -> copy.onLog(it.start(), it.committed(), it.end(), it.open(), it.lastBatch()));
-          everLoaded |= tail.isPresent();
-          finish(
-              tail.isPresent()
-                  ? Optional.empty()
-                  : Optional.of("The partition is waiting for its replicas."));
+          tail.ifPresent(it -> compactedEnd = it.compactedEnd());
+          done.accept(tail);
         });
+  }
+
+  private void load() {
+    state = new Busy();
+    describe(tail -> {
+      tail.ifPresent(
+          it -> copy.onLog(it.start(), it.committed(), it.end(), it.open(), it.lastBatch()));
+      everLoaded |= tail.isPresent();
+      finish(
+          tail.isPresent()
+              ? Optional.empty()
+              : Optional.of("The partition is waiting for its replicas."));
+    });
   }
 
   private void append(CopyStep.Append append) {

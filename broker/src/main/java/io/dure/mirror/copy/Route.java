@@ -7,6 +7,7 @@ import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The connection between a partition's copier and the source's leader of that partition. */
 final class Route {
@@ -232,7 +233,20 @@ final class Route {
         copier.problem().or(() -> problem.filter(_ -> copier.isCopying())),
         copier.copiedBytes(),
         bytesPerSecond,
-        copy.state().skipped().map(this::finding).stream().toList());
+        Stream.concat(
+                copy.state().skipped().map(this::finding).stream(),
+                copier.formerlyCompactedEnd().map(this::compacted).stream())
+            .toList());
+  }
+
+  private MirrorFinding compacted(long end) {
+    SourcePartition partition = copier.onSource();
+    String message =
+        "The source no longer compacts partition %s, and may have kept records before offset %d that compaction has removed from the copy. Compare them with mirror verify, or copy the topic again with mirror resume --recopy --topics."
+            .formatted(partition, end);
+    return MirrorFinding.Code.RECORDS_COMPACTED
+        .ofPartition(partition.topic(), partition.index(), message)
+        .withAmount(end);
   }
 
   private MirrorFinding finding(MirroredPartition.Skipped skipped) {

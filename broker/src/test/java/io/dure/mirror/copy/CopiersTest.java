@@ -6,6 +6,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
+import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -102,6 +103,23 @@ class CopiersTest {
   @ValueSource(strings = {"min.compaction.lag.ms", "delete.retention.ms"})
   void recordsThatFollowAChangeOfATimeAreNotCompacted(String key) {
     assertThat(compactableAfter(() -> node.settings.put(key, "60000"))).isEqualTo(3);
+  }
+
+  @Test
+  void compactedCopyIsADifferenceOnceTheSourceNoLongerCompacts() {
+    node.followPolicy("a", "compact");
+    node.followPolicy("b", "compact");
+    node.copies.get("a").compactedEnd = 2;
+    assertThat(node.progress("a").findings()).isEmpty();
+
+    node.followPolicy("a", "delete");
+    node.followPolicy("b", "delete");
+
+    assertThat(node.progress("a").findings())
+        .singleElement()
+        .matches(it ->
+            it.code() == MirrorFinding.Code.RECORDS_COMPACTED && it.amount() == 2 && it.blocking());
+    assertThat(node.progress("b").findings()).isEmpty();
   }
 
   @Test

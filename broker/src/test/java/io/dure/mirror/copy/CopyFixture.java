@@ -70,6 +70,7 @@ final class CopyFixture implements MirrorLogs {
     long start;
     long end;
     long compactableEnd;
+    long compactedEnd;
 
     void add(ByteBuffer... more) {
       for (ByteBuffer batch : more) {
@@ -168,6 +169,19 @@ final class CopyFixture implements MirrorLogs {
               Map.of("retention.ms", "-1", "cleanup.policy", "delete"));
       change(new MirrorChange.FollowTopics(MIRROR, mirror().step(), List.of(topic)));
     }
+  }
+
+  /** Gives the copy of a topic another cleanup policy, as the mirror's coordinator does. */
+  void followPolicy(String name, String policy) {
+    var topic =
+        new MirrorChange.FollowedTopic(
+            controller.image.topic(name).orElseThrow().id(),
+            name,
+            Ids.topic(link.metadata.topics().find(name).topicId()),
+            1,
+            Map.of("retention.ms", "-1", "cleanup.policy", policy));
+    change(new MirrorChange.FollowTopics(MIRROR, mirror().step(), List.of(topic)));
+    settle();
   }
 
   private MirrorServices services() {
@@ -396,7 +410,12 @@ final class CopyFixture implements MirrorLogs {
     Log log = copy(partition);
     var tail =
         new Tail(
-            log.start, log.end, log.end, List.of(), log.from(log.end - 1).stream().findFirst());
+            log.start,
+            log.end,
+            log.end,
+            log.compactedEnd,
+            List.of(),
+            log.from(log.end - 1).stream().findFirst());
     caller.execute(() -> done.accept(Optional.of(tail)));
   }
 

@@ -157,7 +157,10 @@ final class MirrorOperator {
     List<String> names =
         blockers().stream()
             .filter(it -> it.code().kind() == MirrorFinding.Kind.DIFFERENCE)
-            .filter(it -> acceptsAny || it.code() == MirrorFinding.Code.OFFSETS_AHEAD)
+            .filter(it ->
+                acceptsAny
+                    || it.code() == MirrorFinding.Code.OFFSETS_AHEAD
+                    || it.code() == MirrorFinding.Code.RECORDS_COMPACTED)
             .map(it -> it.name().isEmpty() ? it.code().name() : it.code() + ":" + it.name())
             .toList();
     copies

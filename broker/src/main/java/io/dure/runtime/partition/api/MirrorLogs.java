@@ -22,6 +22,7 @@ public interface MirrorLogs {
    * The end of a leader's log.
    *
    * @param end the log end offset, including uncommitted records
+   * @param compactedEnd the offset (exclusive) up to which this replica has been compacted
    * @param open the transactions that have no marker below {@code end}
    * @param lastBatch empty if the log has no records, or the batch is damaged
    */
@@ -29,6 +30,7 @@ public interface MirrorLogs {
       long start,
       long committed,
       long end,
+      long compactedEnd,
       List<CopySeal.OpenTransaction> open,
       Optional<ByteBuffer> lastBatch) {}
 

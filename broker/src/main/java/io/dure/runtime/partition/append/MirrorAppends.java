@@ -36,7 +36,12 @@ public final class MirrorAppends {
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
     return new MirrorLogs.Tail(
-        log.startOffset(), host.partition().highWatermark(), log.endOffset(), open, lastBatch(log));
+        log.startOffset(),
+        host.partition().highWatermark(),
+        log.endOffset(),
+        log.purgeGuard().compactedEnd(),
+        open,
+        lastBatch(log));
   }
 
   private static Optional<ByteBuffer> lastBatch(PartitionLog log) {
