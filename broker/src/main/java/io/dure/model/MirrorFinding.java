@@ -91,6 +91,9 @@ public record MirrorFinding(
     OFFSETS_PENDING(Kind.OBSTACLE),
     /** This cluster has its own group with the ID. */
     GROUP_NOT_COPIED(Kind.DIFFERENCE),
+    /** A group is not selected, after a typo or a change. Otherwise it is only omitted. */
+    GROUP_NOT_SELECTED(Kind.DIFFERENCE),
+    GROUP_OMITTED(Kind.NOTE),
     OFFSETS_NOT_COPIED(Kind.DIFFERENCE),
     /** The group has committed a later offset in this cluster, so it would skip records. */
     OFFSETS_AHEAD(Kind.DIFFERENCE),

@@ -16,6 +16,15 @@ final class GroupFindings {
             .formatted(Messages.quoted(group)));
   }
 
+  static MirrorFinding unselected(Round round, String id, boolean wasCopied, List<String> typos) {
+    String typo = typos.isEmpty() ? "" : Messages.quoted(typos.getFirst()) + " matches no group. ";
+    String text =
+        "Group %s is not selected, so its offsets in this cluster may be missing or stale. %sTo copy them, select it with %s --groups."
+            .formatted(Messages.quoted(id), typo, Messages.command("alter", round.mirror()));
+    return (wasCopied || !typo.isEmpty() ? Code.GROUP_NOT_SELECTED : Code.GROUP_OMITTED)
+        .of(id, text);
+  }
+
   static List<MirrorFinding> of(SourceGroups source) {
     List<MirrorFinding> found = new ArrayList<>(source.failures());
     source

@@ -1,13 +1,16 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.HeapSize;
+import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,8 @@ final class GroupReader {
   private final Map<String, List<SourcePartition>> byTopic;
   private final Map<String, SourceGroups.Positions> groups = new TreeMap<>();
   private final Map<String, String> unreadable = new TreeMap<>();
+  private final List<MirrorFinding> unselected = new ArrayList<>();
+  private List<String> typos = List.of();
   private Optional<String> incomplete = Optional.empty();
   private long remainingBytes;
 
@@ -58,15 +63,12 @@ final class GroupReader {
       Set<SourcePartition> partitions,
       Map<String, Source.Group> known,
       Consumer<SourceGroups> done) {
-    var reader = new GroupReader(round, partitions, known);
-    reader.list(
-        metadata,
-        () ->
-            done.accept(
-                new SourceGroups(reader.groups, reader.unreadable, reader.incomplete, Map.of())));
+    new GroupReader(round, partitions, known).list(metadata, done);
   }
 
-  private void list(SourceMetadata metadata, Runnable done) {
+  private void list(SourceMetadata metadata, Consumer<SourceGroups> then) {
+    Runnable done =
+        () -> then.accept(new SourceGroups(groups, unreadable, incomplete, unselected, Map.of()));
     if (partitions.isEmpty()) {
       done.run();
       return;
@@ -98,10 +100,8 @@ final class GroupReader {
         failure -> {
           if (failure.isPresent()) {
             groups.clear();
-            incomplete =
-                Optional.of(
-                    Messages.because(
-                        "The group offsets of the source cannot be used", failure.get()));
+            String text = "The group offsets of the source cannot be used";
+            incomplete = Optional.of(Messages.because(text, failure.get()));
           }
           done.run();
         });
@@ -114,10 +114,11 @@ final class GroupReader {
     listed.forEach(it -> all.put(it.id(), it));
     // Naming every partition for every group is expensive, so only the final check does it.
     var named = Optional.of(partitions).filter(_ -> round.isIn(MirrorPhase.SEALING));
+    typos = MirrorSelection.unmatched(round.mirror().options().groups(), all.keySet());
+    boolean promoting = round.isIn(MirrorPhase.CATCHING_UP) || round.isIn(MirrorPhase.SEALING);
+    all.keySet().removeIf(id -> !promoting && !round.selection().copiesGroup(id));
     Tasks.run(
-        Tasks.chunks(
-            all.values().stream().filter(it -> round.selection().copiesGroup(it.id())).toList(),
-            GROUPS_PER_QUERY),
+        Tasks.chunks(List.copyOf(all.values()), GROUPS_PER_QUERY),
         1,
         (chunk, next) -> {
           if (remainingBytes < 0) {
@@ -139,12 +140,29 @@ final class GroupReader {
         settings -> {
           for (Source.Group group : chunk) {
             var own = Objects.requireNonNull(settings.get(group.id()));
-            Objects.requireNonNull(offsets.get(group.id()))
-                .handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
+            var read = Objects.requireNonNull(offsets.get(group.id()));
+            if (round.selection().copiesGroup(group.id())) {
+              read.handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
+            } else {
+              addUnselected(group.id(), read);
+            }
           }
           done.run();
         };
     round.source().groupSettings(chunk, round.guard(addAll));
+  }
+
+  /** Names a group that a promotion leaves behind. It blocks only if that seems unintended. */
+  private void addUnselected(String id, SourceResult<Source.GroupOffsets> read) {
+    if (!(read instanceof SourceResult.Ok<Source.GroupOffsets>(var offsets))) {
+      unselected.add(GroupFindings.unselected(round, id, false, List.of()));
+      return;
+    }
+    var used = offsets.committed().keySet().stream().filter(partitions::contains);
+    List<String> topics = used.map(SourcePartition::topic).distinct().toList();
+    if (!topics.isEmpty()) {
+      unselected.add(GroupFindings.unselected(round, id, known.containsKey(id), typos).in(topics));
+    }
   }
 
   /**

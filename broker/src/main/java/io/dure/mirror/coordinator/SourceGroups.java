@@ -22,12 +22,14 @@ import java.util.TreeMap;
  * @param groups by ID, in order
  * @param unreadable the reason for each group whose offsets could not be read
  * @param incomplete the reason why groups may be missing, if any may
+ * @param unselected during a promotion, the findings about groups that the mirror does not select
  * @param owners the owners of the IDs in this cluster. A group without an entry is the mirror's
  */
 record SourceGroups(
     Map<String, SourceGroups.Positions> groups,
     Map<String, String> unreadable,
     Optional<String> incomplete,
+    List<MirrorFinding> unselected,
     Map<String, GroupOwner> owners) {
 
   /**
@@ -74,18 +76,18 @@ record SourceGroups(
   SourceGroups of(Set<SourcePartition> partitions) {
     Map<String, Positions> found = new TreeMap<>();
     groups.forEach((id, positions) -> positions.of(partitions).ifPresent(it -> found.put(id, it)));
-    return new SourceGroups(found, unreadable, incomplete, owners);
+    return new SourceGroups(found, unreadable, incomplete, unselected, owners);
   }
 
   SourceGroups with(Map<String, GroupOwner> found) {
-    return new SourceGroups(groups, unreadable, incomplete, found);
+    return new SourceGroups(groups, unreadable, incomplete, unselected, found);
   }
 
   /** Returns the groups whose IDs have one of these owners. */
   SourceGroups ownedBy(GroupOwner... wanted) {
     Map<String, Positions> found = new TreeMap<>(groups);
     found.keySet().removeIf(id -> !List.of(wanted).contains(owner(id)));
-    return new SourceGroups(found, unreadable, incomplete, owners);
+    return new SourceGroups(found, unreadable, incomplete, unselected, owners);
   }
 
   private GroupOwner owner(String id) {
@@ -101,7 +103,7 @@ record SourceGroups(
 
   /** Returns the reasons why offsets may be missing, and why groups are not copied. */
   List<MirrorFinding> failures() {
-    List<MirrorFinding> failures = new ArrayList<>();
+    List<MirrorFinding> failures = new ArrayList<>(unselected);
     incomplete.ifPresent(it -> failures.add(Code.GROUPS_UNKNOWN.of("", it)));
     unreadable.forEach((id, reason) ->
         failures.add(

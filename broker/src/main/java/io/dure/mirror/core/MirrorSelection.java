@@ -2,6 +2,7 @@ package io.dure.mirror.core;
 
 import io.dure.model.MirrorOptions;
 import io.dure.text.LinearPattern;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -49,6 +50,13 @@ public final class MirrorSelection {
 
   public boolean copiesGroup(String id) {
     return groups.isEmpty() || matches(groups, id);
+  }
+
+  /** Returns the valid patterns that match none of the names. */
+  public static List<String> unmatched(List<String> patterns, Collection<String> names) {
+    return patterns.stream()
+        .filter(it -> names.stream().noneMatch(LinearPattern.of(it)::matches))
+        .toList();
   }
 
   private static boolean matches(List<LinearPattern> patterns, String name) {

@@ -391,6 +391,7 @@ class QueueCopyTest {
   @Test
   void groupThatIsNotSelectedIsIgnored() {
     follow(new MirrorOptions(List.of(), List.of(), List.of("app"), true, 1 << 20, false, false), 2);
+    node.source.setActive("app", false);
     setActive(true);
     set(GROUP, "share.ordering", "key", true);
     assertThat(copied(0)).isEmpty();
