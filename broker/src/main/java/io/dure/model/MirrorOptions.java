@@ -51,8 +51,8 @@ public record MirrorOptions(
         Stream.of(topics, excludedTopics, groups).flatMap(List::stream).toList()) {
       Optional<String> error = LinearPattern.validationError(pattern, MAX_PATTERN_CHARS);
       if (error.isPresent()) {
-        return Optional.of(
-            "The pattern '%.100s' %s.".formatted(PrintableText.escape(pattern), error.get()));
+        String why = error.get() + (pattern.startsWith("*") ? ". For any text, use '.*'." : ".");
+        return Optional.of("The pattern '%.100s' %s".formatted(PrintableText.escape(pattern), why));
       }
       steps += LinearPattern.of(pattern).steps();
       if (steps > MAX_STEPS) {

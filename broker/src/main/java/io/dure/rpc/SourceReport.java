@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param version the Kafka releases that the source's API versions suggest, or {@code Dure}
  * @param topics the topics that would be copied, sorted by name
- * @param groups the number of groups that the source lists
+ * @param groups the number of selected groups
  * @param acls the number of ACLs that would be copied; empty if they cannot be read
  * @param users the SCRAM users of the source that do not exist in this cluster
  */

@@ -16,10 +16,12 @@ import java.util.Optional;
 /** Checks which ACLs would be copied, and which applications this cluster would deny. */
 final class AclsCheck {
   private final Inspection inspection;
+  private final String principal;
   private final Findings findings;
   private Optional<Integer> count = Optional.empty();
 
-  AclsCheck(Inspection inspection) {
+  AclsCheck(Inspection inspection, String principal) {
+    this.principal = principal;
     this.inspection = inspection;
     this.findings = inspection.findings();
   }
@@ -35,7 +37,7 @@ final class AclsCheck {
         .acls(result -> {
           result.handle(acls -> check(acls, groups), this::onUnreadable);
           if (result instanceof SourceResult.Ok<Source.Acls>(Source.Acls acls) && acls.enabled()) {
-            new AuthorizerCheck(inspection, acls.acls()).run(done);
+            new AuthorizerCheck(inspection, principal, acls.acls()).run(done);
           } else {
             done.run();
           }

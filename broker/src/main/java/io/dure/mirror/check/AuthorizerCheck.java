@@ -1,6 +1,7 @@
 package io.dure.mirror.check;
 
 import static io.dure.mirror.check.AclCommands.MIRROR;
+import static io.dure.security.ResourceType.CLUSTER;
 import static io.dure.security.ResourceType.GROUP;
 import static io.dure.security.ResourceType.TOPIC;
 import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
@@ -10,8 +11,10 @@ import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourceRequests;
 import io.dure.security.Acl;
+import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
+import io.dure.security.ClientPermissions;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.HashMap;
@@ -43,16 +46,18 @@ final class AuthorizerCheck {
   private final AclCommands commands;
   private final List<Acl> acls;
   private final AclSet source;
+  private final ClientPermissions user;
 
   /** The values that the source reveals. Kafka hides both settings. */
   private final Map<String, String> settings = new HashMap<>();
 
-  AuthorizerCheck(Inspection inspection, List<Acl> acls) {
+  AuthorizerCheck(Inspection inspection, String principal, List<Acl> acls) {
     this.inspection = inspection;
     this.findings = inspection.findings();
     this.commands = new AclCommands(inspection);
     this.acls = acls;
     this.source = AclSet.of(acls);
+    this.user = new Authorizer(Set.of(), false).permissionsOf(principal, "", source);
   }
 
   void run(Runnable done) {
@@ -136,21 +141,29 @@ final class AuthorizerCheck {
           .forEach(it -> patterns.add(ResourcePattern.literal(it, ResourcePattern.ANY_NAME)));
     }
     // Share groups have settings. The tools of earlier releases reject this operation for groups.
-    String settingsOfGroups =
-        inspection.version().matches("[23].*") ? "" : " --operation DescribeConfigs";
+    boolean old = inspection.version().matches("[23].*");
+    String settingsOfGroups = old ? "" : " --operation DescribeConfigs";
+    patterns.removeIf(it -> isGranted(it, !old));
     String grants =
         commands.add(MIRROR + "Read --operation DescribeConfigs", TOPIC, patterns)
             + commands.add(MIRROR + "Describe" + settingsOfGroups, GROUP, patterns)
             + commands.add(MIRROR + "Describe", TRANSACTIONAL_ID, patterns)
-            + (patterns.stream().anyMatch(it -> it.type() == ResourceType.CLUSTER)
-                ? commands.grantCluster()
-                : "");
+            + (patterns.stream().anyMatch(p -> p.type() == CLUSTER) ? commands.grantCluster() : "");
     if (!grants.isEmpty()) {
       findings.note(
           "The source hides the topics and groups that the mirror's user may not describe, and they are not copied.",
           "These commands grant it access and deny no other user. Replace User:mirror with its principal.\n"
               + grants);
     }
+  }
+
+  private boolean isGranted(ResourcePattern on, boolean groupsHaveSettings) {
+    ResourceType type = on.type();
+    String name = type == CLUSTER ? ResourceType.CLUSTER_NAME : ClientPermissions.resourceOf(on);
+    boolean hasSettings = type == GROUP ? groupsHaveSettings : type != TRANSACTIONAL_ID;
+    AclOperation needed = type == TOPIC ? AclOperation.READ : AclOperation.DESCRIBE;
+    return user.decide(needed, type, name).allowed()
+        && (!hasSettings || user.decide(AclOperation.DESCRIBE_CONFIGS, type, name).allowed());
   }
 
   private void printFence(boolean closed) {

@@ -1,9 +1,11 @@
 package io.dure.mirror.check;
 
+import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourceErrors;
 import io.dure.rpc.SourceReport;
 import io.dure.text.PrintableText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +39,12 @@ final class Findings {
   /** Adds a condition that the operator should know of; see {@link #block}. */
   void note(String message, String remedy, String... subjects) {
     add(false, message, remedy, subjects);
+  }
+
+  void noteUnmatched(String option, List<String> patterns, Collection<String> names) {
+    String message = "Patterns of " + option + " match nothing that the mirror's user can see.";
+    String remedy = "Patterns are regular expressions. Repeat the option instead of using commas.";
+    MirrorSelection.unmatched(patterns, names).forEach(it -> note(message, remedy, it));
   }
 
   void add(boolean blocking, String message, String remedy, String... subjects) {

@@ -27,7 +27,7 @@ final class GroupsCheck {
     this.inspection = inspection;
   }
 
-  /** Returns the number of groups that the source lists. */
+  /** Returns the number of selected groups. */
   int count() {
     return count;
   }
@@ -57,10 +57,12 @@ final class GroupsCheck {
   }
 
   private void check(List<Source.Group> groups, Runnable done) {
-    count = groups.size();
+    List<String> ids = groups.stream().map(Source.Group::id).toList();
+    inspection.findings().noteUnmatched("--groups", inspection.options().groups(), ids);
     Findings findings = inspection.findings();
     List<Source.Group> copied =
         groups.stream().filter(it -> inspection.selection().copiesGroup(it.id())).toList();
+    count = copied.size();
     if (copied.size() > MAX_SAMPLED) {
       findings.note(
           "The offsets were checked for %d of %d groups.".formatted(MAX_SAMPLED, copied.size()),

@@ -15,11 +15,9 @@ final class NamesCheck {
 
   static void run(Inspection inspection) {
     Findings findings = inspection.findings();
-    if (inspection.topics().isEmpty()) {
-      findings.note(
-          "No topic of the source is selected.",
-          "Check that --topics matches whole names, and that the mirror's user has READ on the topics.");
-    }
+    var names = inspection.metadata().topics().keySet();
+    findings.noteUnmatched("--topics", inspection.options().topics(), names);
+    findings.noteUnmatched("--exclude", inspection.options().excludedTopics(), names);
     ClusterImage image = inspection.image().forClients();
     var local = new HashMap<String, TopicImage>();
     image.topics().forEach(topic -> local.put(collisionKey(topic.name()), topic));

@@ -1,6 +1,7 @@
 package io.dure.mirror.check;
 
 import io.dure.broker.request.Ids;
+import io.dure.mirror.link.SourceLogin;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.link.SourceSettings;
 import io.dure.mirror.source.MirrorServices;
@@ -37,6 +38,9 @@ public final class SourceCheck {
       services.home().execute(() -> done.accept(new SourceResult.Failed<>(rejection.get())));
       return;
     }
+    // Only a password login reveals the principal. Any user has the permissions of User:*.
+    var login = SourceSettings.login(source).orElse(null);
+    String principal = "User:" + (login instanceof SourceLogin.Password it ? it.user() : "*");
     long sampleUntilMs = services.cluster().nowMs() + CHECK_MS - RESERVE_MS;
     var visit = new Visit<>(services, source, CHECK_MS, done);
     visit.identify(identity ->
@@ -46,7 +50,7 @@ public final class SourceCheck {
               var inspection =
                   Inspection.of(
                       services, visit.source, metadata, identity.version(), options, sampleUntilMs);
-              var survey = new Survey(inspection);
+              var survey = new Survey(inspection, principal);
               visit.atLimit = () -> new SourceResult.Ok<>(survey.report());
               survey.run(() -> visit.finish(visit.atLimit));
             })));

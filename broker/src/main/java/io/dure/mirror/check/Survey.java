@@ -24,14 +24,13 @@ final class Survey {
   private final AccountsCheck accounts;
   private final Set<String> unfinished = new LinkedHashSet<>();
 
-  Survey(Inspection inspection) {
+  Survey(Inspection inspection, String principal) {
     this.inspection = inspection;
-
     this.settings = new SettingsCheck(inspection);
     this.sizes = new SizeCheck(inspection);
     this.records = new RecordsCheck(inspection);
     this.groups = new GroupsCheck(inspection);
-    this.acls = new AclsCheck(inspection);
+    this.acls = new AclsCheck(inspection, principal);
     this.accounts = new AccountsCheck(inspection);
   }
 

@@ -1,5 +1,6 @@
 package io.dure.mirror.check;
 
+import static io.dure.security.ResourceType.CLUSTER;
 import static io.dure.security.ResourceType.GROUP;
 import static io.dure.security.ResourceType.TOPIC;
 import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
@@ -18,6 +19,7 @@ import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
 import io.dure.model.MirrorOptions;
+import io.dure.model.MirrorSource;
 import io.dure.rpc.GroupUse;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SourceReport;
@@ -72,6 +74,7 @@ class SourceCheckTest {
   private final Map<String, String> overrides = new HashMap<>();
   private final Set<String> denied = new HashSet<>();
   private MirrorOptions options = MirrorOptions.DEFAULTS;
+  private MirrorSource source = ScriptedLink.ADDRESS;
   private long firstNewOffset = START;
 
   SourceCheckTest() {
@@ -220,7 +223,7 @@ class SourceCheckTest {
 
   private SourceReport report() {
     SourceResult<SourceReport> result =
-        await(done -> SourceCheck.run(services(), ScriptedLink.ADDRESS, options, done));
+        await(done -> SourceCheck.run(services(), source, options, done));
     return ((SourceResult.Ok<SourceReport>) result).value();
   }
 
@@ -265,7 +268,7 @@ class SourceCheckTest {
   }
 
   /** Makes the source an authorizer with an ACL that lets Ann read each pattern. */
-  private void grant(ResourcePattern... patterns) {
+  private DescribeAclsResponseData grant(ResourcePattern... patterns) {
     var response = new DescribeAclsResponseData();
     for (ResourcePattern pattern : patterns) {
       var acl =
@@ -285,6 +288,7 @@ class SourceCheckTest {
     }
     link.on(ApiKeys.DESCRIBE_ACLS, _ -> response);
     authorizer = Optional.of(new Authorizer(Set.of("User:admin"), false));
+    return response;
   }
 
   /** Answers the requests for named topics with an error. */
@@ -352,6 +356,74 @@ class SourceCheckTest {
     options =
         new MirrorOptions(List.of("orders"), List.of(), List.of(), true, 1 << 20, false, false);
     assertThat(commands().getLast()).endsWith("Write --topic=orders");
+  }
+
+  private void logInAs(String user) {
+    String jaas =
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"p\";";
+    source =
+        new MirrorSource(
+            source.bootstrap(),
+            Map.of(
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", jaas.formatted(user)));
+  }
+
+  @Test
+  void grantsThatTheUserHasAreOmitted() {
+    grant(
+        ResourcePattern.literal(TOPIC, "*"),
+        ResourcePattern.literal(GROUP, "*"),
+        ResourcePattern.literal(GROUP, "app"),
+        ResourcePattern.literal(TRANSACTIONAL_ID, "*"),
+        ResourcePattern.literal(CLUSTER, "kafka-cluster"));
+    logInAs("ann");
+    assertThat(findings()).doesNotContain("The source hides");
+    logInAs("bob");
+    assertThat(commands()).filteredOn(it -> it.contains("User:mirror")).hasSize(4);
+  }
+
+  @Test
+  void grantIsPrintedUnlessAllOfItExists() {
+    // Ann may read one topic of a prefix, and may not describe the settings of another topic.
+    var response =
+        grant(
+            ResourcePattern.literal(TOPIC, "or"),
+            ResourcePattern.prefixed(TOPIC, "or"),
+            ResourcePattern.literal(TOPIC, "pay"));
+    response.resources().get(1).acls().getFirst().setPrincipal("User:bob");
+    response.resources().get(2).acls().getFirst().setOperation((byte) 3);
+    logInAs("ann");
+
+    assertThat(commands())
+        .filteredOn(it -> it.contains("User:mirror"))
+        .map(it -> it.substring(it.indexOf("DescribeConfigs ") + 16))
+        .containsExactlyInAnyOrder("--topic=pay", "--resource-pattern-type prefixed --topic=or");
+  }
+
+  @Test
+  void eachPatternThatMatchesNothingIsNamed() {
+    link.shareGroup("jobs", "orders", new DescribeShareGroupOffsetsResponsePartition());
+    options =
+        new MirrorOptions(
+            List.of("ord.*", "jbos", "a,b"), List.of("x"), List.of("job"), true, 1, false, false);
+
+    assertThat(findings())
+        .containsPattern(" Patterns of --topics match nothing.* Affected: jbos, a,b\\.")
+        .containsPattern(" Patterns of --exclude match nothing.* Affected: x\\.")
+        .containsPattern(" Patterns of --groups match nothing.* Affected: job\\.");
+    assertThat(report().groups()).isZero();
+
+    options = new MirrorOptions(List.of("ord.*"), List.of(), List.of("j.*"), true, 1, false, false);
+    assertThat(findings()).doesNotContain("match nothing");
+    assertThat(report().groups()).isOne();
+  }
+
+  @Test
+  void invalidPatternWithAnAsteriskGetsAHint() {
+    options = new MirrorOptions(List.of("*"), List.of(), List.of(), true, 1, false, false);
+    assertThat(options.rejection().orElseThrow()).contains("use '.*'");
   }
 
   @Test
