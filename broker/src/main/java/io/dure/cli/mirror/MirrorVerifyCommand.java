@@ -130,8 +130,10 @@ final class MirrorVerifyCommand implements Callable<Integer> {
     if (!rows.isEmpty()) {
       output.table(List.of("PARTITION", "RESULT", "DETAIL"), rows);
     }
-    if (failed.size() > MAX_FAILED_ROWS) {
-      output.line("and %d more that were not compared".formatted(failed.size() - MAX_FAILED_ROWS));
+    if (!failed.isEmpty()) {
+      output.line(
+          "%s not compared; for the state of the source, see %s"
+              .formatted(Plural.count(failed.size(), "partition"), target.command("status")));
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Compares partitions with the source, a few at a time, and repeats comparisons that fail. */
 final class Verifier {
@@ -128,6 +129,8 @@ final class Verifier {
             admin.call(
                 new MirrorAdminRequest.VerifyMirror(
                     mirror, partition.topic(), partition.partition(), run, part));
+      } catch (TimeoutException e) {
+        next = Verification.failed("The comparison timed out. The source may not be responding.");
       } catch (RetriableException e) {
         next = Verification.failed(FailureText.message(e));
       }

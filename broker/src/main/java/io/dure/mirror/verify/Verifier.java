@@ -51,7 +51,9 @@ public final class Verifier {
     if (entry == null && request.part() == 0) {
       long fullRuns = runs.values().stream().filter(it -> !it.tailOnly()).count();
       if (runs.size() >= MAX_RUNS || (!request.tailOnly() && fullRuns >= MAX_FULL_RUNS)) {
-        done.accept(Verification.failed("The leader is busy with other comparisons."));
+        done.accept(
+            Verification.failed(
+                "Other comparisons have not ended. The source may not be responding."));
         return;
       }
       execute(

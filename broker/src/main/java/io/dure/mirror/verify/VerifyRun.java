@@ -99,7 +99,7 @@ final class VerifyRun {
     if (onSource != null && topic.isReplacedBy(onSource.id())) {
       differ("The topic was deleted on the source and created again.");
     } else if (leader.isEmpty() || leader.get().epoch() < local.lastEpoch()) {
-      fail("The source has no current leader for the partition.");
+      fail("The source lacks the topic, or a current leader for the partition.");
     } else {
       var reader = new SourceReader(services, mirror, topic, id.index(), leader.get());
       source.offsets(
@@ -153,7 +153,10 @@ final class VerifyRun {
 
   private void compareNext(Range current) {
     LogComparison comparison = current.comparison();
-    if (comparison.position() >= current.end()) {
+    if (!tailOnly && current.from() == current.end()) {
+      current.reader().fetch(current.end(), -1, 1, false, it -> onEmpty(current, it), this::fail);
+      return;
+    } else if (comparison.position() >= current.end()) {
       conclude(current);
       return;
     }
@@ -191,6 +194,14 @@ final class VerifyRun {
                             this::fail);
                   });
             });
+  }
+
+  private void onEmpty(Range current, FetchResponseData.PartitionData source) {
+    if (source.errorCode() == 0 && source.highWatermark() <= current.end()) {
+      conclude(current);
+    } else {
+      fail("The copy has no records to compare yet: it lags, or starts with an open transaction.");
+    }
   }
 
   private void compare(Range current, FetchResponseData.PartitionData data, CopyPart local) {

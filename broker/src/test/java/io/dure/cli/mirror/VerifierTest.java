@@ -40,6 +40,18 @@ class VerifierTest {
   }
 
   @Test
+  void timeoutIsNotBlamedOnThisCluster() throws Exception {
+    var admin = ScriptedAdmin.of(new TimeoutException("No response from 127.0.0.1:9092"));
+
+    var results =
+        new Verifier(admin, "old", 0).run(List.of(new TopicPartition("a", 0)), 60_000, _ -> {});
+
+    assertThat(results.getFirst().outcome().detail())
+        .contains("source may not be responding")
+        .doesNotContain("9092");
+  }
+
+  @Test
   void differenceIsFinalAndDoesNotEndTheVerification() throws Exception {
     var admin = ScriptedAdmin.of(in(State.DIFFERENT));
 

@@ -8,6 +8,7 @@ import io.dure.model.CopyStop;
 import io.dure.model.CopyStop.Cause;
 import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
+import io.dure.rpc.Verification;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -39,6 +40,17 @@ class CopiersTest {
     assertThat(stop.cause()).isEqualTo(cause);
     assertThat(stop.offset()).isEqualTo(offset);
     return stop;
+  }
+
+  @Test
+  void emptyCopyEqualsOnlyAnEmptySource() {
+    assertThat(node.verifyEmpty("b").state()).isEqualTo(Verification.State.EQUAL);
+
+    node.setPaused(true);
+    b.write("k=0");
+    Verification behind = node.verifyEmpty("b");
+    assertThat(behind.state()).isEqualTo(Verification.State.FAILED);
+    assertThat(behind.detail()).contains("no records to compare");
   }
 
   @Test

@@ -21,11 +21,16 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.mirror.core.Batches;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.MirrorServices;
+import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
+import io.dure.mirror.verify.Verifier;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.TypedRequest;
+import io.dure.rpc.Verification;
+import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.MirrorLogs.Compactable;
 import io.dure.runtime.partition.api.Partitions;
@@ -198,7 +203,17 @@ final class CopyFixture implements MirrorLogs {
                 "requests", _ -> requests));
     return new MirrorServices(
         cluster,
-        fake(Partitions.class, Map.of("mirrorLogs", _ -> this, "deleteRecords", this::trim)),
+        fake(
+            Partitions.class,
+            Map.of(
+                "mirrorLogs",
+                _ -> this,
+                "deleteRecords",
+                this::trim,
+                "loopOf",
+                _ -> loop,
+                "leaderLog",
+                this::leaderLog)),
         new Sources((_, _) -> link, loop, MirrorTiming.DEFAULTS),
         BrokerSettings.DEFAULT,
         Optional.empty(),
@@ -206,6 +221,29 @@ final class CopyFixture implements MirrorLogs {
         MirrorTiming.DEFAULTS,
         new FakeRng(),
         loop);
+  }
+
+  private Object leaderLog(Object[] arguments) {
+    Log log = copy((PartitionId) arguments[0]);
+    return Optional.of(
+        fake(
+            LeaderLog.class,
+            Map.of(
+                "startOffset",
+                _ -> log.start,
+                "highWatermark",
+                _ -> log.end,
+                "visibleEnd",
+                _ -> log.end)));
+  }
+
+  /** Returns the first part of a comparison of a topic whose copy is empty. */
+  Verification verifyEmpty(String topic) {
+    List<Verification> parts = new ArrayList<>();
+    new Verifier(services(), _ -> new RateLimit(1))
+        .verify(new MirrorRequest.Verify(id(topic), MIRROR, 0, false), parts::add);
+    settle();
+    return parts.getFirst();
   }
 
   /** Implements the few methods of a large interface that the copiers use. */

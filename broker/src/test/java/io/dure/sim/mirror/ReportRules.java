@@ -173,11 +173,20 @@ final class ReportRules {
    */
   private static boolean isBlocked(CopiedLog log, Verification result) {
     return isBeforeGap(log, result)
+        || startsWithOpenTransaction(log, result)
         || (result.state() == Verification.State.FAILED
             && result.detail().contains("open transaction")
             && log.topic.original.mayBeCompacted()
             && log.original.transactions().open().values().stream()
                 .anyMatch(it -> it.getFirst().base() < log.original.start()));
+  }
+
+  /** A compacted copy is read up to its last stable offset, so nothing may be compared. */
+  private static boolean startsWithOpenTransaction(CopiedLog log, Verification result) {
+    return result.detail().contains("no records to compare")
+        && log.topic.original.mayBeCompacted()
+        && log.original.transactions().open().values().stream()
+            .anyMatch(it -> it.getFirst().base() <= result.from());
   }
 
   /** A committed read cannot cross a gap that ends at the first record of an open transaction. */
