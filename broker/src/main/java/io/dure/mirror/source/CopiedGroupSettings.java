@@ -5,6 +5,8 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.ShareGroupKeys;
+import io.dure.text.ProgramName;
+import io.dure.text.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
  *
  * @param prefix the start of the keys for the group's type, such as {@code share.}
  */
-public record CopiedGroupSettings(String prefix, Map<String, String> values) {
+public record CopiedGroupSettings(String group, String prefix, Map<String, String> values) {
   private static final String DEAD_LETTERS = "errors.deadletterqueue.";
 
   public static CopiedGroupSettings of(Source.Group group, Map<String, Source.SettingValue> all) {
@@ -31,7 +33,7 @@ public record CopiedGroupSettings(String prefix, Map<String, String> values) {
         values.put(key, it.value());
       }
     });
-    return new CopiedGroupSettings(prefix, values);
+    return new CopiedGroupSettings(group.id(), prefix, values);
   }
 
   private static boolean differs(Setting<?> setting, String value) {
@@ -56,9 +58,16 @@ public record CopiedGroupSettings(String prefix, Map<String, String> values) {
         .filter(key -> !GroupKeys.isCopied(key))
         .flatMap(key -> {
           String setting = SourceErrors.quote(key + "=" + values.get(key));
+          String command =
+              "%s config set group %s %s"
+                  .formatted(ProgramName.DURE, ShellWord.quote(group), ShellWord.quote(setting));
           return Settings.find(Scope.GROUP, key)
               .map(known ->
-                  Optional.of(setting + " makes the broker write for a user, who must set it.")
+                  Optional.of(
+                          setting
+                              + " makes the broker write for a user, who must set it ("
+                              + command
+                              + ").")
                       .filter(_ -> !known.get(values).equals(known.get(overrides))))
               .orElse(Optional.of(setting + " is not supported."))
               .stream();

@@ -20,6 +20,8 @@ final class OffsetsQuery {
   private static final int PARTITIONS_PER_REQUEST = 2_000;
   private static final long LATEST = -1;
   private static final long EARLIEST = -2;
+  private static final String NO_LEADER = "the partition has no leader on the source";
+  private static final String NO_TOPIC = "the source has deleted the topic, or denies access to it";
 
   private final SourceRequests requests;
   private final SourceMetadata metadata;
@@ -35,7 +37,8 @@ final class OffsetsQuery {
   void run(
       Collection<SourcePartition> partitions,
       Consumer<Map<SourcePartition, SourceResult<Long>>> done) {
-    partitions.forEach(it -> fail(it, "the partition has no leader on the source"));
+    partitions.forEach(
+        it -> fail(it, metadata.topics().containsKey(it.topic()) ? NO_LEADER : NO_TOPIC));
     var byLeader = metadata.byLeader(results.keySet());
     byLeader.values().forEach(led -> led.forEach(it -> results.put(it, SourceErrors.omitted())));
     var parts = new CompletionCounter(() -> done.accept(results));

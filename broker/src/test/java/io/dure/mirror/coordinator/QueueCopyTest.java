@@ -372,7 +372,7 @@ class QueueCopyTest {
     set(GROUP, DEAD_LETTERS, "dlq.workers", true);
     set(GROUP, "errors.deadletterqueue.author", "User:admin at 127.0.0.1", true);
     node.loop.advance(100);
-    assertBlocked(DEAD_LETTERS + "=dlq.workers");
+    assertBlocked("dure config set group %s %s=dlq.workers".formatted(GROUP, DEAD_LETTERS));
     assertThat(settings(GROUP)).isEmpty();
     setHere(DEAD_LETTERS, "dlq.workers");
     assertPromoted();

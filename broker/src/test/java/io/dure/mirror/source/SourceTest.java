@@ -161,6 +161,11 @@ class SourceTest {
     assertThat(reason(offsets.get(partitions.get(6)))).contains("incomplete");
     assertThat(reason(offsets.get(partitions.get(8)))).contains("negative");
     assertThat(ports(ApiKeys.LIST_OFFSETS)).containsExactly(1, 2, 1, 1);
+
+    var gone = new SourcePartition("gone", 0);
+    offsets =
+        await(done -> source.offsets(metadata, List.of(gone), Source.Boundary.LOG_START, done));
+    assertThat(reason(offsets.get(gone))).contains("deleted the topic");
   }
 
   @Test
