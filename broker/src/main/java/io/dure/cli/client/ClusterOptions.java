@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
@@ -139,6 +140,13 @@ public final class ClusterOptions {
             .map(it -> "--command-config " + ShellWord.quote(it.toString()) + " ")
             .orElse("")
         + profile.map(it -> "--profile " + it + " ").orElse("");
+  }
+
+  /** Adds {@link #selectionOptions} to the commands in a broker's message that lack them. */
+  public String addressCommands(String text) {
+    return text.replaceAll(
+        "dure (doctor|(mirror|group|queue|config) [a-z]++)(?!( --\\w+)? (-b|--command-|--profile))",
+        "$0" + Matcher.quoteReplacement((" " + selectionOptions()).stripTrailing()));
   }
 
   /** Returns the file with the connection settings, if any. */

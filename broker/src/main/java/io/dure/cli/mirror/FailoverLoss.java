@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * The records that a failover leaves on the source, and the transactions that it aborts. A loss is
- * always a lower bound, because the source may have accepted records after the last contact.
+ * a lower bound until the source is read again, because it may have accepted further records.
  *
  * @param contactAgeMs the time since the source last responded for all of the partitions
  * @param offsetsAgeMs the time since the group offsets were copied
@@ -35,7 +35,8 @@ record FailoverLoss(
    * A partition before or after the failover.
    *
    * @param end the end (exclusive) of the copied records
-   * @param sourceEnd the source's end at the last contact
+   * @param sourceEnd the source's end at the last contact; read after the failover if {@code
+   *     isExact}
    * @param seal present after the failover
    */
   record Partition(
@@ -43,16 +44,23 @@ record FailoverLoss(
       int index,
       Optional<Long> end,
       Optional<Long> sourceEnd,
-      Optional<CopySeal> seal) {
-    static Partition of(MirrorReport.Topic topic, MirrorReport.Partition partition) {
+      Optional<CopySeal> seal,
+      boolean isExact) {
+    static Partition of(
+        MirrorReport before, MirrorReport.Topic topic, MirrorReport.Partition partition) {
       Optional<CopySeal> seal = partition.seal().filter(_ -> topic.phase().isWritable());
+      Optional<Long> atSeal = seal.flatMap(CopySeal::sourceEnd);
+      Optional<Long> exact =
+          StatusText.watchedEnd(before, topic.name(), partition)
+              .filter(_ -> seal.isPresent() && before.topics().contains(topic))
+              .filter(end -> end >= atSeal.orElse(0L));
       return new Partition(
           topic.name(),
           partition.index(),
           seal.map(CopySeal::end).or(() -> partition.progress().map(CopyProgress::end)),
-          seal.flatMap(CopySeal::sourceEnd)
-              .or(() -> partition.progress().flatMap(CopyProgress::sourceEnd)),
-          seal);
+          exact.or(() -> atSeal).or(() -> partition.progress().flatMap(CopyProgress::sourceEnd)),
+          seal,
+          exact.isPresent());
     }
 
     Optional<Long> lost() {
@@ -77,7 +85,7 @@ record FailoverLoss(
   }
 
   /**
-   * @param before the report before the failover, which has the ages
+   * @param before the report before the command, with the ages or the ends after a failover
    * @param topics the topics before or after the failover
    */
   static FailoverLoss of(MirrorReport before, List<MirrorReport.Topic> topics) {
@@ -89,7 +97,7 @@ record FailoverLoss(
             .toList();
     return new FailoverLoss(
         topics.stream()
-            .flatMap(topic -> topic.partitions().stream().map(it -> Partition.of(topic, it)))
+            .flatMap(each -> each.partitions().stream().map(it -> Partition.of(before, each, it)))
             .toList(),
         ages.contains(Optional.<Long>empty())
             ? Optional.empty()
@@ -194,6 +202,8 @@ record FailoverLoss(
     return object(
         "lostOffsets",
         isKnown ? Optional.of(knownLoss()) : Optional.empty(),
+        "lostOffsetsExact",
+        partitions.stream().allMatch(Partition::isExact),
         "contactAgeMs",
         contactAgeMs,
         "offsetsAgeMs",

@@ -1,5 +1,7 @@
 package io.dure.cli.mirror;
 
+import static io.dure.cli.terminal.StandardStreams.isInteractive;
+
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
@@ -81,13 +83,13 @@ final class MirrorDeleteCommand implements Callable<Integer> {
 
   /**
    * Waits for a reading of the source that began after this call, and prints what it found. Returns
-   * whether a promoted topic lacks records. A failover has already reported its loss.
+   * whether to ask for confirmation. A script needs none for the expected loss of a failover.
    */
   private boolean warnOfWrites(AdminCalls admin, MirrorReport before)
       throws ExecutionException, InterruptedException {
     long startNs = System.nanoTime();
     MirrorReport mirror = before;
-    TerminalOutput errors = TerminalOutput.standardError();
+    TerminalOutput errors = target.errors();
     for (long waitedMs = -1;
         mirror.sync().flatMap(SyncStatus::grownAgeMs).orElse(Long.MAX_VALUE) > waitedMs; ) {
       if (waitedMs >= READ_TIMEOUT_MS
@@ -106,6 +108,6 @@ final class MirrorDeleteCommand implements Callable<Integer> {
     new StatusText(errors, mirror).growth(grown).forEach(errors::line);
     List<String> promoted =
         TopicPatterns.names(TopicPatterns.inPhase(MirrorPhase.PROMOTED, mirror.topics()));
-    return grown.stream().anyMatch(it -> promoted.contains(it.topic()));
+    return grown.stream().anyMatch(it -> isInteractive() || promoted.contains(it.topic()));
   }
 }

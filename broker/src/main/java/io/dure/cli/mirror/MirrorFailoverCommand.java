@@ -82,7 +82,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
             + MirrorTarget.list("topic", TopicPatterns.names(failedOver)));
     lines.addAll(loss.records());
     lines.addAll(loss.transactions());
-    lines.addAll(StatusText.remaining(mirror));
+    lines.addAll(StatusText.remaining(mirror, failedOver));
     lines.add(
         "Restart the applications with this cluster's address, and keep them from using the source.");
     return lines;

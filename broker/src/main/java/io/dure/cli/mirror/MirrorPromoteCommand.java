@@ -153,16 +153,15 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         json(true, promoted, change.report()),
         outcome
             + MirrorTarget.list("topic", promoted)
-            + StatusText.remaining(change.report()).stream()
+            + StatusText.remaining(change.report(), change.topics()).stream()
                 .map(it -> "\n" + it)
                 .collect(Collectors.joining())
             + "\nRestart the applications with this cluster's address."
             + next);
-    if (change.report().sync().filter(sync -> !sync.grown().isEmpty()).isPresent()) {
-      TerminalOutput.standardError()
-          .line(
-              "warning: the source has records that this cluster lacks; see "
-                  + target.command("status"));
+    var grown = change.report().sync().map(SyncStatus::grown).orElse(List.of());
+    if (grown.stream().anyMatch(it -> promoted.contains(it.topic()))) {
+      String text = "warning: the source has records that this cluster lacks; see ";
+      target.errors().line(text + target.command("status"));
     }
     return 0;
   }

@@ -1,7 +1,6 @@
 package io.dure.cli.mirror;
 
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
@@ -44,7 +43,7 @@ final class MirrorStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    DureAdmin admin = cluster.dureAdmin();
+    AdminCalls admin = AdminCalls.to(cluster);
     var request = new MirrorAdminRequest.DescribeMirrors(name);
     show(admin.call(request).mirrors());
     while (watch && output.failure().isEmpty()) {

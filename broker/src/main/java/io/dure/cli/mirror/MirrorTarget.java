@@ -37,7 +37,11 @@ final class MirrorTarget {
 
   /** Returns the stream for explanations and progress, which must not mix with JSON. */
   TerminalOutput messages() {
-    return cluster.json() ? TerminalOutput.standardError() : TerminalOutput.standard();
+    return cluster.json() ? errors() : TerminalOutput.standard();
+  }
+
+  TerminalOutput errors() {
+    return TerminalOutput.standardError().editWith(cluster::addressCommands);
   }
 
   void print(MirrorAdminRequest.Changed changed, String text) {

@@ -6,6 +6,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.model.CopySeal;
+import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.MirrorRow;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Prints the status of a mirror for an operator. */
 record StatusText(TerminalOutput output, MirrorReport mirror) {
@@ -133,7 +135,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
         number(progress.map(CopyProgress::end).or(() -> row.partition().seal().map(CopySeal::end))),
         number(
             isWritable
-                ? watchedEnd(row)
+                ? watchedEnd(mirror, row.topic().name(), row.partition())
                 : progress
                     .flatMap(CopyProgress::sourceEnd)
                     .or(() -> row.partition().seal().flatMap(CopySeal::sourceEnd))),
@@ -143,22 +145,21 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
   }
 
   /** Returns the source's end of a writable partition at the last check, if it is known. */
-  private Optional<Long> watchedEnd(MirrorRow row) {
+  static Optional<Long> watchedEnd(MirrorReport mirror, String topic, MirrorReport.Partition at) {
     Optional<SyncStatus> sync = mirror.sync();
+    var gone = mirror.remaining().stream().filter(it -> it.code() == Code.TOPIC_GONE);
+    Set<String> names = Set.of(topic, topic + "-" + at.index());
     return sync.stream()
         .flatMap(it -> it.grown().stream())
-        .filter(it ->
-            it.topic().equals(row.topic().name()) && it.partition() == row.partition().index())
+        .filter(it -> it.topic().equals(topic) && it.partition() == at.index())
         .map(SyncStatus.Growth::sourceEnd)
         .findFirst()
         .or(() ->
             sync.filter(
                     it -> it.grownAgeMs().isPresent() && it.grown().size() < SyncStatus.MAX_ENTRIES)
-                .filter(it ->
-                    it.problemCodes().stream()
-                        .noneMatch(problem ->
-                            Set.of(row.name(), row.topic().name()).contains(problem.name())))
-                .flatMap(_ -> row.partition().seal().map(CopySeal::end)));
+                .map(it -> Stream.concat(it.problemCodes().stream(), gone))
+                .filter(problems -> problems.noneMatch(it -> names.contains(it.name())))
+                .flatMap(_ -> at.seal().map(CopySeal::end)));
   }
 
   private void printNotes(MirrorSummary total, List<MirrorRow> rows) {
@@ -193,16 +194,18 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
               .forEach(it -> notes.add(output.style(Style.WARN, "promotion waits: ") + it));
           notes.addAll(growth(sync.grown()));
         });
-    notes.addAll(remaining(mirror));
+    notes.addAll(remaining(mirror, mirror.topics()));
     if (!notes.isEmpty()) {
       output.blank();
       notes.forEach(output::line);
     }
   }
 
-  /** Returns a line for each finding with which topics have become writable. */
-  static List<String> remaining(MirrorReport mirror) {
+  /** Returns a line for each finding at a switch, except for partitions of other topics. */
+  static List<String> remaining(MirrorReport mirror, List<MirrorReport.Topic> topics) {
+    var others = MirrorRow.of(mirror).filter(it -> !topics.contains(it.topic())).toList();
     return mirror.remaining().stream()
+        .filter(it -> others.stream().noneMatch(row -> row.name().equals(it.name())))
         .map(it -> "at the switch: [%s] %s".formatted(it.code(), it.message()))
         .toList();
   }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
 
 /**
  * Prints human-readable output, with aligned tables and with color on a terminal. Control
@@ -49,6 +50,7 @@ public final class TerminalOutput {
   private final OutputStream out;
   private final boolean colored;
   private Optional<IOException> failure = Optional.empty();
+  private volatile UnaryOperator<String> editor = UnaryOperator.identity();
 
   TerminalOutput(OutputStream out, boolean colored) {
     this.out = out;
@@ -68,6 +70,12 @@ public final class TerminalOutput {
   /** Returns output without color to a stream. */
   public static TerminalOutput to(OutputStream out) {
     return new TerminalOutput(out, false);
+  }
+
+  /** Makes this output edit each further line of text before it is printed. */
+  public TerminalOutput editWith(UnaryOperator<String> lineEditor) {
+    editor = lineEditor;
+    return this;
   }
 
   /** Returns the text with a style applied. The result must be printed by this class. */
@@ -111,7 +119,7 @@ public final class TerminalOutput {
   }
 
   private String printable(String text) {
-    String printable = PrintableText.escape(text);
+    String printable = PrintableText.escape(editor.apply(text));
     if (colored) {
       for (Style style : Style.values()) {
         printable = printable.replace(STYLE_MARK + style.ordinal(), style.code);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.model.CopySeal;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
+import io.dure.rpc.SyncStatus;
 import io.dure.text.Json;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,34 @@ class FailoverLossTest {
             "skips its backlog",
             "queue reset")
         .doesNotContain("a-1");
+  }
+
+  private static String repeated(SyncStatus sync, long sourceEndAtContact) {
+    var after = topic("a", MirrorPhase.FAILED_OVER, sealed(0, 10, Optional.of(sourceEndAtContact)));
+    return Json.write(FailoverLoss.of(mirror(sync, after), List.of(after)).asMap());
+  }
+
+  @Test
+  void lossIsALowerBoundUntilTheSourceIsReadAgain() {
+    var unread =
+        new SyncStatus(
+            Optional.of("Refused."),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            0,
+            Optional.empty(),
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty());
+    var grown = Reports.sync(Optional.empty(), List.of(new SyncStatus.Growth("a", 0, 10, 110)));
+
+    assertThat(repeated(unread, 10)).startsWith("{\"lostOffsets\":0,\"lostOffsetsExact\":false");
+    assertThat(repeated(grown, 10)).startsWith("{\"lostOffsets\":100,\"lostOffsetsExact\":true");
+    assertThat(repeated(REACHABLE, 10)).startsWith("{\"lostOffsets\":0,\"lostOffsetsExact\":true");
+    assertThat(repeated(REACHABLE, 15)).startsWith("{\"lostOffsets\":5,\"lostOffsetsExact\":false");
   }
 
   @Test

@@ -79,7 +79,7 @@ class MirrorJsonTest {
     assertJson(
         Json.write(FailoverLoss.of(before, List.of(after)).asMap()),
         """
-        {'lostOffsets':5, 'contactAgeMs':0, 'offsetsAgeMs':4000, 'abortedTransactions':1,
+        {'lostOffsets':5, 'lostOffsetsExact':false, 'contactAgeMs':0, 'offsetsAgeMs':4000, 'abortedTransactions':1,
         'partitions':[{'topic':'a', 'partition':0, 'end':10, 'sourceEnd':15, 'lostOffsets':5,
         'completeAt':'1970-01-01T00:00:00Z', 'abortedTransactions':1,
         'transactions':[{'producerId':42, 'producerEpoch':3, 'firstOffset':8}]}]}

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorFinding.Code;
+import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SampleMirrors;
@@ -30,6 +31,35 @@ class StatusTextTest {
     var bytes = new ByteArrayOutputStream();
     new StatusText(TerminalOutput.to(bytes), mirror).print();
     return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void switchOmitsFindingsAboutPartitionsOfOtherTopics() {
+    var partition = Reports.sealed(0, 1, Optional.empty());
+    var a = Reports.topic("a", MirrorPhase.PROMOTED, partition);
+    var b = Reports.topic("b", MirrorPhase.PROMOTED, partition);
+    var findings =
+        List.of(
+            Code.RECORDS_SKIPPED.of("a-0", "Of a."),
+            Code.RECORDS_SKIPPED.of("b-0", "Of b."),
+            Code.ACLS_ADAPTED.of("", "Of all."));
+    var mirror =
+        new MirrorReport(
+            "old",
+            "",
+            "",
+            MirrorOptions.DEFAULTS,
+            false,
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            List.of(a, b),
+            findings);
+
+    assertThat(String.join("\n", StatusText.remaining(mirror, List.of(a))))
+        .contains("Of a.", "Of all.")
+        .doesNotContain("Of b.");
+    assertThat(text(mirror)).contains("Of a.", "Of b.");
   }
 
   @Test
