@@ -52,7 +52,7 @@ public sealed interface ResponseFrame {
     if (size.sizeExcludingZeroCopy() < size.totalSize()) {
       return new Mixed(
           SendBuilder.buildResponseSend(new ResponseHeader(header, headerVersion), body, version),
-          4L * size.sizeExcludingZeroCopy());
+          4L * size.sizeExcludingZeroCopy() + WireRecords.copiedBytes(body));
     }
     ByteBuffer bytes = ByteBuffer.allocate(4 + size.totalSize());
     bytes.putInt(size.totalSize());

@@ -2,18 +2,18 @@ package io.dure.wire;
 
 import io.dure.base.DiskFile;
 import io.dure.base.FileSink;
-import io.dure.base.Identity;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.network.TransferableChannel;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.DefaultRecordsSend;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
@@ -24,8 +24,20 @@ import org.apache.kafka.common.record.internal.TransferableRecords;
  * do not depend on Kafka's record classes.
  */
 public final class WireRecords {
-  /** Complete batches in a file. */
-  public record Region(DiskFile file, long position, int sizeBytes) {}
+  /** Complete batches. */
+  public sealed interface Part {
+    int sizeBytes();
+  }
+
+  public record Region(DiskFile file, long position, int sizeBytes) implements Part {}
+
+  /** Batches on the heap, from index 0 to the limit. */
+  public record Copy(ByteBuffer bytes) implements Part {
+    @Override
+    public int sizeBytes() {
+      return bytes.limit();
+    }
+  }
 
   private WireRecords() {}
 
@@ -61,24 +73,21 @@ public final class WireRecords {
     into.setRecords(MemoryRecords.EMPTY);
   }
 
-  /**
-   * Sets file regions as the records of a share fetch response. The bytes are sent to the socket
-   * without being copied through the heap, and adjacent regions are sent together.
-   */
-  public static void put(ShareFetchResponseData.PartitionData into, List<Region> regions) {
-    var merged = new ArrayList<FileRegion>(regions.size());
-    int sizeBytes = 0;
-    for (Region next : regions) {
-      sizeBytes = Math.addExact(sizeBytes, next.sizeBytes());
-      if (!merged.isEmpty() && merged.getLast().isFollowedBy(next)) {
-        FileRegion last = merged.removeLast();
-        merged.add(
-            new FileRegion(last.file(), last.position(), last.sizeInBytes() + next.sizeBytes()));
-      } else {
-        merged.add(new FileRegion(next.file(), next.position(), next.sizeBytes()));
-      }
-    }
-    into.setRecords(new FileRegions(merged, sizeBytes));
+  /** Sets the records of a share fetch response. Regions are not copied through the heap. */
+  public static void put(ShareFetchResponseData.PartitionData into, List<? extends Part> parts) {
+    into.setRecords(new Parts(List.copyOf(parts), parts.stream().mapToInt(Part::sizeBytes).sum()));
+  }
+
+  /** Returns the size of the copies in a response, which Kafka's classes count as zero-copy. */
+  public static long copiedBytes(ApiMessage response) {
+    return response instanceof ShareFetchResponseData fetch
+        ? fetch.responses().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .flatMap(
+                it -> it.records() instanceof Parts all ? all.parts().stream() : Stream.empty())
+            .mapToLong(part -> part instanceof Copy ? part.sizeBytes() : 0)
+            .sum()
+        : 0;
   }
 
   /** Sets the records of a share fetch response, which must not be null, to an empty field. */
@@ -115,10 +124,6 @@ public final class WireRecords {
       return (int) sent;
     }
 
-    private boolean isFollowedBy(Region next) {
-      return Identity.same(file, next.file()) && position + sizeInBytes == next.position();
-    }
-
     private ByteBuffer bytes() {
       ByteBuffer bytes = ByteBuffer.allocate(sizeInBytes);
       file.read(position, bytes);
@@ -126,10 +131,9 @@ public final class WireRecords {
     }
   }
 
-  private record FileRegions(List<FileRegion> regions, int sizeInBytes)
-      implements TransferableRecords {
+  private record Parts(List<Part> parts, int sizeInBytes) implements TransferableRecords {
     @Override
-    public RecordsSend<FileRegions> toSend() {
+    public RecordsSend<Parts> toSend() {
       return new DefaultRecordsSend<>(this);
     }
 
@@ -138,10 +142,15 @@ public final class WireRecords {
     public int writeTo(TransferableChannel target, int written, int remaining) throws IOException {
       int skip = written;
       int total = 0;
-      for (FileRegion region : regions) {
-        int wanted = region.sizeInBytes() - skip;
+      for (Part part : parts) {
+        int wanted = part.sizeBytes() - skip;
         if (wanted > 0) {
-          int sent = region.writeTo(target, skip, wanted);
+          int sent =
+              switch (part) {
+                case Region(DiskFile file, long position, int sizeBytes) ->
+                    new FileRegion(file, position, sizeBytes).writeTo(target, skip, wanted);
+                case Copy(ByteBuffer bytes) -> target.write(bytes.slice(skip, wanted));
+              };
           total += sent;
           if (sent < wanted) {
             break;

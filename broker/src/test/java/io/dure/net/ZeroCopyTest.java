@@ -88,7 +88,7 @@ class ZeroCopyTest {
               List.of(
                   new WireRecords.Region(file, 10, bytes),
                   new WireRecords.Region(file, 10 + bytes, 70),
-                  new WireRecords.Region(file, 100 + bytes, bytes),
+                  new WireRecords.Copy(ByteBuffer.wrap(content).slice(100 + bytes, bytes)),
                   new WireRecords.Region(other, 100 + 2L * bytes, bytes),
                   new WireRecords.Region(file, 0, bytes))));
       client.send(ApiKeys.SHARE_FETCH, 2, 1, new ShareFetchRequestData());
@@ -144,7 +144,7 @@ class ZeroCopyTest {
     }
   }
 
-  private record ShareFetches(List<WireRecords.Region> regions) implements RequestSink {
+  private record ShareFetches(List<WireRecords.Part> regions) implements RequestSink {
     @Override
     public Set<ApiKeys> served() {
       return Set.of(ApiKeys.SHARE_FETCH);

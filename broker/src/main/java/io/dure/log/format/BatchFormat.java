@@ -10,6 +10,7 @@ import java.util.zip.CRC32C;
 public final class BatchFormat {
   public static final int HEADER_BYTES = 61;
   public static final long NO_PRODUCER = -1;
+  private static final int CODEC = 0x07;
   static final int APPEND_TIME = 0x08;
   public static final int TRANSACTIONAL = 0x10;
   static final int CONTROL = 0x20;
@@ -115,7 +116,7 @@ public final class BatchFormat {
    * unknown.
    */
   public static int codec(ByteBuffer b, int at) {
-    return attributes(b, at) & 0x07;
+    return attributes(b, at) & CODEC;
   }
 
   /** Writes the batch's base offset and epoch. The checksum covers neither. */
@@ -137,6 +138,13 @@ public final class BatchFormat {
       b.putLong(at + MAX_TIMESTAMP, ms);
       writeCrc(b, at);
     }
+  }
+
+  /** Completes a batch that fills the buffer and has a copied header and uncompressed records. */
+  static void sealUncompressed(ByteBuffer b, int count) {
+    b.putInt(LENGTH, b.limit() - LENGTH_STARTS_AT).putInt(COUNT, count);
+    b.putShort(ATTRIBUTES, (short) (attributes(b, 0) & ~CODEC));
+    writeCrc(b, 0);
   }
 
   static void writeCrc(ByteBuffer b, int at) {

@@ -1,8 +1,8 @@
 package io.dure.share.api;
 
-import io.dure.log.segment.LogSlice;
 import io.dure.share.core.ShareError;
 import io.dure.share.host.Deliveries.Acquisition;
+import io.dure.wire.WireRecords.Part;
 import java.util.Optional;
 
 /** What a response reports for one partition. Confined to the connection's event loop. */
@@ -15,8 +15,8 @@ final class PartitionResult {
 
   static long sizeBytes(Acquisition.Records acquired) {
     long bytes = 0;
-    for (LogSlice slice : acquired.batches()) {
-      bytes += slice.sizeBytes();
+    for (Part part : acquired.batches()) {
+      bytes += part.sizeBytes();
     }
     return bytes;
   }

@@ -5,6 +5,7 @@ import static io.dure.broker.fetch.PendingFetch.REJECTION_PAUSE_MS;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
+import io.dure.memory.Reservation;
 import io.dure.runtime.loop.Loop;
 import io.dure.share.core.AcquiredRange;
 import io.dure.share.core.ShareError;
@@ -27,6 +28,7 @@ final class PendingShareFetch {
   /**
    * @param isExact whether {@code maxRecords} applies within a batch, too
    * @param rangeRecords the preferred number of records in a range of acquired records
+   * @param memory holds the records that are copied to the heap
    * @param deadlineMs the monotonic time at which the fetch stops waiting
    */
   record Limits(
@@ -35,6 +37,7 @@ final class PendingShareFetch {
       int rangeRecords,
       int minBytes,
       int maxBytes,
+      Reservation memory,
       long deadlineMs) {}
 
   private enum State {
@@ -151,6 +154,7 @@ final class PendingShareFetch {
             limits.rangeRecords(),
             minBytes,
             (int) (limits.maxBytes() - bytes),
+            limits.memory(),
             () -> onAvailable(index));
     deliveries.acquire(
         request.key(partitions.get(index)), demand, loop, result -> onAcquisition(index, result));

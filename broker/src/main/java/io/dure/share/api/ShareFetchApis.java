@@ -12,7 +12,10 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
+import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.loop.Loop;
 import io.dure.share.api.ShareSession.Member;
@@ -46,6 +49,7 @@ public final class ShareFetchApis {
   private final ShareDefaults defaults;
   private final BrokerSettings settings;
   private final ShareSessions sessions;
+  private final MemoryBudget responseMemory;
 
   /**
    * @param home the event loop that removes idle sessions
@@ -61,6 +65,7 @@ public final class ShareFetchApis {
     this.deliveries = deliveries;
     this.defaults = defaults;
     this.settings = settings;
+    this.responseMemory = memory.of(Budget.RESPONSES);
     this.sessions = new ShareSessions(cluster, deliveries, defaults, memory, home);
   }
 
@@ -87,7 +92,12 @@ public final class ShareFetchApis {
       case Outcome.Rejected(ShareError error) -> reply.send(fetchRejected(error, context));
       case Outcome.Accepted(ShareSession session, List<PartitionId> added) -> {
         SessionRequest request = accept(image, context, session);
-        var response = new CompletionCounter(() -> reply.send(fetchResponse(data, request)));
+        var memory = new Reservation(responseMemory);
+        var response =
+            new CompletionCounter(() -> {
+              memory.close(); // the connection counts the response from here on
+              reply.send(fetchResponse(data, request));
+            });
         added.forEach(request::include);
         if (ShareRequests.hasAcknowledgements(data)) {
           request.acknowledge(deliveries, listed, data.isRenewAck(), response);
@@ -95,7 +105,7 @@ public final class ShareFetchApis {
         // Without waiting for the acknowledgements, so that both share a write to the coordinator.
         if (wantsRecords(data) && context.allowance().tryStartFetch()) {
           new PendingShareFetch(
-                  cluster, deliveries, sessions, request, limits(data, context), response)
+                  cluster, deliveries, sessions, request, limits(data, context, memory), response)
               .start();
         }
         response.close();
@@ -131,7 +141,8 @@ public final class ShareFetchApis {
     return Math.clamp(data.maxWaitMs(), 0, MAX_WAIT_MS);
   }
 
-  private PendingShareFetch.Limits limits(ShareFetchRequestData data, RequestContext context) {
+  private PendingShareFetch.Limits limits(
+      ShareFetchRequestData data, RequestContext context, Reservation memory) {
     int maxBytes =
         Math.min(
             Math.min(data.maxBytes(), settings.fetchMaxBytes()), context.allowance().fetchBytes());
@@ -141,6 +152,7 @@ public final class ShareFetchApis {
         data.batchSize() > 0 ? data.batchSize() : data.maxRecords(),
         Math.clamp(data.minBytes(), 0, maxBytes),
         maxBytes,
+        memory,
         cluster.nowMs() + waitMs(data));
   }
 

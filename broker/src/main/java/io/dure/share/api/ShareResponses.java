@@ -4,14 +4,12 @@ import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.LeaderHints;
-import io.dure.log.segment.LogSlice;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.AcquiredRange;
 import io.dure.share.core.ShareError;
 import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
-import java.util.ArrayList;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -81,11 +79,7 @@ final class ShareResponses {
   }
 
   private static void put(ShareFetchResponseData.PartitionData data, Acquisition.Records records) {
-    var regions = new ArrayList<WireRecords.Region>(records.batches().size());
-    for (LogSlice slice : records.batches()) {
-      regions.add(new WireRecords.Region(slice.file(), slice.position(), slice.sizeBytes()));
-    }
-    WireRecords.put(data, regions);
+    WireRecords.put(data, records.batches());
     for (AcquiredRange range : records.ranges()) {
       data.acquiredRecords()
           .add(

@@ -108,6 +108,17 @@ public final class Selection {
     }
   }
 
+  /** Returns the offsets of the selected records from {@code from} (inclusive) on. */
+  public long[] offsetsFrom(long from) {
+    int first = records.size();
+    while (first > 0 && records.get(first - 1).offset() >= from) {
+      first--;
+    }
+    return records.subList(first, records.size()).stream()
+        .mapToLong(PendingRecord::offset)
+        .toArray();
+  }
+
   public boolean isEmpty() {
     return records.isEmpty();
   }

@@ -29,7 +29,7 @@ final class BatchIterator {
    * @param records the number of records; less than the number of offsets after compaction
    * @param isAborted whether its transaction is aborted; false unless the reader skips those
    */
-  record Batch(LogSlice slice, int records, boolean isMarker, boolean isAborted) {
+  record Batch(LogSlice slice, int records, long crc, boolean isMarker, boolean isAborted) {
     ByteBuffer read() {
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
       slice.file().read(slice.position(), bytes);
@@ -82,8 +82,9 @@ final class BatchIterator {
             cursor.endOffset());
     int records = BatchFormat.count(cursor.header(), cursor.headerAt());
     boolean isMarker = BatchFormat.isControl(cursor.header(), cursor.headerAt());
+    long crc = BatchFormat.crcOf(cursor.header(), cursor.headerAt());
     return Optional.of(
-        new Batch(slice, records, isMarker, !isMarker && isAborted(cursor, read.aborted())));
+        new Batch(slice, records, crc, isMarker, !isMarker && isAborted(cursor, read.aborted())));
   }
 
   private static boolean isAborted(BatchCursor cursor, List<AbortedTxn> aborted) {

@@ -1,11 +1,12 @@
 package io.dure.share.host;
 
-import io.dure.log.segment.LogSlice;
+import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
 import io.dure.share.core.Acknowledgement;
 import io.dure.share.core.AcquiredRange;
 import io.dure.share.core.ShareError;
+import io.dure.wire.WireRecords.Part;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +45,8 @@ public interface Deliveries {
    * @param minBytes nothing is acquired until the log has this many bytes from the first available
    *     record; 0 once the fetch has reached its deadline
    * @param maxBytes the maximum size of the batches, which the first batch may exceed
+   * @param memory grows by the records that are copied to the heap. The caller must not use it
+   *     until the acquisition completes
    * @param onAvailable runs on the caller's loop, at most once, if the result is {@link
    *     Acquisition.None} and another attempt may succeed. It replaces the member's earlier
    *     callback for the partition, and need not be canceled
@@ -55,6 +58,7 @@ public interface Deliveries {
       int rangeRecords,
       int minBytes,
       int maxBytes,
+      Reservation memory,
       Runnable onAvailable) {}
 
   sealed interface Acquisition {
@@ -69,7 +73,7 @@ public interface Deliveries {
      *
      * @param batches the batches that contain the records, in ascending order
      */
-    record Records(List<LogSlice> batches, List<AcquiredRange> ranges, Grant grant)
+    record Records(List<Part> batches, List<AcquiredRange> ranges, Grant grant)
         implements Acquisition {}
   }
 

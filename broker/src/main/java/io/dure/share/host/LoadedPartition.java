@@ -3,7 +3,6 @@ package io.dure.share.host;
 import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Moment;
-import io.dure.log.segment.LogSlice;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
@@ -20,6 +19,7 @@ import io.dure.share.core.SharePartition;
 import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.share.host.Deliveries.Demand;
 import io.dure.wire.WireError;
+import io.dure.wire.WireRecords.Part;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -133,7 +133,10 @@ final class LoadedPartition {
             && !SelectedBatches.hasBytes(selection, log.get(), demand.minBytes())) {
           minLogEnd = log.get().highWatermark() + 1;
         } else {
-          List<LogSlice> batches = SelectedBatches.fill(selection, log.get(), demand.maxBytes());
+          List<Part> batches =
+              new SelectedBatches(
+                      services.readAhead(), key.partition(), demand, core.settings().keyOrder())
+                  .fill(selection, log.get());
           if (!batches.isEmpty()) {
             Lock lock = core.acquire(demand.memberId(), selection, now);
             return new Acquisition.Records(batches, selection.ranges(), grant(lock));

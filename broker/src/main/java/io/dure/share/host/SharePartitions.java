@@ -72,6 +72,7 @@ public final class SharePartitions implements Deliveries {
                     settings,
                     delegation,
                     admission,
+                    new ReadAhead(),
                     clock,
                     rng,
                     loop));

@@ -27,6 +27,7 @@ record ShareServices(
     BrokerSettings settings,
     Delegation delegation,
     QueueMemory memory,
+    ReadAhead readAhead,
     Clock clock,
     Rng rng,
     Loop loop) {

@@ -2,7 +2,6 @@ package io.dure.share.api;
 
 import io.dure.base.DiskFile;
 import io.dure.broker.FakeRng;
-import io.dure.log.segment.LogSlice;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
 import io.dure.share.core.Acknowledgement;
@@ -10,6 +9,7 @@ import io.dure.share.core.AcquiredRange;
 import io.dure.share.core.ShareError;
 import io.dure.share.host.Deliveries;
 import io.dure.sim.SimDisk;
+import io.dure.wire.WireRecords.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -89,9 +89,10 @@ final class FakeDeliveries implements Deliveries {
       return new Acquisition.None();
     }
     int count = Math.min(offered, demand.maxRecords());
+    demand.memory().resize(demand.memory().bytes() + count);
     available.put(partition, offered - count);
     return new Acquisition.Records(
-        List.of(new LogSlice(file, 0, count * RECORD_BYTES, 0, count)),
+        List.of(new Region(file, 0, count * RECORD_BYTES)),
         List.of(new AcquiredRange(0, count - 1, 2)),
         new Grant() {
           @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.dure.broker.quota.QuotaKind;
+import io.dure.memory.Budget;
 import io.dure.share.core.ShareError;
 import io.dure.share.host.Deliveries.Demand;
 import io.dure.wire.WireError;
@@ -28,6 +29,17 @@ class PendingShareFetchTest extends ShareFetchFixture {
     assertThat(reply.get().acquisitionLockTimeoutMs()).isEqualTo(30_000);
     assertThat(partitions(reply).getFirst().acquiredRecords())
         .containsExactly(new AcquiredRecords().setLastOffset(3).setDeliveryCount((short) 2));
+  }
+
+  @Test
+  void copiedRecordsAreCountedUntilTheResponseIsSent() {
+    deliveries.offer(0, 4);
+    deliveries.holdsCommits = true;
+    connection.send(fetch(0, 0));
+    assertThat(memory.of(Budget.RESPONSES).usedBytes()).isEqualTo(4);
+    deliveries.commit();
+    cluster.loop.turn();
+    assertThat(memory.of(Budget.RESPONSES).usedBytes()).isZero();
   }
 
   @Test

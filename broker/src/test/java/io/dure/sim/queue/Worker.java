@@ -1,6 +1,10 @@
 package io.dure.sim.queue;
 
 import io.dure.base.PartitionId;
+import io.dure.log.format.BatchFormat;
+import io.dure.log.format.LogRecord;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.Reservation;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
 import io.dure.share.core.Acknowledgement;
@@ -13,11 +17,18 @@ import io.dure.sim.queue.Brokers.Broker;
 import io.dure.sim.queue.History.Call;
 import io.dure.sim.queue.History.RecordId;
 import io.dure.wire.WireError;
+import io.dure.wire.WireRecords.Copy;
+import io.dure.wire.WireRecords.Part;
+import io.dure.wire.WireRecords.Region;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * A share consumer of one partition. It accepts, releases, rejects and renews records, stalls until
@@ -112,6 +123,7 @@ final class Worker {
             rng.pick(List.of(1, 500)),
             0,
             rng.pick(List.of(300, 1 << 20)),
+            new Reservation(new MemoryBudget(1_000)),
             again);
     Runnable failed = ifCurrent(this::onFailure);
     brokers.send(
@@ -149,13 +161,13 @@ final class Worker {
             .map(PartitionImage::epoch)
             .orElse(-1);
     long lockedNs = history.nextNs();
+    Set<Long> sent = offsetsIn(records.batches());
     var held = new ArrayList<Held>();
     for (AcquiredRange range : records.ranges()) {
       for (long offset = range.first(); offset <= range.last(); offset++) {
         var id = new RecordId(key.partition(), offset);
-        if (records.batches().stream()
-            .noneMatch(slice -> slice.from() <= id.offset() && id.offset() < slice.end())) {
-          throw DeliveryRules.violation("acquired records are sent", id, records.batches());
+        if (!sent.contains(offset)) {
+          throw DeliveryRules.violation("acquired records are sent", id, List.copyOf(sent));
         }
         if (!world.isMarker(id)) {
           history
@@ -190,6 +202,23 @@ final class Worker {
                 }
               });
             });
+  }
+
+  /** Returns the offsets that the original batches cover, and those of the copied records. */
+  private static Set<Long> offsetsIn(List<Part> parts) {
+    Set<Long> offsets = new TreeSet<>();
+    for (Part part : parts) {
+      switch (part) {
+        case Copy copy -> LogRecord.in(copy.bytes()).forEach(it -> offsets.add(it.offset()));
+        case Region region -> {
+          ByteBuffer bytes = ByteBuffer.allocate(region.sizeBytes());
+          region.file().read(region.position(), bytes);
+          LongStream.range(BatchFormat.baseOffset(bytes, 0), LogRecord.endOf(bytes.flip()))
+              .forEach(offsets::add);
+        }
+      }
+    }
+    return offsets;
   }
 
   private void process(Broker broker, List<Held> held) {
