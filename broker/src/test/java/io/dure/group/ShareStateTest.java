@@ -236,6 +236,49 @@ class ShareStateTest {
     assertThat(verify(1)).isEqualTo(CONFIRMED);
   }
 
+  /** Writes pages of 4 KB until the coordinator tells the owner to stop. */
+  private long fill(String groupId) {
+    shard.call(new ShareCommand.AlterOffsets(groupId, Map.of()));
+    var filled = new ShareKey(groupId, partition);
+    open(shard, filled, 1);
+    for (int count = 1; ; count++) {
+      List<SharePage> pages = List.of(page(count, count + 1, 4_000));
+      var write = new ShareRequest.Write(filled, 1, count, pages, Optional.of(SUMMARY));
+      if (shard.call(new ShareCommand.Write(write)).isFull()) {
+        return count * 4_000L;
+      }
+    }
+  }
+
+  @Test
+  void deliveryStateLeavesRoomForConsumerGroupsAndOtherQueues() {
+    shard.memory.setLimitBytes(4_000_000);
+
+    assertThat(fill("first")).isBetween(1_400_000L, 1_600_000L);
+    assertThat(fill("second")).isGreaterThan(250_000);
+    assertThat(fill("third")).isGreaterThan(50_000);
+    for (int i = 0; i < 5; i++) {
+      fill("later" + i);
+    }
+    assertThat(shard.memory.usedBytes()).isLessThan(2_100_000);
+    open(1);
+    assertThat(write(1, 1, page(0, 10, 4_000))).isEqualTo(CONFIRMED);
+  }
+
+  @Test
+  void stateAboveTheLimitOfPagesOpensWholeAndItsRoomReturns() {
+    open(1);
+    for (int i = 0; i < 20; i++) {
+      write(1, i, page(i, i + 1, 4_000));
+    }
+    shard = shard.failOver();
+    shard.memory.setLimitBytes(120_000);
+
+    assertThat(open(2).pages()).hasSize(20);
+    assertThat(verify(2).isFull()).isTrue();
+    assertThat(write(2, 1, page(0, 20, 20_000))).isEqualTo(CONFIRMED);
+  }
+
   @Test
   void resetFencesTheOwnerAndKeepsTheTotals() {
     open(1);

@@ -151,7 +151,7 @@ final class DeliveryStore {
     }
     Optional<ShareSummary> summary = write.summary().or(before::summary);
     store(key, before.afterWrite(write.sequence(), summary), context);
-    return confirmed(partition);
+    return confirmed(key, partition);
   }
 
   private static boolean mayBeDivided(ShareRequest.Write write, StoredPartition partition) {
@@ -165,7 +165,7 @@ final class DeliveryStore {
 
   Written verify(ShareRequest.Verify request) {
     return owned(request.key(), request.owner())
-        .map(this::confirmed)
+        .map(partition -> confirmed(request.key(), partition))
         .orElseGet(DeliveryStore::fenced);
   }
 
@@ -173,10 +173,20 @@ final class DeliveryStore {
     return table.find(key).filter(it -> it.header().filter(h -> h.isOwnedBy(owner)).isPresent());
   }
 
-  private Written confirmed(StoredPartition partition) {
+  private Written confirmed(ShareKey key, StoredPartition partition) {
     Growth growth = partition.pagesBytes() > MIN_STATE_BYTES ? Growth.NEW : Growth.OPERATION;
     boolean isFull = !table.memory().fits(growth, MIN_STATE_BYTES);
-    return new Written(WireError.NONE.code(), isFull);
+    return new Written(WireError.NONE.code(), isFull || hasUsedItsRoom(key.groupId()));
+  }
+
+  /**
+   * Pages may use half of the shard's memory, so that the other half remains for groups and their
+   * offsets. Stored state cannot be taken back, so each group leaves some of that half to others.
+   */
+  private boolean hasUsedItsRoom(String groupId) {
+    long freeBytes = table.memory().limitBytes() / 2 - table.pagesBytes();
+    long groupBytes = table.find(groupId).orElseThrow().pagesBytes();
+    return groupBytes > MIN_STATE_BYTES && groupBytes / 4 > freeBytes;
   }
 
   private static Written fenced() {

@@ -34,6 +34,7 @@ final class ShareGroup {
   private Optional<ShareRecord.GroupStored> stored = Optional.empty();
 
   private long contentBytes;
+  private long pagesBytes;
 
   ShareGroup(String id) {
     this.id = id;
@@ -96,6 +97,11 @@ final class ShareGroup {
     return stored.isEmpty() && contentBytes == 0 ? 0 : ShareSize.ofGroup(id) + contentBytes;
   }
 
+  /** Returns the part of the heap usage that grows with the pending records. */
+  long pagesBytes() {
+    return pagesBytes;
+  }
+
   void apply(ShareRecord record) {
     switch (record) {
       case ShareRecord.GroupStored r -> stored = Optional.of(r);
@@ -134,7 +140,9 @@ final class ShareGroup {
   private void change(PartitionId key, Consumer<StoredPartition> change) {
     StoredPartition partition = partitions.computeIfAbsent(key, _ -> new StoredPartition(id));
     contentBytes -= sizeOf(partition);
+    pagesBytes -= ShareSize.beyondFirstPage(id, partition.pagesBytes());
     change.accept(partition);
+    pagesBytes += ShareSize.beyondFirstPage(id, partition.pagesBytes());
     contentBytes += sizeOf(partition);
     if (partition.isUnused()) {
       partitions.remove(key);

@@ -47,8 +47,13 @@ final class ShareSize {
   }
 
   static long ofPartition(String groupId, long pagesBytes) {
-    long keyBytes = ofKey(groupId);
-    return PARTITION_BYTES + keyBytes + Math.max(keyBytes + FIRST_PAGE_BYTES, pagesBytes);
+    long minBytes = PARTITION_BYTES + 2 * ofKey(groupId) + FIRST_PAGE_BYTES;
+    return minBytes + beyondFirstPage(groupId, pagesBytes);
+  }
+
+  /** Returns what the pages of a share-partition add to its minimum size. */
+  static long beyondFirstPage(String groupId, long pagesBytes) {
+    return Math.max(0, pagesBytes - ofKey(groupId) - FIRST_PAGE_BYTES);
   }
 
   static long ofPage(SharePage page) {

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 public final class ShareTable {
   private final Map<String, ShareGroup> groups = new TreeMap<>();
   private final MemoryBudget memory;
+  private long pagesBytes;
 
   public ShareTable(MemoryBudget memory) {
     this.memory = memory;
@@ -24,7 +25,9 @@ public final class ShareTable {
   public void apply(ShareRecord record) {
     ShareGroup group = groups.computeIfAbsent(record.groupId(), ShareGroup::new);
     long before = group.sizeBytes();
+    pagesBytes -= group.pagesBytes();
     group.apply(record);
+    pagesBytes += group.pagesBytes();
     long after = group.sizeBytes();
     memory.add(after - before);
     if (after == 0) {
@@ -67,6 +70,11 @@ public final class ShareTable {
 
   List<ShareGroup> all() {
     return List.copyOf(groups.values());
+  }
+
+  /** Returns the sum of {@link ShareGroup#pagesBytes}. */
+  long pagesBytes() {
+    return pagesBytes;
   }
 
   MemoryBudget memory() {
