@@ -70,6 +70,11 @@ public final class ShareFeature implements BrokerFeature {
     new DeadLetterResumer(broker.cluster(), groups::localSummaries, broker.home()).start();
   }
 
+  @Override
+  public void onImage() {
+    partitions.onImage();
+  }
+
   public QueueProblems problems() {
     return problems;
   }

@@ -18,6 +18,7 @@ public final class FakeLoop implements Loop {
           Comparator.comparingLong(ScheduledTask::atMs).thenComparingLong(ScheduledTask::order));
   private long nowMs = 1_000;
   private long order;
+  private long firedTimers;
 
   public long nowMs() {
     return nowMs;
@@ -54,6 +55,10 @@ public final class FakeLoop implements Loop {
     return timers.size();
   }
 
+  public long firedTimers() {
+    return firedTimers;
+  }
+
   /** Runs the posted tasks, including any tasks that they post. */
   public void turn() {
     while (!posted.isEmpty()) {
@@ -67,6 +72,7 @@ public final class FakeLoop implements Loop {
     while (!timers.isEmpty() && timers.peek().atMs() <= end) {
       ScheduledTask due = timers.remove();
       nowMs = Math.max(nowMs, due.atMs());
+      firedTimers++;
       due.task().run();
       turn();
     }

@@ -107,7 +107,7 @@ public class FakePartitions implements Partitions {
     ends.put(partition, records);
   }
 
-  void commit(PartitionId partition, long records) {
+  public void commit(PartitionId partition, long records) {
     ends.merge(partition, records, Long::sum);
     wakeDue(partition);
   }

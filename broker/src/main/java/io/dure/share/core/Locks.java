@@ -57,6 +57,11 @@ final class Locks {
     return held;
   }
 
+  /** Returns a monotonic time before which no lock expires. */
+  long nextExpiryMs() {
+    return locks.isEmpty() ? Long.MAX_VALUE : nextExpiryMs;
+  }
+
   boolean isEmpty() {
     return locks.isEmpty();
   }

@@ -64,6 +64,12 @@ public final class SharePartition {
     locks.expired(now.nowMs()).forEach(record -> failWithDelay(record, now));
   }
 
+  /** Returns a monotonic time before which {@link #onTime} changes nothing. */
+  public long nextDeadlineMs(Moment now) {
+    long waitMs = summary().nextDueMs().orElse(Long.MAX_VALUE) - now.wallMs();
+    return Math.min(locks.nextExpiryMs(), now.nowMs() + Math.min(waitMs, Long.MAX_VALUE / 2));
+  }
+
   // ---- acquisition
 
   /** Returns whether a fetch would acquire a record. */

@@ -11,7 +11,7 @@ import java.util.Map;
  */
 final class Fetchers {
   /** The time after its last fetch at which a member without a waiting fetch is forgotten. */
-  private static final int IDLE_MS = 60_000;
+  static final int IDLE_MS = 60_000;
 
   /**
    * @param minLogEnd the high watermark from which another attempt may succeed

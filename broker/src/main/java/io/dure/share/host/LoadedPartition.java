@@ -50,10 +50,14 @@ final class LoadedPartition {
   private final StateWriter writer;
   private final WindowFeed feed;
   private final DeadLetterWriter deadLetters;
+  private final Runnable onChange;
   private ClusterImage configuredFrom = ClusterImage.EMPTY;
   private long lastDeliveryMs;
   private boolean isClosed;
 
+  /**
+   * @param onChange runs when {@link #nextTickMs} may have become earlier
+   */
   LoadedPartition(
       ShareServices services,
       ShareKey key,
@@ -62,7 +66,9 @@ final class LoadedPartition {
       boolean choseStart,
       Fetchers fetchers,
       Reservation memory,
-      Runnable onFenced) {
+      Runnable onFenced,
+      Runnable onChange) {
+    this.onChange = onChange;
     this.services = services;
     this.key = key;
     this.core = core;
@@ -94,9 +100,13 @@ final class LoadedPartition {
 
   /** Does the work that a change has made possible: scanning, waking fetches, dead letters. */
   void proceed() {
-    if (isClosed) {
-      return;
+    if (!isClosed) {
+      doPossibleWork();
+      onChange.run();
     }
+  }
+
+  private void doPossibleWork() {
     Optional<LeaderLog> log = refresh(services.now());
     if (log.isEmpty()) {
       return;
@@ -121,6 +131,7 @@ final class LoadedPartition {
   Acquisition acquire(Demand demand, Loop caller) {
     Moment now = services.now();
     Optional<LeaderLog> log = refresh(now);
+    writer.verifyIfDue(now.nowMs());
     long minLogEnd = 0;
     if (log.isPresent()) {
       try {
@@ -234,6 +245,7 @@ final class LoadedPartition {
   ShareStatus status() {
     Moment now = services.now();
     Optional<LeaderLog> log = refresh(now);
+    onChange.run();
     return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)))
         .withChoseStart(choseStart);
   }
@@ -244,6 +256,24 @@ final class LoadedPartition {
     services.partitions().leaderLog(key.partition()).ifPresent(log -> feed.onTick(log, nowMs));
     writer.onTick(nowMs);
     return isClosed || feed.reserve(0);
+  }
+
+  /**
+   * Returns when {@link #onTick} is needed next, unless a request or a record arrives before.
+   * Writes, elections and fetches that wait for anything but new records are polled.
+   */
+  long nextTickMs(Moment now) {
+    Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
+    boolean isPolled =
+        log.isEmpty()
+            || !writer.isIdle()
+            || core.hasDeadLetters()
+            || (fetchers.hasWaiters() && (core.canDeliver() || wantsToScan(log.get())));
+    return isPolled ? now.nowMs() : core.nextDeadlineMs(now);
+  }
+
+  private boolean wantsToScan(LeaderLog log) {
+    return core.needsRecords(1) && feed.hasUnscannedRecords(log);
   }
 
   /** Returns whether a fetch would find a record now, or could look for one in the log. */

@@ -17,17 +17,17 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * The share-partitions of one event loop, which ticks only while it has any. If they do not all fit
- * into the memory budget, they are loaded in the order of their requests, in place of idle ones.
+ * The share-partitions of one event loop, which ticks only while any waits for memory. If they do
+ * not all fit into the memory budget, they are loaded in the order of their requests, in place of
+ * idle ones.
  */
 final class LoopSharePartitions {
-  private static final int TICK_MS = 50;
-
   private static final String WAITING =
       "The leader has no memory to load this partition for the group, so fetches wait. "
           + Budget.QUEUES.advice();
 
   private final ShareServices services;
+  private final Runnable reclaimEverywhere;
   private final Map<ShareKey, SharePartitionHost> hosts = new LinkedHashMap<>();
   private final SequencedSet<SharePartitionHost> waiting = new LinkedHashSet<>();
 
@@ -36,7 +36,11 @@ final class LoopSharePartitions {
 
   private boolean isTicking;
 
-  LoopSharePartitions(ShareServices services) {
+  /**
+   * @param reclaimEverywhere runs {@link #reclaim} on every loop, since any may hold the memory
+   */
+  LoopSharePartitions(ShareServices services, Runnable reclaimEverywhere) {
+    this.reclaimEverywhere = reclaimEverywhere;
     this.services = services;
   }
 
@@ -65,24 +69,34 @@ final class LoopSharePartitions {
 
   /** Returns empty if there is no memory for another host. */
   Optional<SharePartitionHost> getOrCreate(ShareKey key) {
-    if (!isTicking) {
-      isTicking = true;
-      services.loop().schedule(TICK_MS, this::tick);
-    }
     if (!hosts.containsKey(key)) {
       if (services.memory().tryAddHost()) {
-        hosts.put(key, new SharePartitionHost(services, key, this::enqueue));
+        hosts.put(
+            key, new SharePartitionHost(services, key, this::enqueue, host -> remove(key, host)));
       } else {
         lacksHost |= services.memory().allowsAnotherHost();
+        scheduleTick();
         services.memory().budget().countRejection(services.nameOf(key));
       }
     }
     return find(key);
   }
 
+  private void remove(ShareKey key, SharePartitionHost host) {
+    hosts.remove(key);
+    waiting.remove(host);
+    services.memory().removeHost();
+  }
+
+  /** Lets every host check its leader and its settings. */
+  void onImage() {
+    hosts.values().forEach(host -> host.tickBy(Long.MIN_VALUE));
+  }
+
   private void enqueue(SharePartitionHost host) {
     if (!(waiting.isEmpty() && host.tryLoad())) {
       waiting.add(host);
+      scheduleTick();
       services.memory().budget().countRejection(host.name());
     }
   }
@@ -103,7 +117,8 @@ final class LoopSharePartitions {
   }
 
   /** Unloads idle share-partitions, the longest idle first, while any loop waits for memory. */
-  private void evictIdle(long nowMs) {
+  void reclaim() {
+    long nowMs = services.clock().nowMs();
     List<SharePartitionHost> idle =
         hosts.values().stream()
             .filter(host -> host.isEvictable(nowMs))
@@ -115,24 +130,23 @@ final class LoopSharePartitions {
     }
   }
 
+  private void scheduleTick() {
+    if (!isTicking) {
+      isTicking = true;
+      services.loop().schedule(SharePartitionHost.TICK_MS, this::tick);
+    }
+  }
+
   private void tick() {
-    long nowMs = services.clock().nowMs();
-    for (Map.Entry<ShareKey, SharePartitionHost> each : List.copyOf(hosts.entrySet())) {
-      if (!each.getValue().onTick(nowMs)) {
-        hosts.remove(each.getKey());
-        waiting.remove(each.getValue());
-        services.memory().removeHost();
-      }
-    }
-    if (services.memory().isShort()) {
-      evictIdle(nowMs);
-    }
+    isTicking = false;
     long awaitedBytes = loadWaiting() + (lacksHost ? WindowFeed.MIN_BYTES : 0);
     lacksHost = false;
     services.memory().setAwaitedBytes(services.loop(), awaitedBytes);
-    isTicking = !hosts.isEmpty() || awaitedBytes > 0;
-    if (isTicking) {
-      services.loop().schedule(TICK_MS, this::tick);
+    if (services.memory().isShort()) {
+      reclaimEverywhere.run();
+    }
+    if (awaitedBytes > 0 || !waiting.isEmpty()) {
+      scheduleTick();
     }
   }
 

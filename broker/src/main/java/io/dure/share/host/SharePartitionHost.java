@@ -1,9 +1,11 @@
 package io.dure.share.host;
 
+import io.dure.base.Moment;
 import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.ShareError;
 import io.dure.share.core.SharePartition;
@@ -15,7 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * The life cycle of a share-partition on the leader of its partition. It is loaded while it is in
- * use and its memory is reserved. Confined to the partition's event loop.
+ * use and its memory is reserved. It has one timer, for its next deadline. Confined to the
+ * partition's event loop.
  *
  * <pre>
  *   Unloaded ── used ─▶ Waiting ── reserved ─▶ Loading ─▶ Loaded ── fenced or evicted ─▶ Unloaded
@@ -26,6 +29,12 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class SharePartitionHost implements StateLoader.Listener {
+  /** The minimum delay of the timer, so that a busy share-partition does its checks in bulk. */
+  static final int TICK_MS = 50;
+
+  /** The time after which an empty, parked share-partition is loaded to check for a reset. */
+  private static final int MAX_PARKED_MS = 300_000;
+
   /** The time after its last use at which a share-partition is unloaded. */
   private static final int IDLE_MS = 30_000;
 
@@ -35,6 +44,9 @@ final class SharePartitionHost implements StateLoader.Listener {
   /** The time without a delivery or scan after which a share-partition yields its memory. */
   private static final int EVICTABLE_AFTER_MS = 2_000;
 
+  /** After this time without a fetch, the members may have left their group and joined again. */
+  private static final int ABSENT_MS = 3_000;
+
   private static final int LOAD_TIMEOUT_MS = 8_000;
 
   private sealed interface State {
@@ -43,10 +55,8 @@ final class SharePartitionHost implements StateLoader.Listener {
      */
     record Unloaded(long retryMs, Optional<ShareError> error) implements State {}
 
-    /**
-     * Evicted with nothing to deliver before {@code untilMs}, unless the log exceeds the offset.
-     */
-    record Parked(long highWatermark, long untilMs) implements State {}
+    /** Evicted with nothing to deliver before {@code untilMs}, unless the log grows. */
+    record Parked(long untilMs, Partitions.Watch watch) implements State {}
 
     record Waiting(long neededBytes) implements State {}
 
@@ -64,6 +74,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   private final ShareServices services;
   private final ShareKey key;
   private final Consumer<SharePartitionHost> enqueue;
+  private final Consumer<SharePartitionHost> onClosed;
   private final Fetchers fetchers = new Fetchers();
 
   /** The requests of other nodes that wait for the load, each within its limit of requests. */
@@ -71,11 +82,18 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private State state = UNLOADED;
   private long lastUseMs;
+  private long timerMs = Long.MAX_VALUE;
+  private Runnable cancelTimer = () -> {};
 
   /**
    * @param enqueue receives this host when it needs memory, and later calls {@link #tryLoad}
    */
-  SharePartitionHost(ShareServices services, ShareKey key, Consumer<SharePartitionHost> enqueue) {
+  SharePartitionHost(
+      ShareServices services,
+      ShareKey key,
+      Consumer<SharePartitionHost> enqueue,
+      Consumer<SharePartitionHost> onClosed) {
+    this.onClosed = onClosed;
     this.enqueue = enqueue;
     this.services = services;
     this.key = key;
@@ -88,7 +106,14 @@ final class SharePartitionHost implements StateLoader.Listener {
   }
 
   Acquisition acquire(Demand demand, Loop caller) {
-    boolean isNew = fetchers.onFetch(demand.memberId(), services.clock().nowMs());
+    Acquisition result = tryAcquire(demand, caller);
+    scheduleTick();
+    return result;
+  }
+
+  private Acquisition tryAcquire(Demand demand, Loop caller) {
+    long nowMs = services.clock().nowMs();
+    boolean isNew = fetchers.onFetch(demand.memberId(), nowMs) || nowMs - lastUseMs > ABSENT_MS;
     use(isNew);
     if (state instanceof State.Loaded(LoadedPartition partition, _)) {
       if (isNew) {
@@ -107,6 +132,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   void release(String memberId) {
     fetchers.remove(memberId);
     loaded().ifPresent(partition -> partition.release(memberId));
+    scheduleTick();
   }
 
   /** Loads the share-partition if necessary. Exactly one of the callbacks runs. */
@@ -114,21 +140,26 @@ final class SharePartitionHost implements StateLoader.Listener {
     use(true);
     loaded()
         .ifPresentOrElse(run, () -> tasks.add(new Task(lastUseMs + LOAD_TIMEOUT_MS, run, fail)));
+    scheduleTick();
   }
 
   private void use(boolean unparks) {
-    if (unparks && state instanceof State.Parked) {
-      state = UNLOADED;
+    if (unparks) {
+      unpark();
     }
     lastUseMs = services.clock().nowMs();
     loadIfDue();
   }
 
+  private void unpark() {
+    if (state instanceof State.Parked) {
+      free(UNLOADED);
+    }
+  }
+
   private void loadIfDue() {
-    if (state instanceof State.Parked(long highWatermark, long untilMs)
-        && (services.clock().nowMs() >= untilMs
-            || log().filter(it -> it.highWatermark() == highWatermark).isEmpty())) {
-      state = UNLOADED;
+    if (state instanceof State.Parked(long untilMs, _) && services.clock().nowMs() >= untilMs) {
+      unpark();
     }
     if (state instanceof State.Unloaded unloaded
         && services.clock().nowMs() >= unloaded.retryMs()
@@ -162,7 +193,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
     Optional<Leadership> leader = leadership();
     if (leader.isEmpty()) {
-      state = UNLOADED;
+      free(UNLOADED);
       return true;
     }
     Optional<Reservation> reserved = services.memory().tryReserve(name(), bytes);
@@ -190,7 +221,15 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (state instanceof State.Loading(Reservation memory)) {
       var partition =
           new LoadedPartition(
-              services, key, core, owner, choseStart, fetchers, memory, this::unload);
+              services,
+              key,
+              core,
+              owner,
+              choseStart,
+              fetchers,
+              memory,
+              this::unload,
+              this::scheduleTick);
       state = new State.Loaded(partition, memory);
       while (!tasks.isEmpty()) {
         tasks.removeFirst().run().accept(partition);
@@ -201,10 +240,9 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   @Override
   public void onLoadFailed(Optional<ShareError> error) {
-    if (state instanceof State.Loading(Reservation memory)) {
-      memory.close();
+    if (state instanceof State.Loading) {
       long delayMs = error.isPresent() ? ERROR_MS : ShareServices.RETRY_MS;
-      state = new State.Unloaded(services.clock().nowMs() + delayMs, error);
+      free(new State.Unloaded(services.clock().nowMs() + delayMs, error));
       if (error.isPresent()) {
         failTasks(Long.MAX_VALUE, error.get());
         fetchers.wakeAll();
@@ -231,12 +269,24 @@ final class SharePartitionHost implements StateLoader.Listener {
   /** Unloads an evictable share-partition. Its fetches continue to wait. */
   void evict(long nowMs) {
     LoadedPartition partition = loaded().orElseThrow();
+    long quietMs = log().map(partition::quietMs).orElse(0L);
+    // Other settings could make delayed records available.
+    int maxMs = quietMs == Long.MAX_VALUE ? MAX_PARKED_MS : IDLE_MS;
     free(
-        log()
-            .<State>map(it ->
-                new State.Parked(
-                    it.highWatermark(), nowMs + Math.min(IDLE_MS, partition.quietMs(it))))
-            .orElse(UNLOADED));
+        quietMs > 0
+            ? new State.Parked(nowMs + Math.min(quietMs, maxMs), unparkOnAppend())
+            : UNLOADED);
+  }
+
+  private Partitions.Watch unparkOnAppend() {
+    return services
+        .partitions()
+        .watch(
+            key.partition(),
+            log().orElseThrow().highWatermark(),
+            Partitions.Isolation.READ_UNCOMMITTED,
+            task -> services.loop().execute(task),
+            this::unpark);
   }
 
   private void unload() {
@@ -256,11 +306,57 @@ final class SharePartitionHost implements StateLoader.Listener {
     } else if (last instanceof State.Loaded(LoadedPartition partition, Reservation memory)) {
       memory.close();
       partition.close();
+    } else if (last instanceof State.Parked(_, Partitions.Watch watch)) {
+      watch.close();
+    }
+    scheduleTick();
+  }
+
+  private void scheduleTick() {
+    Moment now = services.now();
+    if (timerMs > now.nowMs() + TICK_MS) {
+      tickBy(nextTickMs(now));
     }
   }
 
-  /** Returns false if the host has closed. */
-  boolean onTick(long nowMs) {
+  /** Moves the timer forward to a monotonic time, but not closer than {@link #TICK_MS}. */
+  void tickBy(long deadlineMs) {
+    long nowMs = services.clock().nowMs();
+    long atMs = Math.max(deadlineMs, nowMs + TICK_MS);
+    if (atMs < timerMs && !(state instanceof State.Closed)) {
+      cancelTimer.run();
+      timerMs = atMs;
+      cancelTimer =
+          services
+              .loop()
+              .scheduleTimeout(
+                  atMs - nowMs,
+                  () -> {
+                    onTick(services.clock().nowMs());
+                    timerMs = Long.MAX_VALUE;
+                    scheduleTick();
+                  });
+    }
+  }
+
+  private long nextTickMs(Moment now) {
+    boolean isAwaited = fetchers.hasWaiters() || !tasks.isEmpty();
+    long workMs =
+        switch (state) {
+          case State.Loaded it -> it.partition().nextTickMs(now);
+          case State.Unloaded it when isAwaited -> it.retryMs();
+          case State.Parked it when isAwaited -> it.untilMs();
+          case State.Unloaded _, State.Parked _, State.Waiting _, State.Loading _, State.Closed _ ->
+              Long.MAX_VALUE;
+        };
+    long idleMs = lastUseMs + (fetchers.count() == 0 ? IDLE_MS : Fetchers.IDLE_MS) + 1;
+    if (idleMs > now.nowMs() || loaded().map(LoadedPartition::isAtRest).orElse(true)) {
+      workMs = Math.min(workMs, idleMs);
+    }
+    return tasks.isEmpty() ? workMs : Math.min(workMs, tasks.getFirst().deadlineMs());
+  }
+
+  private void onTick(long nowMs) {
     fetchers.removeIdle(nowMs);
     failTasks(nowMs, LoadedPartition.TIMED_OUT);
     boolean isIdle =
@@ -270,7 +366,8 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (isIdle || hasMoved()) {
       unload(new State.Closed());
       failTasks(Long.MAX_VALUE, LoadedPartition.NOT_OWNER);
-      return false;
+      onClosed.accept(this);
+      return;
     }
     if (fetchers.hasWaiters() || !tasks.isEmpty()) {
       loadIfDue();
@@ -278,7 +375,6 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (state instanceof State.Loaded(LoadedPartition partition, _) && !partition.onTick(nowMs)) {
       unload();
     }
-    return true;
   }
 
   /** Locks are kept during an election, in case this node wins it. */

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -49,6 +50,9 @@ public final class SharePartitions implements Deliveries {
   private final Partitions partitions;
   private final Function<Loop, LoopSharePartitions> factory;
   private final Map<Loop, LoopSharePartitions> byLoop = new ConcurrentHashMap<>();
+
+  /** The keys of {@link #byLoop}, in an order that the simulator can repeat. */
+  private final List<Loop> loops = new CopyOnWriteArrayList<>();
 
   public SharePartitions(
       Cluster cluster,
@@ -75,12 +79,30 @@ public final class SharePartitions implements Deliveries {
                     new ReadAhead(),
                     clock,
                     rng,
-                    loop));
+                    loop),
+                () -> postToAll(LoopSharePartitions::reclaim));
+  }
+
+  private void postToAll(Consumer<LoopSharePartitions> task) {
+    loops.forEach(loop -> post(loop, task));
+  }
+
+  /** Must be called after each change of the cluster's metadata. */
+  public void onImage() {
+    postToAll(LoopSharePartitions::onImage);
   }
 
   private void post(PartitionId partition, Consumer<LoopSharePartitions> task) {
-    Loop loop = partitions.loopOf(partition);
-    loop.execute(() -> task.accept(byLoop.computeIfAbsent(loop, factory)));
+    post(partitions.loopOf(partition), task);
+  }
+
+  private void post(Loop loop, Consumer<LoopSharePartitions> task) {
+    loop.execute(() -> task.accept(byLoop.computeIfAbsent(loop, this::create)));
+  }
+
+  private LoopSharePartitions create(Loop loop) {
+    loops.add(loop);
+    return factory.apply(loop);
   }
 
   @Override

@@ -22,8 +22,11 @@ final class StateWriter {
   /** The time after which a caller stops waiting for its confirmation. */
   private static final int CONFIRMATION_TIMEOUT_MS = 8_000;
 
-  /** The interval at which an idle owner checks whether its state has been reset or deleted. */
-  private static final int VERIFY_INTERVAL_MS = 1_000;
+  /** The time without a write after which a fetch checks whether the state has been reset. */
+  private static final int VERIFY_INTERVAL_MS = 60_000;
+
+  /** The same while the coordinator is full, to learn when it has room again. */
+  private static final int FULL_VERIFY_INTERVAL_MS = 1_000;
 
   /** The size that a page adds to a write beyond its entries and the group ID. */
   private static final int PAGE_OVERHEAD_BYTES = 64;
@@ -51,7 +54,7 @@ final class StateWriter {
   private long startedRounds;
   private long sequence;
   private Optional<ShareSummary> lastSummary = Optional.empty();
-  private long nextVerifyMs;
+  private long verifiedMs;
   private boolean isRoundWanted;
   private boolean isCoordinatorFull;
   private boolean isClosed;
@@ -134,7 +137,7 @@ final class StateWriter {
 
   /** Checks the ownership without storing anything. The result may be outdated. */
   void verify(Consumer<Boolean> done) {
-    nextVerifyMs = services.clock().nowMs() + VERIFY_INTERVAL_MS;
+    verifiedMs = services.clock().nowMs();
     services.requestCoordinator(
         key.groupId(),
         new ShareRequest.Verify(key, owner),
@@ -154,7 +157,7 @@ final class StateWriter {
       return false;
     }
     isCoordinatorFull = response.get().isFull();
-    nextVerifyMs = services.clock().nowMs() + VERIFY_INTERVAL_MS;
+    verifiedMs = services.clock().nowMs();
     return true;
   }
 
@@ -165,9 +168,19 @@ final class StateWriter {
     }
     if (writes.isEmpty() && !isStored()) {
       write();
-    } else if (writes.isEmpty() && nowMs >= nextVerifyMs) {
+    }
+  }
+
+  /** Checks the ownership if the coordinator has not responded for some time. */
+  void verifyIfDue(long nowMs) {
+    if (nowMs - verifiedMs >= (isCoordinatorFull ? FULL_VERIFY_INTERVAL_MS : VERIFY_INTERVAL_MS)) {
       verify(_ -> {});
     }
+  }
+
+  /** Returns whether {@link #onTick} has nothing to do. */
+  boolean isIdle() {
+    return waiters.isEmpty() && isStored();
   }
 
   /** Returns whether the coordinator has committed the current state. */

@@ -12,7 +12,10 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupSettings;
+import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareSummary;
 import io.dure.runtime.Node;
+import io.dure.runtime.loop.Loop;
 import io.dure.share.api.ShareGroupApis;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.host.DeadLetterResumer;
@@ -35,6 +38,7 @@ final class Brokers implements FaultyCluster.Listener {
   private final SimRng rng;
   private final Map<NodeId, Broker> brokers = new HashMap<>();
   private final Map<NodeId, Long> skewsMs = new HashMap<>();
+  private final Map<ShareKey, ShareSummary> summaries = new HashMap<>();
 
   Brokers(FaultyCluster cluster, QueueProfile profile, CommittedRecords logs, SimRng rng) {
     this.cluster = cluster;
@@ -66,6 +70,7 @@ final class Brokers implements FaultyCluster.Listener {
     groups.addTo(table);
     groups.registerWith(node.brokerHandlers());
     deliveries.registerWith(node.brokerHandlers());
+    node.onImage(_ -> deliveries.onImage());
     new DeadLetterResumer(view, groups::localSummaries, sim.loop()).start();
     brokers.put(sim.id(), new Broker(sim, groups, table, deliveries));
   }
@@ -92,6 +97,14 @@ final class Brokers implements FaultyCluster.Listener {
         .flatMap(asked -> asked.node().leaderForClients(partition))
         .flatMap(leadership -> cluster.process(leadership.leader()))
         .map(leader -> brokers.get(leader.id()));
+  }
+
+  /** Returns the last summary that a coordinator has reported, and requests it again. */
+  Optional<ShareSummary> storedSummary(ShareKey key) {
+    Broker asked = brokers.get(rng.pick(cluster.nodes()));
+    Loop loop = asked.sim().loop();
+    loop.execute(() -> asked.groups().localSummaries(loop, summaries::putAll));
+    return Optional.ofNullable(summaries.get(key));
   }
 
   /** Runs a request on a broker's event loop, after a network delay. */

@@ -193,6 +193,19 @@ final class QueueOperator {
                     }));
   }
 
+  /** A share-partition that was unloaded for lack of memory has no status until it has work. */
+  private void loadIfComplete(PartitionId partition) {
+    var key = new ShareKey(QueueProfile.GROUP, partition);
+    ShareSummary stored = world.brokers().storedSummary(key).orElse(ShareSummary.at(0));
+    if (stored.lag(logs.of(partition).size()) == 0) {
+      world
+          .brokers()
+          .leaderOf(partition)
+          .ifPresent(
+              it -> it.sim().node().brokerHandlers().handle(new ShareRequest.Resume(key), _ -> {}));
+    }
+  }
+
   /** Waits until the leader reports that the group has completed all records of a partition. */
   ShareSummary awaitNoLag(PartitionId partition, long timeoutMs) {
     var last = new AtomicReference<Optional<ShareStatus>>(Optional.empty());
@@ -207,6 +220,9 @@ final class QueueOperator {
               .filter(it -> it.summary().lag(logs.of(partition).size()) == 0)
               .isPresent()) {
             return true;
+          }
+          if (last.get().isEmpty()) {
+            loadIfComplete(partition);
           }
           world
               .brokers()
