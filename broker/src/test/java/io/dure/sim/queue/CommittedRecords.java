@@ -63,7 +63,8 @@ final class CommittedRecords {
   private void copy(NodeProbe.Replica replica, Log log) {
     long end = Math.min(replica.highWatermark(), replica.log().endOffset());
     if (end > log.commitsNs.lastKey()) {
-      log.commitsNs.put(end, history.nextNs());
+      // The commit precedes whatever it has caused in the same turn.
+      log.commitsNs.put(end, history.nextNs() / 1_000 * 1_000);
     }
     try {
       while (log.records.size() < end && log.records.size() >= replica.log().history().start()) {
