@@ -177,6 +177,12 @@ public final class ShareGroupKeys {
     }
   }
 
+  /** Returns the first override that brokers with these startup settings would clamp. */
+  public static Optional<Limited> findClamped(
+      Map<String, String> own, Map<String, String> startup) {
+    return LIMITED.stream().filter(it -> it.rejection(own, startup).isPresent()).findFirst();
+  }
+
   /** Returns why valid values conflict with each other or with the brokers' startup settings. */
   static Optional<String> conflict(Map<String, String> own, Map<String, String> startup) {
     return LIMITED.stream()

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The settings of a broker for share groups, with the ranges and defaults of Apache Kafka 4.4. */
+/**
+ * The settings of a broker for share groups. The ranges and defaults are those of Apache Kafka 4.4,
+ * except that a group may choose longer locks and more deliveries.
+ */
 public final class ShareKeys {
   public static final Section KEYS = new Section("Share groups");
 
@@ -45,13 +48,13 @@ public final class ShareKeys {
                   "The time that a member has to acknowledge a record before the record is"
                       + " released."),
           min("record.lock.duration.ms", int32(1_000, 30_000).in("ms"), 15_000),
-          max("record.lock.duration.ms", int32(30_000, 3_600_000).in("ms"), 60_000));
+          max("record.lock.duration.ms", int32(30_000, 604_800_000).in("ms"), 43_200_000));
   public static final Bounded DELIVERY_LIMIT =
       new Bounded(
           KEYS.node("group.share.delivery.count.limit", int32(2, 10), 5)
               .text("The maximum number of times that a record is delivered to a share group."),
           min("delivery.count.limit", int32(2, 5), 2),
-          max("delivery.count.limit", int32(5, 25), 10));
+          max("delivery.count.limit", int32(5, 1_000), 1_000));
   public static final Bounded MAX_LOCKS =
       new Bounded(
           KEYS.node("group.share.partition.max.record.locks", int32(100, 10_000), 2_000)
@@ -96,6 +99,23 @@ public final class ShareKeys {
   private static Setting<Integer> max(String name, ValueType<Integer> type, int defaultValue) {
     return KEYS.node(PREFIX + "max." + name, type, defaultValue)
         .text("The maximum value of the group setting share." + name + ".");
+  }
+
+  /**
+   * Returns the startup settings as the release before {@code dure.version} 1 applies them. It has
+   * Kafka's ranges, and replaces a maximum outside of them by Kafka's default.
+   */
+  public static Map<String, String> inPreviousRelease(Map<String, String> startup) {
+    Map<String, String> previous = new HashMap<>(startup);
+    restrict(previous, LOCK_DURATION_MS, 3_600_000, 60_000);
+    restrict(previous, DELIVERY_LIMIT, 25, 10);
+    return previous;
+  }
+
+  private static void restrict(Map<String, String> values, Bounded key, int largest, int fallback) {
+    if (key.max().get(values) > largest) {
+      values.put(key.max().key(), String.valueOf(Math.max(fallback, key.standard().get(values))));
+    }
   }
 
   /** Returns the values of these settings by key, in the form that {@link Setting#get} reads. */

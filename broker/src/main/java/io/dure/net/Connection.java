@@ -414,7 +414,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
               .formatted(frames.announcedBytes()));
     } else if (frames.isMidFrame() && idleMs > NetSettings.STALLED_MS) {
       close("timed out while receiving a request of " + frames.announcedBytes() + " bytes");
-    } else if (idleMs > inbound.settings().idleMs() && requests.isEmpty()) {
+    } else if (idleMs > inbound.settings().idleMs() && requests.mayCloseAfter(idleMs)) {
       close("");
     }
     if (!frames.isHolding()) {

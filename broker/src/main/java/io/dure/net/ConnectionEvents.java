@@ -27,6 +27,7 @@ final class ConnectionEvents implements ConnectionSignals {
   private final SequencedMap<String, Runnable> atEnd = new LinkedHashMap<>();
   private Optional<Runnable> whenAwaited = Optional.empty();
   private boolean ended;
+  private long allowedIdleMs;
 
   /** The monotonic time after which another fetch may be completed early. */
   private long nextEarlyMs = Long.MIN_VALUE;
@@ -53,6 +54,15 @@ final class ConnectionEvents implements ConnectionSignals {
     if (atEnd.size() > MAX_NAMES) {
       atEnd.pollFirstEntry();
     }
+  }
+
+  @Override
+  public void allowIdle(long ms) {
+    allowedIdleMs = Math.max(allowedIdleMs, ms);
+  }
+
+  long allowedIdleMs() {
+    return allowedIdleMs;
   }
 
   @Override

@@ -74,6 +74,11 @@ final class RequestPipeline {
     return inFlight.isEmpty();
   }
 
+  /** Returns whether neither a request nor a handler needs a connection that is this idle. */
+  boolean mayCloseAfter(long idleMs) {
+    return isEmpty() && idleMs > connectionEvents.allowedIdleMs();
+  }
+
   /** Returns whether the client is throttled; see {@link ConnectionEvents#pause}. */
   boolean isPaused() {
     return pause.isActive();

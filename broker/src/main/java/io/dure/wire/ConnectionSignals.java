@@ -35,6 +35,9 @@ public interface ConnectionSignals {
    */
   void whenClosed(String name, Runnable then);
 
+  /** Raises the time for which the connection may be idle to at least {@code ms}. */
+  default void allowIdle(long ms) {}
+
   /**
    * Runs {@code then} at most once, when delaying the response no longer benefits the client: it
    * has sent another request that is blocked behind this one, or has closed the connection.

@@ -45,6 +45,12 @@ final class QueueSettingOptions {
   Optional<Integer> deliveryLimit = Optional.empty();
 
   @Option(
+      names = "--lock",
+      paramLabel = "DURATION",
+      description = "Time that a worker has to acknowledge a record, such as 5m or 12h.")
+  Optional<String> lock = Optional.empty();
+
+  @Option(
       names = "--ordering",
       paramLabel = "MODE",
       description = "none, or key to deliver the records of each key one at a time, in order.")
@@ -83,6 +89,7 @@ final class QueueSettingOptions {
     BiConsumer<String, String> set = (key, text) -> changes.put(key, SettingText.parse(key, text));
     retryDelay.ifPresent(it -> set.accept("share.retry.delay.ms", it));
     maxRetryDelay.ifPresent(it -> set.accept("share.retry.delay.max.ms", it));
+    lock.ifPresent(it -> set.accept("share.record.lock.duration.ms", it));
     deliveryLimit.ifPresent(it -> changes.put("share.delivery.count.limit", it.toString()));
     ordering.ifPresent(it -> changes.put("share.ordering", it.name().toLowerCase(Locale.ROOT)));
     if (start.isPresent() || !current.containsKey(ShareGroups.OFFSET_RESET)) {

@@ -67,6 +67,9 @@ record QueueSession(
     settings.put("share.acknowledgement.mode", "explicit");
     settings.put("share.acquire.mode", "record_limit");
     settings.put("max.poll.records", 1);
+    // A long lock is renewed rarely, and closing an idle connection would release its record.
+    settings.put("connections.max.idle.ms", -1);
+    settings.put("max.poll.interval.ms", Integer.MAX_VALUE);
     settings.put("fetch.max.wait.ms", FETCH_WAIT_MS);
     return settings;
   }

@@ -2,6 +2,7 @@ package io.dure.controller.config;
 
 import io.dure.config.Setting;
 import io.dure.config.ShareGroupKeys;
+import io.dure.config.ShareKeys;
 import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
@@ -36,7 +37,8 @@ final class ShareSettingChanges {
               requested(ShareGroupKeys.DEAD_LETTER_TOPIC, alteration, after)
                   .filter(name -> !name.isEmpty())
                   .flatMap(name -> deadLetterProblem(context, name))
-                  .or(() -> authorProblem(alteration));
+                  .or(() -> authorProblem(alteration))
+                  .or(() -> levelProblem(context, after));
           case BROKER ->
               requested(TopicKeys.CLEANUP_POLICY.synonym().orElseThrow(), alteration, after)
                   .filter(policy -> policy.contains("compact"))
@@ -69,6 +71,19 @@ final class ShareSettingChanges {
       }
     }
     return result;
+  }
+
+  /** Until the upgrade is finalized, a broker of the previous release may apply the settings. */
+  private static Optional<String> levelProblem(
+      ControllerContext context, Map<String, String> after) {
+    Map<String, String> previous = ShareKeys.inPreviousRelease(context.settings().groups().share());
+    return ShareGroupKeys.findClamped(after, previous)
+        .flatMap(it ->
+            FeatureLevel.RELEASE_0_2
+                .rejection(context.image())
+                .map(why ->
+                    "%s cannot exceed %d yet. %s"
+                        .formatted(it.setting().key(), it.brokers().max().get(previous), why)));
   }
 
   /** A client that replaces all settings may send back the author that it has read. */

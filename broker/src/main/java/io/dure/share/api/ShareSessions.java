@@ -172,6 +172,8 @@ final class ShareSessions {
       return false;
     }
     ConnectionSignals connection = next.connection();
+    // A member sends nothing while it processes its records, and a close would release them.
+    connection.allowIdle(defaults.forGroup(cluster.image(), next.member().groupId()).lockMs());
     if (old == null || !Identity.same(old.connection(), connection)) {
       // One callback for all sessions of the connection, which keeps only a few.
       connection.whenClosed(CALLBACK_NAME, () -> endAllOf(connection));

@@ -39,6 +39,8 @@ class ShareSettingChangesTest {
   private static final String AUTHOR = "errors.deadletterqueue.author";
   private static final String ACCEPTS = "errors.deadletterqueue.group.enable";
   private static final String AUTO_CREATE = "errors.deadletterqueue.auto.create.topics.enable";
+  private static final String LOCK = "share.record.lock.duration.ms";
+  private static final String DELIVERIES = "share.delivery.count.limit";
   private static final String LATER = "share.deliver.later.enable";
 
   private TestCluster cluster = TestCluster.of(1);
@@ -161,8 +163,8 @@ class ShareSettingChangesTest {
   @CsvSource({
     "share.session.timeout.ms, 45000, 60000",
     "share.heartbeat.interval.ms, 5000, 15000",
-    "share.record.lock.duration.ms, 15000, 60000",
-    "share.delivery.count.limit, 2, 10",
+    "share.record.lock.duration.ms, 15000, 43200000",
+    "share.delivery.count.limit, 2, 1000",
     "share.partition.max.record.locks, 100, 4000",
     "share.assignment.interval.ms, 0, 15000"
   })
@@ -175,6 +177,32 @@ class ShareSettingChangesTest {
         set(GROUP, key, Integer.toString(max + 1)),
         key + " must be in the range " + min + " to " + max + " inclusive.",
         key.replace("share.", "group.share.max."));
+  }
+
+  @Test
+  void valuesThatThePreviousReleaseWouldClampNeedTheFinalizedUpgrade() {
+    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
+
+    assertDone(set(GROUP, LOCK, "60000", DELIVERIES, "10"));
+    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "dure.version=1");
+    assertInvalid(set(GROUP, DELIVERIES, "11"), DELIVERIES + " cannot exceed 10");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void explicitLimitsHoldAtEveryLevel(int level) throws Exception {
+    Config config =
+        Config.of(
+            Map.of(
+                "group.share.max.record.lock.duration.ms", "600000",
+                "group.share.max.delivery.count.limit", "7"));
+    var brokers = GroupKeys.Brokers.of(config::get);
+    cluster = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
+    cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
+
+    assertDone(set(GROUP, LOCK, "600000", DELIVERIES, "7"));
+    assertInvalid(set(GROUP, LOCK, "600001"), "15000 to 600000");
+    assertInvalid(set(GROUP, DELIVERIES, "8"), "2 to 7");
   }
 
   @Test

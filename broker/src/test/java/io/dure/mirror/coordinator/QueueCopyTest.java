@@ -360,7 +360,7 @@ class QueueCopyTest {
   @Test
   void invalidAndUnknownSettingsBlockButOthersAreCopied() {
     set(GROUP, "share.ordering", "key", true);
-    set(GROUP, "share.record.lock.duration.ms", "600000", true);
+    set(GROUP, "share.record.lock.duration.ms", "50000000", true);
     set(GROUP, "share.unknown", "1", true);
     node.loop.advance(100);
     assertBlocked("share.unknown=1 is not supported", "group.share.max.record.lock.duration.ms");

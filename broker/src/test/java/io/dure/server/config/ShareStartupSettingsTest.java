@@ -12,11 +12,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShareStartupSettingsTest {
   @Test
-  void defaultsAreThoseOfKafka() {
+  void defaultsAreThoseOfKafkaExceptForLongJobs() {
     var kafka = new KafkaSettings();
+    Map<String, String> previous = ShareKeys.inPreviousRelease(Map.of());
 
+    assertThat(previous)
+        .containsOnlyKeys(
+            "group.share.max.record.lock.duration.ms", "group.share.max.delivery.count.limit");
     for (Setting<?> setting : ShareKeys.KEYS.settings()) {
-      assertThat(kafka.defaultOf(setting.key())).as(setting.key()).contains(setting.defaultValue());
+      assertThat(kafka.defaultOf(setting.key()))
+          .as(setting.key())
+          .contains(previous.getOrDefault(setting.key(), setting.defaultValue()));
     }
   }
 
@@ -43,7 +49,7 @@ class ShareStartupSettingsTest {
     "max.size, 0, max.size, 200",
     "max.size, 5000, max.size, 1000",
     "record.lock.duration.ms, 5000, min.record.lock.duration.ms, 5000",
-    "record.lock.duration.ms, 90000, max.record.lock.duration.ms, 90000",
+    "session.timeout.ms, 90000, max.session.timeout.ms, 90000",
     "min.session.timeout.ms, 70000, max.session.timeout.ms, 70000",
     "max.heartbeat.interval.ms, 1000, heartbeat.interval.ms, 1000",
     "session.timeout.ms, 3000, heartbeat.interval.ms, 1000"

@@ -61,6 +61,12 @@ abstract class ShareFetchFixture {
     private final Map<String, Runnable> atEnd = new HashMap<>();
     Runnable awaited = () -> {};
     long pausedMs;
+    long allowedIdleMs;
+
+    @Override
+    public void allowIdle(long ms) {
+      allowedIdleMs = ms;
+    }
 
     /** Handles the request without running the tasks that it posts. */
     FakeReply<ShareFetchResponseData> submit(ShareFetchRequestData request) {

@@ -113,6 +113,13 @@ class ShareSessionsTest extends ShareFetchFixture {
   }
 
   @Test
+  void connectionMayBeIdleForTheLockDuration() {
+    connection.open(0);
+
+    assertThat(connection.allowedIdleMs).isEqualTo(30_000);
+  }
+
+  @Test
   void idleSessionExpiresAndLeavesNoTimer() {
     int timers = cluster.loop.timers();
     connection.open(0);

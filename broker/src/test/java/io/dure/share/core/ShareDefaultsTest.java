@@ -88,7 +88,7 @@ class ShareDefaultsTest {
   @Test
   void storedOverrideIsClampedToTheBrokersBounds() {
     store("share.record.lock.duration.ms", "1000");
-    store("share.delivery.count.limit", "25");
+    store("share.delivery.count.limit", "1001");
     var other =
         new ShareDefaults(
             Map.of(
@@ -96,7 +96,7 @@ class ShareDefaultsTest {
                 "group.share.heartbeat.interval.ms", "7000"));
 
     assertThat(settings().lockMs()).isEqualTo(15_000);
-    assertThat(settings().deliveryLimit()).isEqualTo(10);
+    assertThat(settings().deliveryLimit()).isEqualTo(1_000);
     assertThat(other.forGroup(cluster.image, "g").lockMs()).isEqualTo(1_000);
     assertThat(other.forGroup(cluster.image, "g").heartbeatIntervalMs()).isEqualTo(7_000);
   }
