@@ -239,6 +239,15 @@ public final class TopicKeys {
           .text(
               "Hides a record from share consumers until the time in its dure-deliver-at header."
                   + " The topic must not be compacted.");
+  public static final Setting<Long> SHARE_RETENTION_BYTES =
+      KEYS.topic("share.retention.bytes", int64(0), 0)
+          .withoutSynonym()
+          .with(MIRRORED_IF_SET)
+          .requires(Feature.DURE_VERSION, 1)
+          .text(
+              "The size of a partition up to which retention spares the records that a share"
+                  + " group has not completed. If set to 0, retention does not wait for share"
+                  + " groups.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")

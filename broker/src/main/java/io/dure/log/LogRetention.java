@@ -21,8 +21,10 @@ final class LogRetention {
    * Returns the log start offset required by the retention settings: the end of the oldest segments
    * that exceed the time or size limit and are below {@code committed} (exclusive). Only whole
    * segments expire.
+   *
+   * @param completed the offset below which no queue needs records
    */
-  long retentionStartOffset(long committed, long wallMs) {
+  long retentionStartOffset(long committed, long completed, long wallMs) {
     Retention retention = logState.settings().retention();
     long kept = logState.visibleStart();
     if (!retention.isLimited()) {
@@ -37,7 +39,10 @@ final class LogRetention {
       long end = logState.endOf(i);
       boolean tooMuch =
           retention.bytes() >= 0 && sizeBytes - segment.sizeBytes() >= retention.bytes();
+      boolean isSpared =
+          end > completed && sizeBytes - segment.sizeBytes() < retention.sparedBytes();
       if (segment.sizeBytes() == 0
+          || isSpared
           || end > committed
           || (!tooMuch && wallMs <= expiryMs(i, retention))) {
         break;

@@ -469,8 +469,8 @@ public final class PartitionLog implements AutoCloseable {
    * Returns the log start offset required by the retention settings. Only records below {@code
    * committed} (exclusive) expire. If the entire active segment has expired, it is rolled first.
    */
-  public long retentionStartOffset(long committed, long wallMs) {
-    long kept = retention().retentionStartOffset(committed, wallMs);
+  public long retentionStartOffset(long committed, long completed, long wallMs) {
+    long kept = retention().retentionStartOffset(committed, completed, wallMs);
     if (kept == logState.history().end() && logState.active().sizeBytes() > 0) {
       appends().roll();
     }

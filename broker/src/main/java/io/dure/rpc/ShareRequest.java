@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
 import java.nio.ByteBuffer;
@@ -84,6 +85,22 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
   record ListSummaries(String groupId) implements ShareRequest<ListSummaries.Response> {
     /** Includes the subscribed partitions that have no start offset yet, without a summary. */
     public record Response(short errorCode, Map<PartitionId, Optional<ShareSummary>> partitions) {}
+  }
+
+  /**
+   * Requests the start offsets of all share groups of a partition of {@code __consumer_offsets}.
+   * There is no response unless the node is its current coordinator.
+   */
+  @Id(47)
+  record ListStarts(int shard) implements ShareRequest<ListStarts.Response> {
+    public record Response(List<Starts> queues) {}
+
+    /**
+     * A topic for which a group has state or a subscriber.
+     *
+     * @param offsets by partition index; omits the partitions whose start is not chosen yet
+     */
+    public record Starts(String groupId, TopicId topic, Map<Integer, Long> offsets) {}
   }
 
   /** Requests the state of share-partitions from their leader. Does not load them. */

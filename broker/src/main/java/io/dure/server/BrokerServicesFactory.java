@@ -159,6 +159,9 @@ final class BrokerServicesFactory {
   private static ShareDefaults shareDefaults(Config config) {
     var startup = new HashMap<>(config.topicDefaults());
     startup.putAll(ShareKeys.valuesOf(config::get));
+    startup.put(
+        StorageKeys.RETENTION_CHECK_MS.key(),
+        config.get(StorageKeys.RETENTION_CHECK_MS).toString());
     return new ShareDefaults(startup);
   }
 

@@ -19,6 +19,7 @@ import io.dure.share.api.ShareFetchApis;
 import io.dure.share.api.ShareGroupApis;
 import io.dure.share.core.ShareDefaults;
 import io.dure.share.host.DeadLetterResumer;
+import io.dure.share.host.QueueRetention;
 import io.dure.share.host.SharePartitions;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -68,6 +69,7 @@ public final class ShareFeature implements BrokerFeature {
   @Override
   public void start() {
     new DeadLetterResumer(broker.cluster(), groups::localSummaries, broker.home()).start();
+    new QueueRetention(broker.cluster(), broker.partitions(), defaults, broker.home()).start();
   }
 
   @Override

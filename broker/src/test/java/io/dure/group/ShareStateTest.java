@@ -109,6 +109,16 @@ class ShareStateTest {
   }
 
   @Test
+  void onlyTheCurrentCoordinatorListsStartsForRetention() {
+    shard.call(new ShareCommand.AlterOffsets(GROUP, Map.of(partition, 42L)));
+
+    assertThat(shard.call(new ShareCommand.ListStarts()))
+        .matches(ShareGroups::fences)
+        .extracting(ShareRequest.ListStarts.Response::queues)
+        .isEqualTo(List.of(new ShareRequest.ListStarts.Starts(GROUP, topic, Map.of(0, 42L))));
+  }
+
+  @Test
   void partitionAddedToAConsumedTopicStartsAtItsBeginning() {
     open(1);
     shard.addPartition(topic, 2);

@@ -94,6 +94,8 @@ public sealed interface ShareCommand<R> {
   record ListSummaries(String groupId)
       implements ShareCommand<ShareRequest.ListSummaries.Response> {}
 
+  record ListStarts() implements ShareCommand<ShareRequest.ListStarts.Response> {}
+
   /** Lists the stored summaries of all groups of the shard. */
   record ListAllSummaries() implements ShareCommand<ShareResponse.Summaries> {}
 }

@@ -51,6 +51,7 @@ public final class ShareGroups {
           case ShareCommand.ConnectionLost c -> membership.connectionLost(c, context);
           case ShareCommand.Describe c -> membership.describe(c.groupId(), context);
           case ShareCommand.ListSummaries c -> offsets.list(c.groupId(), context.image());
+          case ShareCommand.ListStarts _ -> offsets.listStarts(context.image());
           case ShareCommand.ListAllSummaries _ -> offsets.listAll(context.image());
           case ShareCommand.AlterOffsets c -> {
             membership.removeExpired(context);
@@ -77,7 +78,8 @@ public final class ShareGroups {
           case ShareResponse.Rejected rejected -> rejected.rejection().error();
           default -> WireError.NONE;
         };
-    return FENCING_ERRORS.contains(error);
+    // A former coordinator may not know a queue, whose records retention would then delete.
+    return FENCING_ERRORS.contains(error) || response instanceof ShareRequest.ListStarts.Response;
   }
 
   /** Finishes the replay, and gives every member a full session. */

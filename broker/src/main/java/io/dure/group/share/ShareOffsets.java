@@ -6,8 +6,10 @@ import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareRequest.ListStarts;
 import io.dure.rpc.ShareSummary;
 import io.dure.wire.WireError;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +43,26 @@ final class ShareOffsets {
     }
     partitions.putAll(stored(group.get(), image));
     return new ShareRequest.ListSummaries.Response(WireError.NONE.code(), partitions);
+  }
+
+  ListStarts.Response listStarts(ClusterImage image) {
+    var queues = new ArrayList<ListStarts.Starts>();
+    for (ShareGroup group : table.all()) {
+      var topics = new LinkedHashMap<TopicId, Map<Integer, Long>>();
+      // A topic that is missing from an outdated image is listed without offsets.
+      group
+          .storedPartitions()
+          .forEach(it -> topics.computeIfAbsent(it.topic(), _ -> new TreeMap<>()));
+      list(group.id(), image)
+          .partitions()
+          .forEach((partition, summary) -> {
+            Map<Integer, Long> offsets =
+                topics.computeIfAbsent(partition.topic(), _ -> new TreeMap<>());
+            summary.ifPresent(it -> offsets.put(partition.index(), it.start()));
+          });
+      topics.forEach((id, offsets) -> queues.add(new ListStarts.Starts(group.id(), id, offsets)));
+    }
+    return new ListStarts.Response(queues);
   }
 
   ShareResponse.Summaries listAll(ClusterImage image) {

@@ -7,9 +7,11 @@ package io.dure.log.settings;
  *     limit
  * @param bytes the oldest segment is deleted if the remaining segments have at least this many
  *     bytes; negative for no limit
+ * @param sparedBytes a segment with records that a queue has not completed is deleted only if the
+ *     remaining segments have at least this many bytes
  */
-public record Retention(long ms, long bytes) {
-  public static final Retention FOREVER = new Retention(-1, -1);
+public record Retention(long ms, long bytes, long sparedBytes) {
+  public static final Retention FOREVER = new Retention(-1, -1, 0);
 
   /** Returns whether segments can expire. */
   public boolean isLimited() {

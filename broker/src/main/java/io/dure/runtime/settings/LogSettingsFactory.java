@@ -39,7 +39,10 @@ public final class LogSettingsFactory {
         topic.acknowledgesUnflushed(internal),
         LogSettings.DEFAULT.recordsEpochs(),
         policies.contains("delete")
-            ? new Retention(topic.get(TopicKeys.RETENTION_MS), topic.get(TopicKeys.RETENTION_BYTES))
+            ? new Retention(
+                topic.get(TopicKeys.RETENTION_MS),
+                topic.get(TopicKeys.RETENTION_BYTES),
+                topic.get(TopicKeys.SHARE_RETENTION_BYTES))
             : Retention.FOREVER,
         new CompactionSettings(
             policies.contains("compact"),

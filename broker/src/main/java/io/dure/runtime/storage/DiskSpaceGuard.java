@@ -127,6 +127,10 @@ public final class DiskSpaceGuard {
     }
   }
 
+  public boolean isNearlyFull() {
+    return low;
+  }
+
   /** Returns true if produced records are being rejected. */
   public boolean isLow() {
     return low || outOfFiles;

@@ -103,6 +103,19 @@ public final class ShareGroupApis {
         (it, respond) ->
             submit(it.key().groupId(), new ShareCommand.Verify(it), notWritten, respond));
     handlers.register(
+        ShareRequest.ListStarts.class,
+        (it, respond) ->
+            groups.submit(
+                it.shard(),
+                new GroupCommand.OfShare<>(new ShareCommand.ListStarts(), cluster.image()),
+                home,
+                reply ->
+                    respond.accept(
+                        GroupResponses.either(
+                            reply,
+                            found -> Optional.of(found.response()),
+                            _ -> Optional.empty()))));
+    handlers.register(
         ShareRequest.ListSummaries.class,
         (it, respond) ->
             submit(

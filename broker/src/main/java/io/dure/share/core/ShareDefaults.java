@@ -2,6 +2,7 @@ package io.dure.share.core;
 
 import io.dure.config.ShareGroupKeys;
 import io.dure.config.ShareKeys;
+import io.dure.config.StorageKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
@@ -14,8 +15,8 @@ import java.util.Optional;
 /**
  * A broker's startup settings for share groups.
  *
- * @param startup the values of {@link ShareKeys} and of the topic defaults, keyed by the name of
- *     the broker setting. A missing setting has its default
+ * @param startup the values of {@link ShareKeys}, the topic defaults and the retention check
+ *     interval, keyed by the name of the broker setting. A missing setting has its default
  */
 public record ShareDefaults(Map<String, String> startup) {
   public static final ShareDefaults DEFAULTS = new ShareDefaults(Map.of());
@@ -35,6 +36,10 @@ public record ShareDefaults(Map<String, String> startup) {
   /** Returns the maximum number of share sessions on this broker. */
   public int maxSessions() {
     return ShareKeys.MAX_SESSIONS.get(startup);
+  }
+
+  public long retentionCheckMs() {
+    return StorageKeys.RETENTION_CHECK_MS.get(startup);
   }
 
   /** Returns the effective settings of a group. */

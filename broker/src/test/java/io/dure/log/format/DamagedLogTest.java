@@ -117,7 +117,9 @@ class DamagedLogTest {
   private static void losePowerAfterNewSegments(long seed) {
     var seededDisk = new SimDisk(new SimRng(seed));
     var expiring =
-        Modified.of(LogSettings.DEFAULT).with(LogSettings::retention, new Retention(1, -1)).get();
+        Modified.of(LogSettings.DEFAULT)
+            .with(LogSettings::retention, new Retention(1, -1, 0))
+            .get();
     PartitionLog log = PartitionLog.open(seededDisk, DIRECTORY, expiring);
     log.resetTo(93, ByteBuffer.allocate(0));
     seededDisk.crash();
@@ -126,7 +128,7 @@ class DamagedLogTest {
 
     log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
     LogFixture.flush(log);
-    assertThat(log.retentionStartOffset(94, Long.MAX_VALUE / 2))
+    assertThat(log.retentionStartOffset(94, 0, Long.MAX_VALUE / 2))
         .as("rolls a new segment")
         .isEqualTo(94);
     log.releaseIdleResources();

@@ -127,6 +127,7 @@ class EveryTopicSettingTest {
               "share.deliver.later.enable",
               "DeliveryTimeValidatorTest",
               "headerIsCheckedOnlyIfTheTopicEnablesIt"),
+          log("share.retention.bytes", "5", "uncompletedRecordsAreSparedUpToTheirLimit"),
           noEffect("unclean.leader.election.enable"));
 
   /**
@@ -171,7 +172,8 @@ class EveryTopicSettingTest {
                         DURABILITY,
                         "deletion.protection",
                         "restore.window.ms",
-                        "share.deliver.later.enable")))
+                        "share.deliver.later.enable",
+                        "share.retention.bytes")))
             .collect(Collectors.toSet());
 
     assertThat(Settings.of(Scope.TOPIC).stream().map(Setting::key))

@@ -24,4 +24,7 @@ public interface LeaderLog {
    * @throws io.dure.base.DiskException if the log cannot be read
    */
   ReadOutcome.Found read(long offset, int maxBytes, Isolation isolation);
+
+  /** Applies retention, given that no queue needs the records below {@code completed}. */
+  void applyRetention(long completed);
 }

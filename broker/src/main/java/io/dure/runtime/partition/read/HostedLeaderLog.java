@@ -6,6 +6,7 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaUpkeep;
 
 /** The {@link LeaderLog} of a local replica. */
 public record HostedLeaderLog(ReplicaHost host) implements LeaderLog {
@@ -27,5 +28,10 @@ public record HostedLeaderLog(ReplicaHost host) implements LeaderLog {
       PartitionReads.onReadFailure(host, offset, e);
       throw e;
     }
+  }
+
+  @Override
+  public void applyRetention(long completed) {
+    new ReplicaUpkeep(host).applyRetention(completed);
   }
 }

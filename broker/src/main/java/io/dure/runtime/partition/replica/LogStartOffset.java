@@ -132,6 +132,14 @@ public final class LogStartOffset {
       return;
     }
     nextCheckMs = nowMs + intervalMs;
+    applyRetention(0); // the progress of queues is not known here
+  }
+
+  /**
+   * Deletes the expired records of a leader. From the offset {@code completed} on, they are spared
+   * within {@code share.retention.bytes}, unless the disk is nearly full.
+   */
+  public void applyRetention(long completed) {
     if (groupCommitLog.log().settings().retention().isLimited() && !isReadOnly()) {
       long wallMs = context.clock().wallMs();
       boolean plausible = context.clock().wallIsPlausible();
@@ -139,7 +147,9 @@ public final class LogStartOffset {
           groupCommitLog
               .log()
               .retentionStartOffset(
-                  partition.highWatermark(), plausible ? wallMs : NOTHING_EXPIRED_MS));
+                  partition.highWatermark(),
+                  context.diskSpace().isNearlyFull() ? Long.MAX_VALUE : completed,
+                  plausible ? wallMs : NOTHING_EXPIRED_MS));
     }
   }
 

@@ -57,6 +57,15 @@ public record ReplicaUpkeep(ReplicaHost host) {
     }
   }
 
+  /** See {@link LogStartOffset#applyRetention}. */
+  public void applyRetention(long completed) {
+    try {
+      host.start().applyRetention(completed);
+    } catch (DiskException e) {
+      host.diskFailed(e);
+    }
+  }
+
   /**
    * Frees the disk space and memory that the log reserves for appends and advances the recovery
    * point to the log end, if the replica has been idle long enough. Returns true if it did so.
