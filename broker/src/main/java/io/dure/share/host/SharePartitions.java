@@ -157,7 +157,10 @@ public final class SharePartitions implements Deliveries {
         (request, respond) ->
             whenLoaded(
                 request.key(),
-                _ -> respond.accept(Optional.of(DONE)),
+                loaded -> {
+                  loaded.proceed(); // notices deleted records
+                  respond.accept(Optional.of(DONE));
+                },
                 error -> respond.accept(failure(error.error(), error.message()))));
     handlers.register(
         Redrive.class,

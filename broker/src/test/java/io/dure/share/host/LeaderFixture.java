@@ -87,6 +87,11 @@ final class LeaderFixture implements Clock {
 
   private record Log(DiskFile file, TreeMap<Long, LogSlice> batches) implements LeaderLog {
     @Override
+    public void applyRetention(long completed) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public long startOffset() {
       return 0;
     }
