@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,8 @@ import java.util.Optional;
  * @param failed the total number of records that were rejected or reached the delivery limit
  * @param deleted the total number of offsets that were deleted from the log before they were
  *     acknowledged or archived
+ * @param dead the records in the log that have failed and have not been redriven, as far as known
+ * @param deadFrom the offset from which every dead record is known; empty if none is
  */
 public record ShareSummary(
     long start,
@@ -24,7 +27,36 @@ public record ShareSummary(
     int archiving,
     Optional<Long> nextDueMs,
     long failed,
-    long deleted) {
+    long deleted,
+    @Tag(0) int dead,
+    @Tag(1) Optional<Long> deadFrom) {
+
+  /** Creates a summary without knowledge of dead records. */
+  public ShareSummary(
+      long start,
+      long end,
+      int pending,
+      int delayed,
+      int archiving,
+      Optional<Long> nextDueMs,
+      long failed,
+      long deleted) {
+    this(start, end, pending, delayed, archiving, nextDueMs, failed, deleted, 0, Optional.empty());
+  }
+
+  public ShareSummary withDead(int count, long from) {
+    return new ShareSummary(
+        start,
+        end,
+        pending,
+        delayed,
+        archiving,
+        nextDueMs,
+        failed,
+        deleted,
+        count,
+        Optional.of(from));
+  }
 
   /** Returns the state of a share-partition that starts at {@code offset}. */
   public static ShareSummary at(long offset) {
@@ -41,7 +73,9 @@ public record ShareSummary(
         archiving,
         nextDueMs,
         failed,
-        deleted);
+        deleted,
+        dead,
+        deadFrom.map(it -> Math.min(it, logEnd)));
   }
 
   /** Returns the number of offsets below {@code logEnd} that are pending or not scanned yet. */

@@ -94,7 +94,11 @@ public final class ShareCodec {
       write(out, summary.nextDueMs());
       out.int64(summary.failed()).int64(summary.deleted());
     }
-    return out.int32(header.initialPartitions());
+    out.int32(header.initialPartitions());
+    header
+        .summary()
+        .ifPresent(it -> it.deadFrom().ifPresent(from -> out.int32(it.dead()).int64(from)));
+    return out;
   }
 
   private static FieldWriter write(SharePage page) {
@@ -168,11 +172,15 @@ public final class ShareCodec {
   }
 
   private static StateHeader header(FieldReader in) {
+    Optional<Long> owner = optionalLong(in);
+    long sequence = in.int64();
+    Optional<ShareSummary> summary = in.bool() ? Optional.of(summary(in)) : Optional.empty();
+    int initialPartitions = in.int32();
     return new StateHeader(
-        optionalLong(in),
-        in.int64(),
-        in.bool() ? Optional.of(summary(in)) : Optional.empty(),
-        in.int32());
+        owner,
+        sequence,
+        summary.map(it -> in.remaining() > 0 ? it.withDead(in.int32(), in.int64()) : it),
+        initialPartitions);
   }
 
   private static ShareSummary summary(FieldReader in) {

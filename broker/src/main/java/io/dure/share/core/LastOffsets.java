@@ -39,6 +39,21 @@ final class LastOffsets {
     return previous;
   }
 
+  long get(long key) {
+    return size == 0 ? NONE : offsets[slotOf(key)];
+  }
+
+  int size() {
+    return size;
+  }
+
+  /** Releases the unused capacity. */
+  void trim() {
+    if (keys.length > size * 3 / 2) {
+      resize(size * 3 / 2);
+    }
+  }
+
   /** Removes a key that is present. */
   void remove(long key) {
     int hole = slotOf(key);

@@ -8,57 +8,32 @@ import io.dure.rpc.ShareSummary;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * The stored form of a page: a version byte, and then runs of consecutive offsets with the same
- * state. A run is its distance from the previous run or from the page's start, its length, and its
- * failures and kind as {@code failures << 2 | kind}. A run of kind {@link #RETRY} ends with its due
- * time. Locks are not stored. Keys and delivery times are read from the log again.
- */
+/** The stored forms of a page, as described in {@code docs/formats.md}. */
 final class PageCodec {
-  private static final int VERSION = 0;
-
-  private static final int WAITING = 0;
-  private static final int RETRY = 1;
-  private static final int REJECTED = 2;
-  private static final int EXHAUSTED = 3;
-
   private PageCodec() {}
 
   /** Encodes a page that contains no completed records. */
-  static ByteBuffer encode(Page page) {
-    var out = new FieldWriter().int8(VERSION);
-    long previousEnd = page.from;
-    for (int first = 0; first < page.size; ) {
-      int code = code(page, first);
-      boolean hasTime = (code & 3) == RETRY;
-      int end = first + 1;
-      while (end < page.size
-          && page.offsets[end] == page.offsets[end - 1] + 1
-          && code(page, end) == code
-          && (!hasTime || page.dueMs[end] == page.dueMs[first])) {
-        end++;
-      }
-      out.varlong(page.offsets[first] - previousEnd).varint(end - first).varint(code);
-      if (hasTime) {
-        out.varlong(page.dueMs[first]);
-      }
-      previousEnd = page.offsets[end - 1] + 1;
-      first = end;
+  static ByteBuffer encode(Page page, ShareSettings settings) {
+    Runs runs = page.runs(_ -> true);
+    if (settings.isUpgraded()) {
+      // With key order, the time of a record depends on other pages.
+      long dueMs = settings.keyOrder() ? 0 : page.earliestDueMs();
+      return new FieldWriter().int8(1).varlong(dueMs).raw(runs.bytes()).toBuffer();
     }
+    var out = new FieldWriter().int8(0);
+    long[] previousEnd = {page.from};
+    runs.forEach((first, length, code, dueMs) -> {
+      for (int done = 0; done < length && RecordCode.state(code).isPending(); ) {
+        int part = Math.min(length - done, Page.MAX_RECORDS);
+        out.varlong(first + done - previousEnd[0]).varint(part).varint(RecordCode.toVersion0(code));
+        if (RecordCode.hasTime(code)) {
+          out.varlong(dueMs);
+        }
+        done += part;
+        previousEnd[0] = first + done;
+      }
+    });
     return out.toBuffer();
-  }
-
-  private static int code(Page page, int index) {
-    int failures = new PendingRecord(page, index).failures();
-    int kind =
-        switch (page.state(index)) {
-          case REJECTED -> REJECTED;
-          case EXHAUSTED -> EXHAUSTED;
-          case UNSCANNED, BLOCKED, DELAYED ->
-              failures > 0 && page.dueMs[index] > 0 ? RETRY : WAITING;
-          case AVAILABLE, ACQUIRED, COMPLETE -> WAITING;
-        };
-    return (failures << 2) | kind;
   }
 
   /**
@@ -70,37 +45,61 @@ final class PageCodec {
    */
   static PendingRecords decode(ShareSummary summary, List<SharePage> pages) {
     var records = new PendingRecords();
-    long from = summary.start();
+    long covered = 0;
     for (SharePage page : pages) {
-      decode(page, from, summary.end(), records);
-      from = Math.max(from, page.to());
+      var in = new FieldReader(page.entries());
+      int version = in.int8();
+      long dueMs = version == 1 ? in.varlong() : 0;
+      Runs runs =
+          switch (version) {
+            case 0 -> version0(in, page.from());
+            case 1 -> Runs.parse(rest(in));
+            default -> throw new MalformedData("unknown version of a share group's page");
+          };
+      if (!runs.isWithin(page.from(), page.to())) {
+        throw new MalformedData("invalid offsets in a share group's page");
+      }
+      // Version 1 ignores the start, or an interrupted redrive would forget a dead record.
+      long from = Math.max(Math.max(covered, page.from()), version == 0 ? summary.start() : 0);
+      records.restore(from, clip(runs, from, summary.end()), dueMs);
+      covered = Math.max(covered, page.to());
     }
     return records;
   }
 
-  private static void decode(SharePage page, long from, long to, PendingRecords records) {
-    var in = new FieldReader(page.entries());
-    if (in.int8() != VERSION) {
-      throw new MalformedData("unknown version of a share group's page");
+  private static byte[] rest(FieldReader in) {
+    byte[] bytes = new byte[in.remaining()];
+    in.slice(bytes.length).get(bytes);
+    return bytes;
+  }
+
+  private static Runs clip(Runs runs, long from, long to) {
+    if (runs.isWithin(from, to)) {
+      return runs;
     }
-    long end = page.from();
-    while (in.remaining() > 0) {
+    var kept = new Runs.Builder();
+    runs.forEach((first, length, code, dueMs) -> {
+      long start = Math.max(first, from);
+      long end = Math.min(first + length, to);
+      if (start < end) {
+        kept.run(start, (int) (end - start), code, dueMs);
+      }
+    });
+    return kept.build();
+  }
+
+  private static Runs version0(FieldReader in, long from) {
+    var runs = new Runs.Builder();
+    for (long end = from; in.remaining() > 0; ) {
       long first = end + in.varlong();
       int length = in.varint();
-      int code = in.varint();
-      long dueMs = (code & 3) == RETRY ? in.varlong() : 0;
-      if (first < end || length < 1 || length > Page.MAX_RECORDS || first > page.to() - length) {
+      int code = RecordCode.fromVersion0(in.varint());
+      if (first < end || length < 1 || length > Page.MAX_RECORDS || first + length < 0) {
         throw new MalformedData("invalid offsets in a share group's page");
       }
+      runs.run(first, length, code, RecordCode.hasTime(code) ? in.varlong() : 0);
       end = first + length;
-      for (long offset = Math.max(first, from); offset < Math.min(end, to); offset++) {
-        PendingRecord record = records.add(offset);
-        record.setFailures(code >>> 2);
-        record.setDueMs(dueMs);
-        if ((code & 3) >= REJECTED) {
-          record.setState((code & 3) == REJECTED ? RecordState.REJECTED : RecordState.EXHAUSTED);
-        }
-      }
     }
+    return runs.build();
   }
 }

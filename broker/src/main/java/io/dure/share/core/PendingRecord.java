@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** A view of one record of a page. Valid until a record is added to or removed from that page. */
 record PendingRecord(Page page, int index) {
 
-  /** A property that the scan of a record determines. */
+  /** A property of a record. A new scan determines those before {@link #MARKER} again. */
   enum Flag {
     /** The record is in the chain of its key. */
     CHAINED(1),
@@ -14,8 +14,16 @@ record PendingRecord(Page page, int index) {
     HAS_SUCCESSOR(4),
     /** The scan found no record at the offset while a member held it. */
     MISSING(8),
-    /** The offset holds a transaction marker. Unlike the other flags, a new scan keeps it. */
-    MARKER(16);
+    /** The scan has determined the record's key and time. */
+    SCANNED(16),
+    /** An earlier record of the key has become pending again, and waits for this one's lock. */
+    OVERTAKEN(32),
+    /** The offset holds a transaction marker. */
+    MARKER(64),
+    /** The last delivery ended with a closed connection or an expired lock. */
+    UNANSWERED(128),
+    /** An operator has overridden the delivery time. */
+    EXPEDITED(256);
 
     private final int mask;
 
@@ -26,10 +34,10 @@ record PendingRecord(Page page, int index) {
 
   /** A range of bits in the record's packed fields. */
   private enum Field {
-    STATE(0, 3),
-    FLAGS(3, 5),
-    FAILURES(8, 8),
-    LAST_DELIVERY_SIZE(16, 15);
+    STATE(0, 4),
+    FLAGS(4, 9),
+    FAILURES(13, 10),
+    HALF_DELIVERY_SIZE(23, 9);
 
     private final int shift;
     private final int max;
@@ -59,6 +67,17 @@ record PendingRecord(Page page, int index) {
     enter(RecordState.UNSCANNED);
   }
 
+  /** Fills the slot with a shelved record, which its page has already counted. */
+  @SuppressWarnings("EnumOrdinal") // the ordinal is never stored
+  void restore(long offset, int code, long dueMs) {
+    page.offsets[index] = offset;
+    page.dueMs[index] = dueMs;
+    page.packed[index] = 0;
+    setLock(null);
+    put(Field.STATE, RecordCode.state(code).ordinal());
+    RecordCode.apply(code, this);
+  }
+
   long offset() {
     return page.offsets[index];
   }
@@ -80,7 +99,7 @@ record PendingRecord(Page page, int index) {
     page.counts.add(state, 1);
     page.totals.add(state, 1);
     put(Field.STATE, state.ordinal());
-    page.isDirty |= state == RecordState.COMPLETE || state.isArchiving();
+    page.isDirty |= !state.isPending() || state.isArchiving();
   }
 
   /** Returns the wall-clock time before which the record is not delivered; 0 for any time. */
@@ -98,17 +117,21 @@ record PendingRecord(Page page, int index) {
   }
 
   void setFailures(int failures) {
-    put(Field.FAILURES, failures);
+    restoreFailures(failures);
     page.isDirty = true;
   }
 
-  /** Returns the number of records that were acquired together the last time; 0 if unknown. */
+  void restoreFailures(int failures) {
+    put(Field.FAILURES, failures);
+  }
+
+  /** Returns about how many records were acquired together the last time; 0 if unknown. */
   int lastDeliverySize() {
-    return get(Field.LAST_DELIVERY_SIZE);
+    return 2 * get(Field.HALF_DELIVERY_SIZE);
   }
 
   void setLastDeliverySize(int records) {
-    put(Field.LAST_DELIVERY_SIZE, records);
+    put(Field.HALF_DELIVERY_SIZE, records / 2);
   }
 
   @Nullable Lock lock() {
@@ -131,8 +154,8 @@ record PendingRecord(Page page, int index) {
     put(Field.FLAGS, value ? others | flag.mask : others);
   }
 
-  void clearFlags() {
-    put(Field.FLAGS, get(Field.FLAGS) & Flag.MARKER.mask);
+  void clearScanFlags() {
+    put(Field.FLAGS, get(Field.FLAGS) & -Flag.MARKER.mask);
   }
 
   /** Returns the hash of the key of a {@link Flag#CHAINED} record. */

@@ -12,7 +12,7 @@ package io.dure.share.core;
  * <p>A record skips the states that do not apply to it.
  */
 enum RecordState {
-  /** Its key and delivery time have not been read from the log yet. */
+  /** Its key and delivery time have not been read from the log yet, or have been forgotten. */
   UNSCANNED,
   /** An earlier record with the same key is pending. */
   BLOCKED,
@@ -24,11 +24,26 @@ enum RecordState {
   REJECTED,
   /** It has reached the delivery limit, and its dead letter is not committed yet. */
   EXHAUSTED,
+  /** An operator has sent it to the dead letters, and its dead letter is not committed yet. */
+  DISCARDED,
+  /** It was archived after a failure, and has not been redriven. It is not pending. */
+  DEAD,
   /** It is no longer pending, and is removed from its page before the next write. */
   COMPLETE;
 
   boolean isArchiving() {
-    return this == REJECTED || this == EXHAUSTED;
+    return this == REJECTED || this == EXHAUSTED || this == DISCARDED;
+  }
+
+  boolean isPending() {
+    return this != COMPLETE && this != DEAD;
+  }
+
+  /**
+   * Returns whether the {@linkplain RecordCode code} of such a record is all that is known of it.
+   */
+  boolean isShelvable() {
+    return this == UNSCANNED || this == DEAD;
   }
 
   /** Returns whether the record waits to be delivered. */

@@ -10,9 +10,12 @@ import java.util.OptionalLong;
  * {@link SharePartition#acquire}, before any other method of the share-partition.
  *
  * <p>A worker that crashes on one record fails all records that it holds. Records that have used
- * half of their deliveries are therefore delivered apart from others, in halves, and finally alone.
+ * half of their deliveries, and whose last one ended without a response, are therefore delivered
+ * apart from others, in halves, and finally alone.
  */
 public final class Selection {
+  private static final int MAX_FAILURES_TOGETHER = 5;
+
   final List<PendingRecord> records = new ArrayList<>();
 
   private final Window window;
@@ -75,7 +78,9 @@ public final class Selection {
   }
 
   private boolean admits(PendingRecord record) {
-    boolean isSuspect = record.failures() >= Math.max(2, (deliveryLimit + 1) / 2);
+    boolean isSuspect =
+        record.is(PendingRecord.Flag.UNANSWERED)
+            && record.failures() >= Math.clamp((deliveryLimit + 1) / 2, 2, MAX_FAILURES_TOGETHER);
     boolean isLastDelivery = isSuspect && record.failures() >= deliveryLimit - 1;
     if (records.isEmpty()) {
       if (isSuspect) {

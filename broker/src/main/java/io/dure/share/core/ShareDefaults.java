@@ -58,7 +58,8 @@ public record ShareDefaults(Map<String, String> startup) {
         ShareGroupKeys.RETRY_DELAY_MAX_MS.get(own),
         ShareGroupKeys.ORDERING.get(own).equals(ShareGroupKeys.BY_KEY),
         ShareGroupKeys.DEAD_LETTER_TOPIC.in(own).filter(name -> !name.isEmpty()),
-        ShareGroupKeys.DEAD_LETTER_COPY.get(own));
+        ShareGroupKeys.DEAD_LETTER_COPY.get(own),
+        FeatureLevel.RELEASE_0_2.isReached(image));
   }
 
   private static OffsetReset offsetReset(String value) {

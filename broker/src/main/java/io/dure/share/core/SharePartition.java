@@ -18,11 +18,17 @@ import java.util.Optional;
  * records or writes a dead letter. If another owner has taken over, the host discards the instance.
  */
 public final class SharePartition {
+  /** The oldest dead records are forgotten beyond this size. */
+  private static final int MAX_DEAD_BYTES = 256 << 10;
+
   private final Window window;
   private final PendingRecords records;
   private final Locks locks;
   private ShareSettings settings;
   private long failed;
+
+  /** The offset from which every dead record is known; empty while none can be stored. */
+  private Optional<Long> deadFrom;
 
   /**
    * Restores stored state. All pages count as changed, so the first write replaces the remains of
@@ -36,10 +42,12 @@ public final class SharePartition {
       ShareSettings settings, ShareSummary summary, List<SharePage> pages, long seed) {
     this.settings = settings;
     this.records = PageCodec.decode(summary, pages);
-    this.window = new Window(summary, records, seed);
+    this.window = new Window(summary, records, settings.keyOrder(), seed);
     this.locks = new Locks(records);
     this.failed = summary.failed();
-    records.trim();
+    this.deadFrom = summary.deadFrom();
+    configure(settings);
+    records.settle();
   }
 
   public Window window() {
@@ -53,7 +61,11 @@ public final class SharePartition {
   public void configure(ShareSettings changed) {
     if (changed.keyOrder() != settings.keyOrder()
         || changed.readCommitted() != settings.readCommitted()) {
-      window.restartScan();
+      window.setKeyOrder(changed.keyOrder());
+      window.invalidate();
+    }
+    if (changed.isUpgraded() && deadFrom.isEmpty()) {
+      deadFrom = Optional.of(window.end());
     }
     settings = changed;
   }
@@ -61,7 +73,7 @@ public final class SharePartition {
   /** Ends the locks that have expired, and makes the records available that are due. */
   public void onTime(Moment now) {
     window.setTime(now.wallMs());
-    locks.expired(now.nowMs()).forEach(record -> failWithDelay(record, now));
+    locks.expired(now.nowMs()).forEach(record -> fail(record, retryMs(record, now), false));
   }
 
   /** Returns a monotonic time before which {@link #onTime} changes nothing. */
@@ -93,7 +105,7 @@ public final class SharePartition {
   public boolean needsRecords(int maxRecords) {
     StateCounts counts = records.counts;
     return settings.keyOrder()
-        ? freeLocks() > 0 && (counts.available == 0 || counts.pending < settings.maxLocks())
+        ? freeLocks() > 0 && (counts.available == 0 || counts.tracked() < settings.maxLocks())
         : counts.available < Math.min(maxRecords, freeLocks());
   }
 
@@ -155,7 +167,7 @@ public final class SharePartition {
                 locks.unlock(record);
                 window.completeAsDeleted(record);
               }
-              case RELEASE -> failWithDelay(record, now);
+              case RELEASE -> fail(record, retryMs(record, now), true);
               case REJECT -> {
                 if (countFailure(record)) {
                   archive(record, RecordState.REJECTED);
@@ -173,18 +185,21 @@ public final class SharePartition {
 
   /** Makes the records of a member that has gone available without a delay. */
   public void release(String memberId) {
-    locks.heldBy(memberId).forEach(record -> fail(record, 0));
+    locks.heldBy(memberId).forEach(record -> fail(record, 0, false));
   }
 
-  private void failWithDelay(PendingRecord record, Moment now) {
+  /** Rounds up by at most a thousandth of the delay, so that records share their stored times. */
+  private long retryMs(PendingRecord record, Moment now) {
     long delayMs = Math.min(settings.retryDelayMs(record.failures() + 1), Long.MAX_VALUE / 4);
-    fail(record, delayMs == 0 ? 0 : now.wallMs() + delayMs);
+    long stepMs = Math.max(1, Long.highestOneBit(delayMs >> 10));
+    return delayMs == 0 ? 0 : Math.ceilDiv(now.wallMs() + delayMs, stepMs) * stepMs;
   }
 
-  private void fail(PendingRecord record, long dueMs) {
+  private void fail(PendingRecord record, long dueMs, boolean isAnswered) {
     if (!countFailure(record)) {
       return;
     }
+    record.set(PendingRecord.Flag.UNANSWERED, !isAnswered);
     if (record.failures() >= settings.deliveryLimit()) {
       archive(record, RecordState.EXHAUSTED);
     } else {
@@ -206,12 +221,19 @@ public final class SharePartition {
 
   // ---- dead letters
 
-  private void archive(PendingRecord record, RecordState reason) {
+  void archive(PendingRecord record, RecordState reason) {
     failed++;
     if (settings.deadLetterTopic().isPresent()) {
       record.setState(reason);
     } else {
-      window.complete(record);
+      completeAsDead(record);
+    }
+  }
+
+  private void completeAsDead(PendingRecord record) {
+    window.complete(record);
+    if (deadFrom.isPresent() && record.offset() >= window.logStart()) {
+      record.setState(RecordState.DEAD);
     }
   }
 
@@ -224,8 +246,13 @@ public final class SharePartition {
     List<DeadLetter> letters = new ArrayList<>();
     PendingRecord next = records.nextArchiving(0);
     while (next != null && letters.size() < max) {
-      letters.add(
-          new DeadLetter(next.offset(), next.failures(), next.state() == RecordState.REJECTED));
+      DeadLetter.Cause cause =
+          switch (next.state()) {
+            case REJECTED -> DeadLetter.Cause.REJECTED;
+            case DISCARDED -> DeadLetter.Cause.OPERATOR;
+            default -> DeadLetter.Cause.DELIVERY_LIMIT;
+          };
+      letters.add(new DeadLetter(next.offset(), next.failures(), cause));
       next = records.nextArchiving(next.offset() + 1);
     }
     return letters;
@@ -236,21 +263,26 @@ public final class SharePartition {
     for (DeadLetter letter : letters) {
       PendingRecord record = records.get(letter.offset());
       Check.that(record.state().isArchiving(), "a dead letter's record was not being archived");
-      window.complete(record);
+      completeAsDead(record);
     }
   }
 
   /** Makes completed offsets pending again, and returns how many were not pending before. */
   public int redrive(List<Long> offsets) {
     int reopened = 0;
-    for (long offset : offsets) {
+    for (long offset : offsets.stream().sorted().toList()) {
       reopened += window.reopen(offset) ? 1 : 0;
     }
     if (reopened > 0) {
-      records.trim();
       window.restartScan();
     }
+    records.settle();
     return reopened;
+  }
+
+  /** Returns the operators' view of single records. */
+  public RecordRemedies remedies() {
+    return new RecordRemedies(this, window, locks, deadFrom.orElse(Long.MAX_VALUE));
   }
 
   // ---- state
@@ -264,7 +296,23 @@ public final class SharePartition {
   public List<SharePage> takeChanges() {
     Check.that(hasLocks() != locks.isEmpty(), "the locks differ from the acquired records");
     Check.that(records.next(window.end()) == null, "a pending record is beyond the scanned end");
-    return records.takeChanges();
+    records.settle();
+    long forgotten = records.deadBeyond(MAX_DEAD_BYTES);
+    if (forgotten > 0) {
+      // The pages are stored first. If the summary is lost, these records count as completed.
+      deadFrom = deadFrom.map(it -> Math.max(it, forgotten));
+      records.visit(
+          0,
+          forgotten,
+          it -> it.dead > 0,
+          record -> {
+            if (record.state() == RecordState.DEAD) {
+              record.setState(RecordState.COMPLETE);
+            }
+            return true;
+          });
+    }
+    return records.takeChanges(settings);
   }
 
   public ShareSummary summary() {
@@ -273,11 +321,13 @@ public final class SharePartition {
         window.start(),
         window.end(),
         counts.pending,
-        counts.delayed,
+        counts.delayed + records.shelvedUntilAfter(window.wallMs()),
         counts.archiving,
-        counts.delayed > 0 ? Optional.of(records.nextDueMs()) : Optional.empty(),
+        window.nextDueMs(),
         failed,
-        window.deleted());
+        window.deleted(),
+        counts.dead,
+        deadFrom);
   }
 
   public ShareStatus status(Moment now, Optional<String> problem) {
@@ -288,22 +338,49 @@ public final class SharePartition {
     return records.counts.pending;
   }
 
+  /** Returns the number of pending records that are not shelved. */
+  public int trackedRecords() {
+    return records.counts.tracked();
+  }
+
+  /** Shelves the records that a scan step has left unscanned. */
+  public void endScanStep() {
+    records.settle();
+  }
+
+  /** Shelves all records that no member holds. The scan reads them again when they are needed. */
+  public void giveBack() {
+    window.restartScan();
+    records.settle();
+  }
+
+  /** Returns the part of {@link #sizeBytes()} that shelved records take. */
+  public long shelfBytes() {
+    return records.shelfBytes();
+  }
+
   /**
    * Returns the estimated heap size, including all that the pending records may need later. It
-   * grows only when records become pending, or when the settings change.
+   * grows only when the scan tracks or shelves records, or when the settings change.
    */
   public long sizeBytes() {
-    return window.sizeBytes(settings.keyOrder()) + lockBytes(pendingRecords(), settings);
+    return window.sizeBytes() + lockBytes(trackedRecords(), settings);
   }
 
   /** Returns an upper bound of the growth if the scan adds {@code count} records. */
   public long growthBytes(int count) {
     return records.growthBytes(count, settings.keyOrder())
+        + (window.isRescanning() ? (long) Page.recordBytes(true) * count : 0)
         + lockBytes(count, settings)
         + (settings.keyOrder() ? (long) LastOffsets.KEY_BYTES * count : 0);
   }
 
-  /** Returns the size of {@code count} records that are loaded or redriven. */
+  /** Returns the size of a stored page once it is loaded, without its archiving records. */
+  public static long sizeBytes(SharePage page) {
+    return Page.FIXED_BYTES + (long) page.entries().remaining();
+  }
+
+  /** Returns the size of {@code count} records that are not shelved. */
   public static long sizeBytes(int count, ShareSettings settings) {
     return (1L + count / Page.MAX_RECORDS) * Page.FIXED_BYTES
         + (long) count * Page.recordBytes(settings.keyOrder())

@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param retryDelayMs the delay after the first failed delivery; 0 for none
  * @param keyOrder whether a record waits for the earlier records with its key
  * @param copiesRecord whether a dead letter contains the key, value and headers of its record
+ * @param isUpgraded whether the feature level allows version 1 of the stored state
  */
 public record ShareSettings(
     int sessionTimeoutMs,
@@ -23,7 +24,8 @@ public record ShareSettings(
     long retryDelayMaxMs,
     boolean keyOrder,
     Optional<String> deadLetterTopic,
-    boolean copiesRecord) {
+    boolean copiesRecord,
+    boolean isUpgraded) {
 
   /** The start of a partition that the group has not consumed before. */
   public sealed interface OffsetReset {

@@ -3,8 +3,10 @@ package io.dure.share.core;
 import io.dure.base.Check;
 import io.dure.rpc.ShareSummary;
 import io.dure.share.core.PendingRecord.Flag;
+import io.dure.share.core.ShelvedKeys.Answer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The scanned part of a share-partition. It decides when a pending record is available: when the
@@ -13,37 +15,77 @@ import java.util.Optional;
  * <p>The records of a key form a chain, which the scan builds in offset order. Whatever cannot be
  * expressed as appending to a chain or removing its head restarts the scan at the first pending
  * record: loading stored state, changed settings, a redrive, or a completion out of order.
+ *
+ * <p>If too many records are delayed, those that are due last are {@linkplain Page shelved}. When
+ * the first of them is due, the scan rewinds and reads them from the log again.
  */
 public final class Window {
-  final PendingRecords records;
+  /** The number of delayed records from which half are shelved, even if there is memory. */
+  private static final int MAX_DELAYED = 1 << 17;
 
-  private final LastOffsets lastOffsets;
+  private static final int SHELVING_RETRY_MS = 1_000;
+
+  /** A rescan is followed by a pause of 1 ms for this many records, to limit its CPU time. */
+  private static final int RECORDS_PER_PAUSE_MS = 1_000;
+
+  /** A rescan that waits for members is abandoned after this time, plus ten times its pause. */
+  private static final int SLOW_RESCAN_MS = 10_000;
+
+  final PendingRecords records;
+  private final KeyChains chains;
+  private final long seed;
+  private ShelvedKeys shelvedKeys;
+  private boolean keyOrder;
 
   /** The offset (exclusive) below which each record is pending or complete. */
   private long end;
 
-  /** The offset (exclusive) below which the current scan has seen each pending record. */
+  /** The offset (exclusive) below which the current scan has seen or skipped each record. */
   private long scanned;
 
+  /** The last result of the search for the next record to read again, or -1. */
+  private long searched = -1;
+
+  private boolean isRescanning = true;
+  private long rescannedRecords;
+  private long rescanStartMs;
+  private long nextRewindMs;
+
+  /** The scan shelves the delayed records that are due at or after this time. */
+  private long cutoffMs = Long.MAX_VALUE;
+
+  private long nextShelvingMs;
+
+  /** The number of records that the scan may still track, and of those, make pending. */
+  private int room = Integer.MAX_VALUE;
+
+  private int roomForNew = Integer.MAX_VALUE;
+  private boolean lacksRoom;
   private long logStart;
   private long deleted;
   private long wallMs;
 
-  Window(ShareSummary summary, PendingRecords records, long seed) {
+  Window(ShareSummary summary, PendingRecords records, boolean keyOrder, long seed) {
     this.records = records;
-    this.lastOffsets = new LastOffsets(seed);
+    this.chains = new KeyChains(records, seed);
+    this.shelvedKeys = new ShelvedKeys(seed);
+    this.seed = seed;
+    this.keyOrder = keyOrder;
     this.end = summary.end();
     this.deleted = summary.deleted();
   }
 
   /** Returns the offset of the first pending record, or the end. */
   long start() {
-    PendingRecord first = records.next(0);
-    return first == null ? end : first.offset();
+    return Math.min(end, records.firstOffset());
   }
 
   public long end() {
     return end;
+  }
+
+  long logStart() {
+    return logStart;
   }
 
   /** Returns the total number of offsets that were deleted before their completion. */
@@ -51,25 +93,61 @@ public final class Window {
     return deleted;
   }
 
-  long sizeBytes(boolean keyOrder) {
+  long sizeBytes() {
     return records.sizeBytes(keyOrder)
-        + Math.max(
-            lastOffsets.sizeBytes(), keyOrder ? LastOffsets.maxBytes(records.counts.pending) : 0);
+        + chains.sizeBytes(keyOrder)
+        + (keyOrder ? shelvedKeys.sizeBytes() : 0);
   }
 
-  /** Advances the wall clock, and makes the records available that are due. */
+  // ---- time
+
+  long wallMs() {
+    return wallMs;
+  }
+
+  /** Advances the wall clock, and makes the records available or unscanned that are due. */
   void setTime(long wallMs) {
     this.wallMs = wallMs;
     records.releaseDue(wallMs);
+    rescanStartMs = rescanStartMs == 0 ? wallMs : rescanStartMs;
+    if (records.counts.unscanned > 0 && wallMs >= records.wakeMs() && mayRewind()) {
+      rewind();
+    }
+  }
+
+  private boolean mayRewind() {
+    return isRescanning()
+        ? records.counts.available + records.counts.acquired > 0
+            && wallMs - rescanStartMs > SLOW_RESCAN_MS + 10 * pauseMs()
+        : wallMs >= nextRewindMs;
+  }
+
+  private long pauseMs() {
+    return rescannedRecords / RECORDS_PER_PAUSE_MS;
+  }
+
+  /** Returns the wall-clock time before which no delayed record becomes available. */
+  Optional<Long> nextDueMs() {
+    scanOffset(); // passes the pages that have nothing due
+    long tracked = records.counts.delayed > 0 ? records.nextDueMs() : Long.MAX_VALUE;
+    long shelved =
+        records.counts.unscanned > 0 ? Math.max(records.wakeMs(), nextRewindMs) : Long.MAX_VALUE;
+    return Optional.of(Math.min(tracked, shelved)).filter(it -> it < Long.MAX_VALUE);
   }
 
   // ---- the scan
 
   /** Returns the offset at which the scan continues. */
   public long scanOffset() {
-    if (scanned < end) {
-      PendingRecord next = records.next(Math.max(scanned, logStart));
-      scanned = next == null ? end : next.offset();
+    if (isRescanning && scanned != searched) {
+      // With key order, the scan must see the keys of the records that stay shelved.
+      long dueMs = keyOrder ? Long.MAX_VALUE : Math.max(cutoffMs - 1, wallMs);
+      scanned = Math.min(end, records.nextToRead(searched, Math.max(scanned, logStart), dueMs));
+      searched = scanned;
+      if (scanned == end) {
+        isRescanning = false;
+        nextRewindMs = wallMs + pauseMs();
+      }
     }
     return scanned;
   }
@@ -79,59 +157,128 @@ public final class Window {
     return scanOffset() < end;
   }
 
-  /** Reads the keys and delivery times of all pending records again before delivering them. */
-  public void restartScan() {
-    lastOffsets.clear();
+  /** Reads the shelved records again. The others keep their state. */
+  private void rewind() {
     scanned = 0;
+    searched = -1;
+    isRescanning = true;
+    rescannedRecords = 0;
+    rescanStartMs = wallMs;
+    cutoffMs = Long.MAX_VALUE;
+    lacksRoom = false;
+    shelvedKeys.rewind();
+    records.rewind();
+  }
+
+  /** Shelves all waiting records, so that they are read again before they are delivered. */
+  void restartScan() {
+    chains.clear();
+    shelvedKeys = new ShelvedKeys(seed);
+    rewind();
     records.forEach(
         0,
         end,
         record -> {
-          record.clearFlags();
-          if (record.state().isWaiting()) {
-            record.setState(RecordState.UNSCANNED);
+          if (record.state() == RecordState.UNSCANNED) {
+            return;
+          }
+          boolean holdsKey = record.state() == RecordState.ACQUIRED && record.is(Flag.CHAINED);
+          shelve(record, record.state() == RecordState.DELAYED ? record.dueMs() : 0);
+          if (holdsKey && keyOrder) {
+            chains.reserve(record);
           }
         });
   }
 
-  /**
-   * Reports the next record in the log. Offsets that the scan has passed are ignored.
-   *
-   * @param key empty if the record has no key or the group does not order by key
-   * @param dueMs the wall-clock time before which the record is hidden, or 0
-   */
-  public void onRecord(long offset, Optional<ByteBuffer> key, long dueMs) {
-    if (offset < scanned) {
-      return;
-    }
-    onNoRecords(offset, true);
-    PendingRecord record = offset < end ? records.find(offset) : records.add(offset);
-    scanned = offset + 1;
-    end = Math.max(end, scanned);
-    if (record == null) {
-      return;
-    }
-    if (key.isPresent()) {
-      chain(record, hash(key.get()));
-    }
-    if (record.failures() == 0) {
-      record.setDueMs(dueMs);
-    }
-    if (record.state() == RecordState.UNSCANNED) {
-      requeue(record);
-    }
+  /** Reads all records again, because a setting has changed their keys, times or visibility. */
+  public void invalidate() {
+    restartScan();
+    records.forgetDueTimes();
+  }
+
+  void setKeyOrder(boolean value) {
+    keyOrder = value;
+  }
+
+  /** Limits the records that the next calls may track, and how many of them may be new. */
+  public void allow(int tracked, int added) {
+    room = tracked;
+    roomForNew = added;
+    lacksRoom = false;
+  }
+
+  /** Returns whether the scan has stopped at a record for which it had no room. */
+  public boolean lacksRoom() {
+    return lacksRoom;
   }
 
   /**
-   * Reports a transaction marker. As in Kafka, it is delivered, and the client acknowledges it as a
-   * gap.
+   * Reports the next record in the log. Offsets that the scan has passed are ignored. Returns false
+   * if there is no room for the record, which must then be reported again.
+   *
+   * @param key empty if the record has no key or the group does not order by key
+   * @param deliveryMs the wall-clock time before which the record is hidden, or 0
    */
-  public void onMarker(long offset) {
-    onRecord(offset, Optional.empty(), 0);
+  public boolean onRecord(long offset, Optional<ByteBuffer> key, long deliveryMs) {
+    onNoRecords(offset, true);
+    if (offset < scanOffset()) {
+      return true;
+    }
+    PendingRecord known = offset < end ? records.open(offset) : null;
+    if (offset < end && (known == null || !known.state().isPending())) {
+      scanned = offset + 1; // completed since the scan found it
+      return true;
+    }
+    boolean isHeld = known != null && known.state() != RecordState.UNSCANNED;
+    boolean hasOwnTime = known != null && (known.failures() > 0 || known.is(Flag.EXPEDITED));
+    long dueMs = known != null && hasOwnTime ? known.dueMs() : deliveryMs;
+    long hash = key.isPresent() ? KeyChains.hash(key.get()) : 0;
+    Answer follows = key.isPresent() ? shelvedKeys.find(hash) : Answer.NO;
+    boolean stays = follows != Answer.NO || (!isHeld && dueMs > wallMs && dueMs >= cutoffMs);
+    if (known == null || !(stays || isHeld)) {
+      lacksRoom = room == 0 || (known == null && roomForNew == 0);
+      if (lacksRoom) {
+        return false;
+      }
+      room--;
+      roomForNew -= known == null ? 1 : 0;
+    }
+    PendingRecord record = known == null ? records.add(offset) : known;
+    rescannedRecords += isRescanning ? 1 : 0;
+    scanned = offset + 1;
+    end = Math.max(end, scanned);
+    record.setDueMs(dueMs);
+    if (!stays) {
+      record.set(Flag.SCANNED, true);
+      if (key.isPresent()) {
+        chains.append(record, hash);
+      }
+      if (!isHeld) {
+        requeue(record);
+      }
+      return true;
+    }
+    // A record that follows a shelved one is read again together with it.
+    records.wakeAt(record, follows == Answer.YES ? Long.MAX_VALUE : dueMs, true);
+    if (follows == Answer.UNKNOWN && dueMs <= wallMs) {
+      shelvedKeys.ask(hash, offset);
+    } else if (key.isPresent()) {
+      shelvedKeys.add(hash);
+    }
+    return true;
+  }
+
+  /**
+   * Reports a transaction marker, like {@link #onRecord}. As in Kafka, it is delivered, and the
+   * client acknowledges it as a gap.
+   */
+  public boolean onMarker(long offset) {
+    boolean fits = onRecord(offset, Optional.empty(), 0);
     PendingRecord record = records.find(offset);
     if (record != null) {
       record.set(Flag.MARKER, true);
     }
+    return fits;
   }
 
   /**
@@ -140,16 +287,16 @@ public final class Window {
    * @param isDeletion whether compaction has removed the offsets, as opposed to aborted records
    */
   public void onNoRecords(long to, boolean isDeletion) {
-    if (scanned < Math.min(to, end)) {
-      records.forEach(
+    if (scanOffset() < Math.min(to, end)) {
+      records.forEachOpened(
           scanned,
           to,
           record -> {
-            if (record.state() == RecordState.ACQUIRED) {
+            if (record.state() == RecordState.ACQUIRED && !record.is(Flag.SCANNED)) {
               record.set(Flag.MISSING, true);
-            } else if (record.state().isWaiting() && isDeletion) {
+            } else if (record.state() == RecordState.UNSCANNED && isDeletion) {
               completeAsDeleted(record);
-            } else if (record.state().isWaiting()) {
+            } else if (record.state() == RecordState.UNSCANNED) {
               complete(record);
             }
           });
@@ -158,20 +305,24 @@ public final class Window {
     end = Math.max(end, to);
   }
 
-  /** Counts and drops the waiting records below the log start offset. */
+  /** Counts and drops the waiting records below the log start offset, and drops the dead ones. */
   public void onLogStart(long offset) {
     if (offset <= logStart) {
       return;
     }
-    records.forEach(
+    records.forEachOpened(
         logStart,
         offset,
         record -> {
           if (record.state().isWaiting()) {
             completeAsDeleted(record);
+          } else if (record.state() == RecordState.DEAD) {
+            record.setState(RecordState.COMPLETE);
           }
         });
+    records.settle();
     logStart = offset;
+    searched = -1;
     if (end < offset) {
       deleted += offset - end;
       end = offset;
@@ -181,11 +332,85 @@ public final class Window {
 
   /** Makes a completed offset pending again. Returns false if it is pending or not scanned yet. */
   boolean reopen(long offset) {
-    if (offset >= end || records.find(offset) != null) {
+    PendingRecord known = offset < end ? records.open(offset) : null;
+    if (offset >= end || (known != null && known.state().isPending())) {
       return false;
     }
-    records.add(offset);
+    if (known != null) {
+      known.setState(RecordState.COMPLETE);
+    }
+    records.wakeAt(records.add(offset), 0, false);
     return true;
+  }
+
+  // ---- the shelf
+
+  /** Forgets what the scan has found out about a record, until {@code dueMs} at the latest. */
+  private void shelve(PendingRecord record, long dueMs) {
+    record.clearScanFlags();
+    if (record.state().isWaiting()) {
+      record.setState(RecordState.UNSCANNED);
+    }
+    records.wakeAt(record, dueMs, record.offset() < scanned);
+  }
+
+  /**
+   * Shelves the later half of the records that wait for a time, their own or that of an earlier
+   * record of their key, if they are most of the waiting records. Returns whether it did.
+   *
+   * @param isFull whether there is no memory for more records
+   */
+  public boolean shelveDelayed(boolean isFull) {
+    StateCounts counts = records.counts;
+    if (counts.delayed < (isFull ? 1 : MAX_DELAYED) || wallMs < nextShelvingMs) {
+      return false;
+    }
+    LongStream.Builder found = LongStream.builder();
+    records.forEachHead(head -> {
+      long dueMs = 0;
+      for (PendingRecord each = head; each != null; each = chains.successor(each)) {
+        dueMs = Math.max(dueMs, waitsUntil(each));
+        if (dueMs > 0) {
+          found.add(dueMs);
+        }
+      }
+    });
+    long[] times = found.build().sorted().toArray();
+    if (times.length == 0 || 2L * times.length < counts.delayed + counts.blocked) {
+      nextShelvingMs = wallMs + SHELVING_RETRY_MS;
+      return false;
+    }
+    cutoffMs = times[times.length / 2];
+    shelvedKeys.growTo(times.length / 6);
+    records.forEachHead(this::shelveFromCutoff);
+    chains.trim();
+    records.settle();
+    lacksRoom = false;
+    return true;
+  }
+
+  private long waitsUntil(PendingRecord record) {
+    return record.state().isWaiting() && record.dueMs() > wallMs ? record.dueMs() : 0;
+  }
+
+  private void shelveFromCutoff(PendingRecord head) {
+    PendingRecord kept = null;
+    PendingRecord next = head;
+    while (next != null && waitsUntil(next) < cutoffMs) {
+      kept = next;
+      next = chains.successor(next);
+    }
+    if (next != null && next.is(Flag.CHAINED)) {
+      chains.cut(next.key(), kept);
+      if (next.offset() < scanned) {
+        shelvedKeys.add(next.key());
+      }
+    }
+    for (long dueMs = next == null ? 0 : next.dueMs(); next != null; dueMs = Long.MAX_VALUE) {
+      PendingRecord record = next;
+      next = chains.successor(record);
+      shelve(record, dueMs);
+    }
   }
 
   // ---- transitions
@@ -196,8 +421,13 @@ public final class Window {
       completeAsDeleted(record);
     } else if (record.is(Flag.MISSING)) {
       complete(record);
-    } else if (record.offset() >= scanned) {
+    } else if (record.is(Flag.OVERTAKEN)) {
+      record.setState(RecordState.BLOCKED);
+      restartScan();
+    } else if (!record.is(Flag.SCANNED)) {
+      chains.removeHead(record);
       record.setState(RecordState.UNSCANNED);
+      shelve(record, record.dueMs());
     } else if (record.is(Flag.HAS_PREDECESSOR)) {
       record.setState(RecordState.BLOCKED);
     } else if (record.dueMs() > wallMs) {
@@ -216,34 +446,16 @@ public final class Window {
   void complete(PendingRecord record) {
     Check.that(record.lock() == null, "a completed record is still locked");
     record.setState(RecordState.COMPLETE);
-    if (record.is(Flag.HAS_PREDECESSOR)) {
+    if (record.is(Flag.HAS_PREDECESSOR) || record.is(Flag.OVERTAKEN)) {
       restartScan();
-    } else if (record.is(Flag.HAS_SUCCESSOR)) {
-      PendingRecord successor = records.get(record.successor());
-      successor.set(Flag.HAS_PREDECESSOR, false);
-      if (successor.state() == RecordState.BLOCKED) {
-        requeue(successor);
-      }
-    } else if (record.is(Flag.CHAINED)) {
-      lastOffsets.remove(record.key());
+      return;
     }
-  }
-
-  private void chain(PendingRecord record, long key) {
-    record.setKey(key);
-    long previous = lastOffsets.put(key, record.offset());
-    if (previous != LastOffsets.NONE) {
-      records.get(previous).setSuccessor(record.offset());
-      record.set(Flag.HAS_PREDECESSOR, true);
+    if (keyOrder && !record.is(Flag.SCANNED) && record.offset() < scanned) {
+      records.wakeAt(record, 0, true); // shelved records may have waited for it
     }
-  }
-
-  /** Returns the 64-bit FNV-1a hash. Keys with the same hash are ordered as if they were one. */
-  private static long hash(ByteBuffer key) {
-    long hash = 0xCBF29CE484222325L;
-    for (int i = key.position(); i < key.limit(); i++) {
-      hash = (hash ^ (key.get(i) & 0xFF)) * 0x100000001B3L;
+    PendingRecord successor = chains.removeHead(record);
+    if (successor != null && successor.state() == RecordState.BLOCKED) {
+      requeue(successor);
     }
-    return hash;
   }
 }

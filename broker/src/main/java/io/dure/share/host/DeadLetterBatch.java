@@ -149,9 +149,11 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     headers.add(
         header(
             "message",
-            letter.isRejected()
-                ? "Offset rejected by client."
-                : "Offset delivery count exceeded the threshold."));
+            switch (letter.cause()) {
+              case REJECTED -> "Offset rejected by client.";
+              case DELIVERY_LIMIT -> "Offset delivery count exceeded the threshold.";
+              case OPERATOR -> "Offset rejected by an operator.";
+            }));
     return headers;
   }
 

@@ -122,7 +122,7 @@ final class LoadedPartition {
       if (core.canDeliver()) {
         fetchers.wake(log.get().highWatermark());
       }
-      if (core.window().isRescanning() || (fetchers.hasWaiters() && feed.needsScan(1))) {
+      if ((core.window().isRescanning() || fetchers.hasWaiters()) && feed.needsScan(1)) {
         feed.awaitRecords();
       }
     }
@@ -274,6 +274,12 @@ final class LoadedPartition {
 
   private boolean wantsToScan(LeaderLog log) {
     return core.needsRecords(1) && feed.hasUnscannedRecords(log);
+  }
+
+  /** Shelves the records that no member holds. They are read again as far as memory allows. */
+  void giveBack() {
+    feed.giveBack();
+    proceed();
   }
 
   /** Returns whether a fetch would find a record now, or could look for one in the log. */

@@ -8,6 +8,7 @@ import io.dure.share.core.DeliveryTime;
 import io.dure.share.core.SharePartition;
 import io.dure.share.core.Window;
 import io.dure.share.host.BatchIterator.Batch;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -31,14 +32,10 @@ final class LogScanner implements RecordWalk.Reader {
   private int records;
   private long decodedBytes;
 
-  /** The number of further records that may become pending. */
-  private int room;
-
   /** Whether the step has ended within a batch, whose rest must not be skipped. */
   private boolean isCut;
 
-  LogScanner(SharePartition core, boolean readsTimes, int room) {
-    this.room = room;
+  LogScanner(SharePartition core, boolean readsTimes) {
     this.window = core.window();
     this.isolation = isolationOf(core);
     this.readsKeys = core.settings().keyOrder();
@@ -76,9 +73,7 @@ final class LogScanner implements RecordWalk.Reader {
       return;
     }
     if (batch.isMarker()) {
-      if (admits(first)) {
-        window.onMarker(first);
-      }
+      isCut = !window.onMarker(first);
     } else if (readsKeys || readsTimes || batch.records() != end - first) {
       decodedBytes += batch.slice().sizeBytes();
       RecordWalk.walkBounded(batch.read(), from, this);
@@ -90,22 +85,11 @@ final class LogScanner implements RecordWalk.Reader {
     }
   }
 
-  /** Counts a record, or ends the step before it. */
-  private boolean admits(long offset) {
-    boolean isNew = offset >= window.end();
-    isCut |= records >= MAX_RECORDS || (isNew && room == 0);
-    if (!isCut) {
-      records++;
-      room -= isNew ? 1 : 0;
-    }
-    return !isCut;
-  }
-
   @Override
   public boolean record(LogRecord record) {
     decodedBytes += record.contentBytes();
-    if (record.offset() >= window.scanOffset() && admits(record.offset())) {
-      window.onRecord(
+    if (record.offset() >= window.scanOffset()) {
+      add(
           record.offset(),
           readsKeys ? record.key() : Optional.empty(),
           readsTimes ? deliveryTimeMs(record) : 0);
@@ -123,10 +107,15 @@ final class LogScanner implements RecordWalk.Reader {
 
   private void addAll(long from, long to) {
     long offset = Math.max(from, window.scanOffset());
-    while (offset < to && admits(offset)) {
-      window.onRecord(offset, Optional.empty(), 0);
+    while (offset < to && !isCut) {
+      add(offset, Optional.empty(), 0);
       offset = window.scanOffset();
     }
+  }
+
+  /** Reports a record, or ends the step before it. */
+  private void add(long offset, Optional<ByteBuffer> key, long dueMs) {
+    isCut = records++ >= MAX_RECORDS || !window.onRecord(offset, key, dueMs);
   }
 
   private static long deliveryTimeMs(LogRecord record) {

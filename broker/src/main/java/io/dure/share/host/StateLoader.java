@@ -51,6 +51,7 @@ final class StateLoader {
   private final Reservation memory;
   private final long owner;
   private final List<SharePage> pages = new ArrayList<>();
+  private long pagesBytes;
 
   StateLoader(ShareServices services, ShareKey key, Reservation memory, Listener listener) {
     this.memory = memory;
@@ -78,8 +79,9 @@ final class StateLoader {
       listener.onLoadFailed(permanentError(stored.errorCode()));
       return;
     }
-    int pending = stored.summary().map(ShareSummary::pending).orElse(0);
-    if (!reserve(SharePartition.sizeBytes(pending, settings()))) {
+    pagesBytes += stored.pages().stream().mapToLong(SharePartition::sizeBytes).sum();
+    int archiving = stored.summary().map(ShareSummary::archiving).orElse(0);
+    if (!reserve(pagesBytes + SharePartition.sizeBytes(archiving, settings()), 0)) {
       return;
     }
     pages.addAll(stored.pages());
@@ -93,8 +95,8 @@ final class StateLoader {
   }
 
   /** Ends the attempt if the reservation cannot grow to hold a core of this size. */
-  private boolean reserve(long coreBytes) {
-    long bytes = Math.max(memory.bytes(), WindowFeed.reservationFor(coreBytes));
+  private boolean reserve(long coreBytes, long shelfBytes) {
+    long bytes = Math.max(memory.bytes(), WindowFeed.reservationFor(coreBytes, shelfBytes));
     boolean fits = memory.tryResize(Growth.EXTENSION, bytes);
     if (!fits) {
       listener.onOutOfMemory(bytes);
@@ -192,7 +194,7 @@ final class StateLoader {
       return;
     }
     // After an interrupted write, the pages can hold more records than the summary counts.
-    if (reserve(core.sizeBytes())) {
+    if (reserve(core.sizeBytes(), core.shelfBytes())) {
       listener.onLoaded(core, owner, choseStart);
     }
   }

@@ -6,6 +6,7 @@ import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.share.core.SharePartition;
+import io.dure.share.core.Window;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,13 @@ import org.slf4j.LoggerFactory;
 final class WindowFeed {
   private static final Logger LOG = LoggerFactory.getLogger(WindowFeed.class);
 
-  static final int MAX_PENDING_RECORDS = 2_000_000;
+  /**
+   * The limits for one share-partition. Until an upgrade is finalized, it must suit the previous
+   * release.
+   */
+  private static final int MAX_PENDING_RECORDS = 1_000_000_000;
+
+  private static final int MAX_PENDING_BEFORE_UPGRADE = 2_000_000;
 
   /** A share-partition can always have this many pending records, so that it makes progress. */
   private static final int MIN_PENDING_RECORDS = 8;
@@ -40,7 +47,10 @@ final class WindowFeed {
   private final Runnable onRecords;
   private Optional<Position> watched = Optional.empty();
   private Partitions.Watch watch = () -> {};
-  private boolean readsTimes;
+
+  /** Initially true, so that the stored due times are discarded only if it turns out false. */
+  private boolean readsTimes = true;
+
   private long usedBytes;
   private long lastScanMs;
   private long reportedDeleted;
@@ -66,9 +76,9 @@ final class WindowFeed {
     this.reportedDeleted = core.window().deleted();
   }
 
-  /** Returns what a share-partition reserves whose core has this size. */
-  static long reservationFor(long coreBytes) {
-    return Math.max(MIN_BYTES, FIXED_BYTES + coreBytes);
+  /** Returns what a share-partition reserves whose core has this size, shelf included. */
+  static long reservationFor(long coreBytes, long shelfBytes) {
+    return Math.max(MIN_BYTES + shelfBytes, FIXED_BYTES + coreBytes);
   }
 
   long lastScanMs() {
@@ -78,35 +88,66 @@ final class WindowFeed {
   void setReadsTimes(boolean value) {
     if (value != readsTimes) {
       readsTimes = value;
-      core.window().restartScan();
+      core.window().invalidate();
     }
   }
 
   /** Returns whether a fetch of {@code maxRecords}, or else a rescan, needs a scan step. */
   boolean needsScan(int maxRecords) {
-    return core.window().isRescanning() || (core.needsRecords(maxRecords) && hasRoom());
+    Window window = core.window();
+    return wantsRecords(maxRecords)
+        && ((window.isRescanning() && !window.lacksRoom()) || hasRoom());
   }
 
-  /** Runs one scan step if it is needed, for as many new records as it can reserve. */
+  private boolean wantsRecords(int maxRecords) {
+    return core.needsRecords(core.window().isRescanning() ? Integer.MAX_VALUE : maxRecords);
+  }
+
+  /** Runs one scan step if it is needed, and shelves delayed records if they are in the way. */
   void scan(LeaderLog log, int maxRecords) {
     if (needsScan(maxRecords) && hasUnscannedRecords(log) && reserve(0)) {
-      long unscanned = log.visibleEnd(LogScanner.isolationOf(core)) - core.window().end();
-      int room = Math.clamp(Math.min(unscanned, allowedRecords()), 0, LogScanner.MAX_RECORDS);
-      while (room > 0 && !memory.tryResize(growth(room), bytesWith(room))) {
-        room /= 2;
-      }
-      lastScanMs = services.clock().nowMs();
-      new LogScanner(core, readsTimes, room)
-          .run(log, () -> core.window().isRescanning() || core.needsRecords(maxRecords));
-      assert FIXED_BYTES + core.sizeBytes() <= memory.bytes() : "the scan exceeded its memory";
+      step(log, maxRecords);
+    }
+    if (wantsRecords(maxRecords)
+        && hasUnscannedRecords(log)
+        && core.window().shelveDelayed(!hasMemory())) {
       reserve(0);
     }
   }
 
+  /** Scans as many records as it can reserve. */
+  private void step(LeaderLog log, int maxRecords) {
+    long unscanned = log.visibleEnd(LogScanner.isolationOf(core)) - core.window().scanOffset();
+    int room = Math.clamp(unscanned, 0, LogScanner.MAX_RECORDS);
+    while (room > 0 && !memory.tryResize(growth(room), bytesWith(room))) {
+      room /= 2;
+    }
+    lastScanMs = services.clock().nowMs();
+    long shelfBytes = core.shelfBytes();
+    core.window().allow(room, Math.max(0, allowedRecords()));
+    try {
+      new LogScanner(core, readsTimes).run(log, () -> wantsRecords(maxRecords));
+    } finally {
+      core.endScanStep();
+    }
+    assert FIXED_BYTES + core.sizeBytes()
+            <= memory.bytes() + Math.max(0, core.shelfBytes() - shelfBytes)
+        : "the scan exceeded its memory";
+    reserve(0);
+  }
+
+  /** Shelves the records that no member holds, and releases their memory. */
+  void giveBack() {
+    core.giveBack();
+    reserve(0);
+  }
+
   /** Adjusts the reservation to the current size plus {@code moreBytes}, if that fits. */
   boolean reserve(long moreBytes) {
-    usedBytes = FIXED_BYTES + core.sizeBytes();
-    return memory.tryResize(Growth.OPERATION, Math.max(MIN_BYTES, usedBytes + moreBytes));
+    long coreBytes = core.sizeBytes();
+    usedBytes = FIXED_BYTES + coreBytes;
+    return memory.tryResize(
+        Growth.OPERATION, reservationFor(coreBytes + moreBytes, core.shelfBytes()));
   }
 
   private long bytesWith(int records) {
@@ -115,14 +156,19 @@ final class WindowFeed {
 
   /** The last eighth of the budget is reserved for share-partitions with few records. */
   private Growth growth(int records) {
-    return core.pendingRecords() + records <= core.settings().maxLocks()
+    return core.trackedRecords() + records <= core.settings().maxLocks()
         ? memory.budget().stepOf(bytesWith(records))
         : Growth.NEW;
   }
 
+  /** Returns how many more records may become pending. */
   private int allowedRecords() {
-    return (writer.isCoordinatorFull() ? MIN_PENDING_RECORDS : MAX_PENDING_RECORDS)
+    return (writer.isCoordinatorFull() ? MIN_PENDING_RECORDS : maxPending())
         - core.pendingRecords();
+  }
+
+  private int maxPending() {
+    return core.settings().isUpgraded() ? MAX_PENDING_RECORDS : MAX_PENDING_BEFORE_UPGRADE;
   }
 
   boolean hasUnscannedRecords(LeaderLog log) {
@@ -153,28 +199,32 @@ final class WindowFeed {
   }
 
   private boolean hasRoom() {
-    return allowedRecords() > 0 && memory.budget().fits(growth(1), bytesWith(1) - memory.bytes());
+    return (allowedRecords() > 0 || core.window().isRescanning()) && hasMemory();
+  }
+
+  private boolean hasMemory() {
+    return memory.budget().fits(growth(1), bytesWith(1) - memory.bytes());
   }
 
   /** Returns why later records are not delivered although no record is available. */
   Optional<String> problem(LeaderLog log) {
-    if (core.canDeliver() || !core.needsRecords(1) || hasRoom() || !hasUnscannedRecords(log)) {
+    if (core.canDeliver() || !core.needsRecords(1) || needsScan(1) || !hasUnscannedRecords(log)) {
       return Optional.empty();
     }
     String remedy =
-        core.pendingRecords() >= MAX_PENDING_RECORDS
+        core.pendingRecords() >= maxPending()
             ? "That is the limit for one partition. Use more partitions."
             : "The brokers have no memory for more. Increase their heap size.";
     return Optional.of(
         "Records from offset %d on are not delivered while %d earlier records are pending. %s"
-            .formatted(core.window().end(), core.pendingRecords(), remedy));
+            .formatted(core.window().scanOffset(), core.pendingRecords(), remedy));
   }
 
   /** Logs deleted records and a full window at most once a minute. */
   void onTick(LeaderLog log, long nowMs) {
     if (nowMs >= nextWarningMs) {
       Optional<String> problem = problem(log);
-      if (problem.isPresent() && core.pendingRecords() >= MAX_PENDING_RECORDS) {
+      if (problem.isPresent() && core.pendingRecords() >= maxPending()) {
         LOG.warn("{}: {}", services.nameOf(key), problem.get());
       } else if (problem.isPresent()) {
         memory.budget().warn(services.nameOf(key)); // limits the rate for all partitions

@@ -66,7 +66,7 @@ class InterruptedWriteTest {
   private static BitSet unfinished(SharePartition core) {
     var offsets = new BitSet();
     Window window = core.window();
-    window.records.forEach(0, Long.MAX_VALUE, record -> offsets.set((int) record.offset()));
+    core.remedies().pending(0, MAX_OFFSET).forEach(it -> offsets.set((int) it.offset()));
     offsets.set((int) window.end(), MAX_OFFSET);
     return offsets;
   }

@@ -26,6 +26,12 @@ final class QueueFixture {
   SharePartition core;
   long nowMs = 1_000_000;
 
+  /** The number of records that fit the memory. */
+  int maxTracked = Integer.MAX_VALUE;
+
+  /** The number of records that scans have read from the log. */
+  long reads;
+
   QueueFixture(ShareSettings settings) {
     this.settings = settings;
     this.core = load();
@@ -46,6 +52,25 @@ final class QueueFixture {
         3 * retryDelayMs,
         keyOrder,
         deadLetters ? Optional.of("dlq.orders") : Optional.empty(),
+        false,
+        true);
+  }
+
+  static ShareSettings beforeUpgrade(ShareSettings it) {
+    return new ShareSettings(
+        it.sessionTimeoutMs(),
+        it.heartbeatIntervalMs(),
+        it.lockMs(),
+        it.deliveryLimit(),
+        it.maxLocks(),
+        it.allowsRenewal(),
+        it.readCommitted(),
+        it.offsetReset(),
+        it.retryDelayMs(),
+        it.retryDelayMaxMs(),
+        it.keyOrder(),
+        it.deadLetterTopic(),
+        it.copiesRecord(),
         false);
   }
 
@@ -72,8 +97,13 @@ final class QueueFixture {
     for (long offset = window.scanOffset(); offset < log.size(); offset = window.scanOffset()) {
       Entry entry = log.get((int) offset);
       Optional<ByteBuffer> key = entry.key().filter(_ -> settings.keyOrder()).map(UTF_8::encode);
-      window.onRecord(offset, key, entry.dueMs());
+      reads++;
+      window.allow(maxTracked > core.trackedRecords() ? 1 : 0, 1);
+      if (!window.onRecord(offset, key, entry.dueMs()) && !window.shelveDelayed(true)) {
+        break;
+      }
     }
+    core.endScanStep();
   }
 
   List<AcquiredRange> acquireRanges(String member, int maxRecords, int members) {

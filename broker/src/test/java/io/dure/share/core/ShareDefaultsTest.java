@@ -39,7 +39,8 @@ class ShareDefaultsTest {
                 900_000,
                 false,
                 Optional.empty(),
-                false));
+                false,
+                true));
     assertThat(ShareDefaults.DEFAULTS.maxMembers()).isEqualTo(200);
     assertThat(ShareDefaults.DEFAULTS.maxSessions()).isEqualTo(2_000);
   }
@@ -75,6 +76,7 @@ class ShareDefaultsTest {
                 4_000,
                 true,
                 Optional.of("dlq.a"),
+                true,
                 true));
   }
 

@@ -35,8 +35,8 @@ class SharePartitionMemoryTest {
       assertThat(queue.core.sizeBytes()).isLessThanOrEqualTo(reserved);
 
       if (step % 20 == 0) {
-        reserved = SharePartition.sizeBytes(queue.summary.pending(), queue.settings);
         queue.failOver();
+        reserved = queue.core.sizeBytes() + queue.core.growthBytes(queue.summary.pending());
         queue.scan();
         assertThat(queue.core.sizeBytes()).isLessThanOrEqualTo(reserved);
       }

@@ -72,7 +72,7 @@ class SharePartitionTest {
     queue.acknowledge("a", GAP, List.of(0L));
     queue.acknowledge("a", REJECT, List.of(1L));
     queue.core.release("a");
-    assertThat(queue.core.summary()).isEqualTo(ShareSummary.at(3));
+    assertThat(queue.core.summary()).isEqualTo(ShareSummary.at(3).withDead(0, 0));
   }
 
   @Test
@@ -111,6 +111,40 @@ class SharePartitionTest {
     }
     assertThat(sizes).containsExactly(16, 16, 16, 8, 1);
     assertThat(queue.core.summary().failed()).isEqualTo(1);
+  }
+
+  @Test
+  void releasedRecordsAreNotIsolatedAndCrashedOnesAreAfterAFailover() {
+    QueueFixture queue = unordered("-".repeat(16));
+    for (int i = 0; i < 3; i++) {
+      queue.acknowledge("a", RELEASE, queue.acquire("a", 16));
+    }
+    queue.failOver();
+    assertThat(queue.acquire("a", 16)).hasSize(16);
+    queue.core.release("a");
+    queue.failOver();
+    assertThat(queue.acquire("a", 16)).hasSize(1);
+  }
+
+  @Test
+  void pageFormatsAreStable() {
+    ShareSettings upgraded = settings(5, 2_000, 1_000, true, true);
+    assertThat(firstPage(QueueFixture.beforeUpgrade(upgraded)))
+        .isEqualTo("00" + "010200" + "000105a88c3d" + "000106");
+    assertThat(firstPage(upgraded)).isEqualTo("0100" + "00" + "010200" + "000121a88c3d" + "000122");
+  }
+
+  private static String firstPage(ShareSettings settings) {
+    var queue = new QueueFixture(settings);
+    queue.produce("-----");
+    queue.acquire("a", 5);
+    queue.acknowledge("a", ACCEPT, List.of(0L));
+    queue.acknowledge("a", RELEASE, List.of(3L));
+    queue.acknowledge("a", REJECT, List.of(4L));
+    SharePage page = queue.core.takeChanges().getFirst();
+    byte[] bytes = new byte[page.entries().remaining()];
+    page.entries().get(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 
   @Test
@@ -170,19 +204,21 @@ class SharePartitionTest {
     queue.acknowledge("a", REJECT, queue.acquire("a", 9));
     queue.failOver();
     assertThat(queue.acquire("a", 9)).isEmpty();
-    assertThat(queue.core.deadLetters(9)).containsExactly(new DeadLetter(0, 1, true));
+    assertThat(queue.core.deadLetters(9))
+        .containsExactly(new DeadLetter(0, 1, DeadLetter.Cause.REJECTED));
     queue.core.archive(queue.core.deadLetters(9));
     assertThat(queue.acquire("a", 9)).containsExactly(1L);
   }
 
   @Test
-  void redrivenRecordPrecedesTheWaitingRecordsOfItsKey() {
+  void redrivenRecordFollowsTheHeldRecordOfItsKeyAndPrecedesTheOthers() {
     QueueFixture queue = ordered("xxx");
     queue.acknowledge("a", ACCEPT, queue.acquire("a", 9));
     assertThat(queue.acquire("a", 9)).containsExactly(1L);
     assertThat(queue.core.redrive(List.of(0L, 2L, 3L))).isEqualTo(1);
-    assertThat(queue.acquire("b", 9)).containsExactly(0L);
+    assertThat(queue.acquire("b", 9)).isEmpty();
     queue.acknowledge("a", ACCEPT, List.of(1L));
+    assertThat(queue.acquire("b", 9)).containsExactly(0L);
     assertThat(queue.acquire("a", 9)).isEmpty();
     queue.acknowledge("b", ACCEPT, List.of(0L));
     assertThat(queue.acquire("a", 9)).containsExactly(2L);
@@ -217,19 +253,5 @@ class SharePartitionTest {
       queue.advance(3);
       assertThat(queue.core.summary().delayed()).isEqualTo(999_997);
     }
-  }
-
-  @Test
-  void pageFormatIsStable() {
-    QueueFixture queue = ordered("-----");
-    queue.acquire("a", 5);
-    queue.acknowledge("a", ACCEPT, List.of(0L));
-    queue.acknowledge("a", RELEASE, List.of(3L));
-    queue.acknowledge("a", REJECT, List.of(4L));
-    SharePage page = queue.core.takeChanges().getFirst();
-    byte[] bytes = new byte[page.entries().remaining()];
-    page.entries().get(bytes);
-    assertThat(HexFormat.of().formatHex(bytes))
-        .isEqualTo("00" + "010200" + "000105a88c3d" + "000106");
   }
 }

@@ -1,0 +1,182 @@
+package io.dure.share.core;
+
+import io.dure.share.core.PendingRecord.Flag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Describes and changes single records of a share-partition, on behalf of operators. */
+public final class RecordRemedies {
+  /** Where a record stands. */
+  public enum Standing {
+    /** The scan has not reached the offset. */
+    NOT_READ,
+    /** It is pending, but its key and delivery time are only in the log. */
+    SHELVED,
+    BLOCKED,
+    DELAYED,
+    AVAILABLE,
+    IN_FLIGHT,
+    /** Its dead letter is not committed yet. */
+    ARCHIVING,
+    DEAD,
+    /** It was accepted or skipped. */
+    COMPLETED,
+    /** It is completed or dead, but older than the known dead records. */
+    UNKNOWN,
+    DELETED
+  }
+
+  /**
+   * One record.
+   *
+   * @param failures the deliveries that have ended without an acceptance; 0 unless it is pending
+   * @param dueMs the wall-clock time for which it is known to wait
+   * @param blocksKey whether a later record is known to wait for it
+   */
+  public record Entry(
+      long offset,
+      Standing standing,
+      int failures,
+      Optional<Long> dueMs,
+      Optional<String> holder,
+      boolean blocksKey) {}
+
+  private final SharePartition core;
+  private final Window window;
+  private final PendingRecords records;
+  private final Locks locks;
+  private final long deadFrom;
+
+  RecordRemedies(SharePartition core, Window window, Locks locks, long deadFrom) {
+    this.core = core;
+    this.window = window;
+    this.records = window.records;
+    this.locks = locks;
+    this.deadFrom = deadFrom;
+  }
+
+  /** Describes each of the offsets, which should be in ascending order. */
+  public List<Entry> describe(List<Long> offsets) {
+    List<Entry> entries = offsets.stream().map(this::describe).toList();
+    records.settle();
+    return entries;
+  }
+
+  private Entry describe(long offset) {
+    PendingRecord record = records.open(offset);
+    if (record != null) {
+      return entry(record);
+    }
+    Standing standing = offset < deadFrom ? Standing.UNKNOWN : Standing.COMPLETED;
+    if (offset < window.logStart() || offset >= window.end()) {
+      standing = offset < window.logStart() ? Standing.DELETED : Standing.NOT_READ;
+    }
+    return new Entry(offset, standing, 0, Optional.empty(), Optional.empty(), false);
+  }
+
+  /** Returns the first pending records from {@code offset} on. */
+  public List<Entry> pending(long offset, int max) {
+    return list(offset, max, it -> it.pending > 0, it -> it.state().isPending());
+  }
+
+  /** Returns the first dead records from {@code offset} on. */
+  public List<Entry> dead(long offset, int max) {
+    return list(offset, max, it -> it.dead > 0, it -> it.state() == RecordState.DEAD);
+  }
+
+  /** Returns the first records that block their key and are not blocked themselves. */
+  public List<Entry> blocking(int max) {
+    return list(0, max, it -> it.tracked() > it.blocked, RecordRemedies::blocksKey);
+  }
+
+  private List<Entry> list(
+      long from, int max, Predicate<StateCounts> pages, Predicate<PendingRecord> matches) {
+    List<Entry> entries = new ArrayList<>();
+    records.visit(
+        from,
+        Long.MAX_VALUE,
+        pages,
+        record -> {
+          if (matches.test(record)) {
+            entries.add(entry(record));
+          }
+          return entries.size() < max;
+        });
+    records.settle();
+    return entries;
+  }
+
+  private static boolean blocksKey(PendingRecord record) {
+    return record.state().isPending()
+        && record.is(Flag.HAS_SUCCESSOR)
+        && !record.is(Flag.HAS_PREDECESSOR);
+  }
+
+  private Entry entry(PendingRecord record) {
+    Standing standing =
+        switch (record.state()) {
+          case UNSCANNED -> Standing.SHELVED;
+          case BLOCKED -> Standing.BLOCKED;
+          case DELAYED -> Standing.DELAYED;
+          case AVAILABLE -> Standing.AVAILABLE;
+          case ACQUIRED -> Standing.IN_FLIGHT;
+          case REJECTED, EXHAUSTED, DISCARDED -> Standing.ARCHIVING;
+          case DEAD -> Standing.DEAD;
+          case COMPLETE -> Standing.COMPLETED;
+        };
+    return new Entry(
+        record.offset(),
+        standing,
+        record.state().isPending() ? record.failures() : 0,
+        Optional.of(record.dueMs())
+            .filter(it -> record.state().isWaiting() && it > window.wallMs()),
+        Optional.ofNullable(record.lock()).map(it -> it.memberId),
+        blocksKey(record));
+  }
+
+  /**
+   * Returns the first offset that waits for a member or for its key; the scan's end if none does.
+   */
+  public long oldestWaiting() {
+    return Math.min(window.end(), records.firstDueOffset(window.wallMs()));
+  }
+
+  // Each remedy ends the record's lock, and returns false unless it is waiting or in flight.
+
+  /** Ends a record's delay. It still waits for earlier records of its key. */
+  public boolean retry(long offset) {
+    return change(
+        offset,
+        record -> {
+          record.setDueMs(0);
+          record.set(Flag.EXPEDITED, true);
+          record.page().isDirty = true;
+          window.requeue(record);
+        });
+  }
+
+  /** Completes a record as if it had been accepted. */
+  public boolean skip(long offset) {
+    return change(offset, window::complete);
+  }
+
+  /** Archives a record as if it had been rejected. */
+  public boolean discard(long offset) {
+    return change(offset, record -> core.archive(record, RecordState.DISCARDED));
+  }
+
+  private boolean change(long offset, Consumer<PendingRecord> action) {
+    PendingRecord record = records.open(offset);
+    boolean applies =
+        record != null && (record.state().isWaiting() || record.state() == RecordState.ACQUIRED);
+    if (record != null && applies) {
+      locks.unlock(record);
+      action.accept(record);
+    }
+    records.settle();
+    return applies;
+  }
+}
