@@ -97,6 +97,8 @@ public final class LogComparison {
     long limit = Math.min(end, Math.min(index(source, sourceBatches), index(copy, copyBatches)));
     if (limit < 0) {
       return Optional.of("A batch at or after offset %d is corrupt.".formatted(position));
+    } else if (limit <= position) {
+      return Optional.empty(); // a batch that starts before the position may be on one side only
     }
     var bases = new TreeSet<>(sourceBatches.headMap(limit).keySet());
     bases.addAll(copyBatches.headMap(limit).keySet());

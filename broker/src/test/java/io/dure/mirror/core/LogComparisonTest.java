@@ -39,6 +39,13 @@ class LogComparisonTest {
   }
 
   @Test
+  void emptyResponseIsNoDifferenceWithinABatch() {
+    plain.skipTo(1);
+    assertThat(plain.compare(side(), side(data(0, 0, "a=1", "b=1")), 2)).isEmpty();
+    assertThat(plain.position()).isEqualTo(1);
+  }
+
+  @Test
   void comparisonAdvancesOnlyAsFarAsBothSides() {
     assertThat(
             plain.compare(side(data(0, 0, "a=1")), side(data(0, 0, "a=1"), data(1, 0, "b=1")), 2))
