@@ -51,6 +51,8 @@ export const KOREAN_DESCRIPTIONS = {
   'segment.ms': '새 세그먼트로 전환하기까지의 기간입니다.',
   'share.deliver.later.enable':
     'dure-deliver-at 헤더에 지정된 시각까지 공유 컨슈머에게 레코드를 숨깁니다. 컴팩션 토픽에는 사용할 수 없습니다.',
+  'share.retention.bytes':
+    '파티션이 이 크기에 이를 때까지 공유 그룹이 완료하지 않은 레코드를 보존합니다. 0이면 공유 그룹을 기다리지 않습니다.',
   'unclean.leader.election.enable':
     '효과가 없습니다. 리더에 확인 응답된 레코드가 없을 수 있는 경우는 durability=replicated뿐입니다.',
 };

@@ -19,7 +19,11 @@ final class ConfigExchanges {
   /** Topic settings that exist only in Dure. */
   private static final Set<String> NOT_RECORDED =
       Set.of(
-          "durability", "deletion.protection", "restore.window.ms", "share.deliver.later.enable");
+          "durability",
+          "deletion.protection",
+          "restore.window.ms",
+          "share.deliver.later.enable",
+          "share.retention.bytes");
 
   private static final int TOPICS = 2;
   private static final int BROKERS = 4;

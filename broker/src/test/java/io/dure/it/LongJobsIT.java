@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 class LongJobsIT {
   private static final String FREQUENT_CHECKS = "log.retention.check.interval.ms=200";
 
-  /** Covers several checks of retention, of queues and of idle connections. */
+  /** Covers several checks of retention and of queues. */
   private static final Duration SEVERAL_CHECKS = Duration.ofSeconds(5);
 
   @TempDir Path directory;
 
   @Test
   void lockOutlastsTheIdleTimeoutOfConnectionsAndThePollInterval() throws Exception {
-    try (var cluster = ClusterFork.start(1, directory, "connections.max.idle.ms=1000");
+    try (var cluster = ClusterFork.start(1, directory, "connections.max.idle.ms=4000");
         var queue = new ShareQueue(cluster.bootstrap(), "slow")) {
       queue.create();
       dure(cluster, "queue create slow --topic slow --lock 12h");
@@ -45,13 +45,38 @@ class LongJobsIT {
       assertThat(worker.acquisitionLockTimeoutMs()).contains(43_200_000);
 
       await()
-          .during(SEVERAL_CHECKS)
+          .during(Duration.ofSeconds(10))
           .atMost(ShareQueue.TIMEOUT)
           .until(() -> queue.awaitStatus(_ -> true).inFlight() == 1);
       worker.acknowledge(record);
       ShareQueue.commit(worker);
 
       queue.awaitCompleted(1);
+      worker.close();
+
+      // The manual warns of the client's own idle timeout.
+      queue.send("next");
+      var impatient = queue.consumer("connections.max.idle.ms=1000");
+      ShareQueue.hold(impatient);
+      queue.awaitStatus(it -> it.inFlight() == 0);
+      impatient.close();
+
+      String job = "sleep 10; echo $DURE_DELIVERY_COUNT";
+      var shell =
+          DureProcess.run(
+              cluster.bootstrap(),
+              "",
+              "consume",
+              "slow",
+              "--queue",
+              "slow",
+              "--max",
+              "1",
+              "--exec",
+              job);
+      assertThat(shell.status()).as(shell.errors()).isZero();
+      assertThat(shell.out()).isEqualTo("2\n");
+      queue.awaitCompleted(2);
     }
   }
 
@@ -137,23 +162,23 @@ class LongJobsIT {
       queue.create();
       dure(cluster, "queue create lost --topic lost");
       queue.admin.createPartitions(Map.of("lost", NewPartitions.increaseTo(2))).all().get();
-      for (int partition : List.of(0, 0, 1)) {
+      for (int partition : List.of(0, 0, 0, 1, 1)) {
         queue.send(new ProducerRecord<>("lost", partition, "k", "job"));
       }
       queue.configure(new ConfigResource(ConfigResource.Type.TOPIC, "lost"), "retention.ms=1");
 
       for (String line :
-          List.of("lost-0: 2 offsets were deleted", "lost-1: 1 offsets were deleted")) {
+          List.of("lost-0: 3 offsets were deleted", "lost-1: 2 offsets were deleted")) {
         until(line, () -> Files.readString(directory.resolve("node1.log")).contains(line));
       }
       URI metrics = URI.create(cluster.broker(1).console() + "/metrics");
       try (InputStream page = metrics.toURL().openStream()) {
         assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
-            .containsPattern("dure_queue_deleted_records_total\\{group=\"lost\"} 3\\b");
+            .containsPattern("dure_queue_deleted_records_total\\{group=\"lost\"} 5\\b");
       }
-      assertThat(dure(cluster, "queue describe lost")).contains("3 records deleted");
+      assertThat(dure(cluster, "queue describe lost")).contains("5 records deleted");
       assertThat(DureProcess.run(cluster.bootstrap(), "", "doctor").out())
-          .contains("3 records were deleted");
+          .contains("5 records were deleted");
     }
   }
 
