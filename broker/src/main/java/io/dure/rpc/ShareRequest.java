@@ -55,6 +55,8 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    *     sequence than the stored one is rejected with FENCED_STATE_EPOCH
    * @param pages in descending order
    * @param summary empty to keep the stored summary, because further pages follow
+   * @param isolated the members that hold suspect records of the partition, each with the
+   *     milliseconds for which it is to receive no other records. Replaces the earlier ones
    */
   @Id(32)
   record Write(
@@ -62,7 +64,8 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
       long owner,
       long sequence,
       List<SharePage> pages,
-      Optional<ShareSummary> summary)
+      Optional<ShareSummary> summary,
+      @Tag(0) Map<String, Long> isolated)
       implements ShareRequest<Written> {}
 
   /** Asks whether {@code owner} still owns the share-partition. Stores nothing. */
@@ -74,8 +77,14 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    *
    * @param isFull whether the coordinator is short of memory, so that the owner must not let the
    *     state grow further
+   * @param isolatedElsewhere the members whose new deliveries the owner must not send, because they
+   *     hold suspect records of another partition
    */
-  record Written(short errorCode, boolean isFull) {}
+  record Written(short errorCode, boolean isFull, @Tag(0) List<String> isolatedElsewhere) {
+    public Written(short errorCode, boolean isFull) {
+      this(errorCode, isFull, List.of());
+    }
+  }
 
   /**
    * Requests the stored summaries of a group from its coordinator. Rejected with GROUP_ID_NOT_FOUND

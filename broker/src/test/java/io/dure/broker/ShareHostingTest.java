@@ -77,7 +77,9 @@ class ShareHostingTest {
   }
 
   private List<Written> write(long owner) {
-    return send(new ShareRequest.Write(key, owner, 1, List.of(), Optional.of(ShareSummary.at(5))));
+    return send(
+        new ShareRequest.Write(
+            key, owner, 1, List.of(), Optional.of(ShareSummary.at(5)), Map.of()));
   }
 
   @Test

@@ -62,7 +62,8 @@ class ShareStateTest {
 
   private ShareCommand.Write writing(long owner, long sequence, SharePage... pages) {
     return new ShareCommand.Write(
-        new ShareRequest.Write(key, owner, sequence, List.of(pages), Optional.of(SUMMARY)));
+        new ShareRequest.Write(
+            key, owner, sequence, List.of(pages), Optional.of(SUMMARY), Map.of()));
   }
 
   private Written write(long owner, long sequence, SharePage... pages) {
@@ -72,7 +73,8 @@ class ShareStateTest {
   private Written writeWithoutSummary(long owner, long sequence, SharePage... pages) {
     return shard.call(
         new ShareCommand.Write(
-            new ShareRequest.Write(key, owner, sequence, List.of(pages), Optional.empty())));
+            new ShareRequest.Write(
+                key, owner, sequence, List.of(pages), Optional.empty(), Map.of())));
   }
 
   private Written verify(long owner) {
@@ -253,7 +255,7 @@ class ShareStateTest {
     open(shard, filled, 1);
     for (int count = 1; ; count++) {
       List<SharePage> pages = List.of(page(count, count + 1, 4_000));
-      var write = new ShareRequest.Write(filled, 1, count, pages, Optional.of(SUMMARY));
+      var write = new ShareRequest.Write(filled, 1, count, pages, Optional.of(SUMMARY), Map.of());
       if (shard.call(new ShareCommand.Write(write)).isFull()) {
         return count * 4_000L;
       }

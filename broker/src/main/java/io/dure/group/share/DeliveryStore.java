@@ -40,8 +40,10 @@ final class DeliveryStore {
   private static final int PAGE_FRAME_BYTES = 32;
 
   private final ShareTable table;
+  private final IsolatedMembers isolated;
 
-  DeliveryStore(ShareTable table) {
+  DeliveryStore(ShareTable table, IsolatedMembers isolated) {
+    this.isolated = isolated;
     this.table = table;
   }
 
@@ -151,7 +153,9 @@ final class DeliveryStore {
     }
     Optional<ShareSummary> summary = write.summary().or(before::summary);
     store(key, before.afterWrite(write.sequence(), summary), context);
-    return confirmed(key, partition);
+    ShareGroup group = table.find(key.groupId()).orElseThrow();
+    return confirmed(
+        key, partition, isolated.replace(key, write.isolated(), group, context.nowMs()));
   }
 
   private static boolean mayBeDivided(ShareRequest.Write write, StoredPartition partition) {
@@ -165,7 +169,7 @@ final class DeliveryStore {
 
   Written verify(ShareRequest.Verify request) {
     return owned(request.key(), request.owner())
-        .map(partition -> confirmed(request.key(), partition))
+        .map(partition -> confirmed(request.key(), partition, List.of()))
         .orElseGet(DeliveryStore::fenced);
   }
 
@@ -173,10 +177,12 @@ final class DeliveryStore {
     return table.find(key).filter(it -> it.header().filter(h -> h.isOwnedBy(owner)).isPresent());
   }
 
-  private Written confirmed(ShareKey key, StoredPartition partition) {
+  private Written confirmed(
+      ShareKey key, StoredPartition partition, List<String> isolatedElsewhere) {
     Growth growth = partition.pagesBytes() > MIN_STATE_BYTES ? Growth.NEW : Growth.OPERATION;
     boolean isFull = !table.memory().fits(growth, MIN_STATE_BYTES);
-    return new Written(WireError.NONE.code(), isFull || hasUsedItsRoom(key.groupId()));
+    return new Written(
+        WireError.NONE.code(), isFull || hasUsedItsRoom(key.groupId()), isolatedElsewhere);
   }
 
   /**

@@ -85,7 +85,12 @@ public sealed interface ShareCommand<R> {
       }
       request =
           new ShareRequest.Write(
-              request.key(), request.owner(), request.sequence(), pages, request.summary());
+              request.key(),
+              request.owner(),
+              request.sequence(),
+              pages,
+              request.summary(),
+              request.isolated());
     }
   }
 

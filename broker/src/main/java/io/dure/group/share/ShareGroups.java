@@ -23,6 +23,7 @@ public final class ShareGroups {
 
   private final ShareTable table;
   private final Membership membership;
+  private final IsolatedMembers isolated = new IsolatedMembers();
   private final DeliveryStore store;
   private final ShareOffsets offsets;
 
@@ -34,7 +35,7 @@ public final class ShareGroups {
   public ShareGroups(ShareTable table, ShareDefaults defaults, int maxSubscriptionBytes) {
     this.table = table;
     membership = new Membership(table, defaults, maxSubscriptionBytes);
-    store = new DeliveryStore(table);
+    store = new DeliveryStore(table, isolated);
     offsets = new ShareOffsets(table, store);
   }
 
@@ -89,6 +90,7 @@ public final class ShareGroups {
 
   /** Removes the members whose session has expired. An empty group never expires. */
   public void removeExpiredMembers(ShareContext context) {
+    isolated.removeExpired(context.nowMs());
     membership.removeExpired(context);
   }
 

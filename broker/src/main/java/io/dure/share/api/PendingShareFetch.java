@@ -23,6 +23,7 @@ import java.util.Optional;
  * <p>The partitions are visited one after another, each with what remains of the limits, so that no
  * record is locked that the response cannot hold. If none has records, the fetch waits and visits
  * the partitions that signal. The next fetch begins after the last partition that had records.
+ * Suspect records have a response of their own.
  */
 final class PendingShareFetch {
   /**
@@ -154,6 +155,7 @@ final class PendingShareFetch {
             limits.rangeRecords(),
             minBytes,
             (int) (limits.maxBytes() - bytes),
+            records == 0,
             limits.memory(),
             () -> onAvailable(index));
     deliveries.acquire(
@@ -163,6 +165,10 @@ final class PendingShareFetch {
   private void onAcquisition(int index, Acquisition result) {
     switch (result) {
       case Acquisition.None _ -> empty.set(index);
+      case Acquisition.Deferred _ -> {
+        request.startNextFetchAt(index);
+        due.clear();
+      }
       case Acquisition.Failed(ShareError error) -> fail(index, error);
       case Acquisition.Records acquired -> add(index, acquired);
     }
@@ -176,7 +182,11 @@ final class PendingShareFetch {
     bytes += PartitionResult.sizeBytes(acquired);
     minBytes = 0;
     due.clear(index);
-    request.startNextFetchAt((index + 1) % partitions.size());
+    if (acquired.areSuspect()) {
+      due.clear();
+    }
+    // A member that acknowledges suspect records is isolated until then, except in this partition.
+    request.startNextFetchAt(acquired.areSuspect() ? index : (index + 1) % partitions.size());
     response.open();
     acquired
         .grant()
@@ -185,8 +195,11 @@ final class PendingShareFetch {
             confirmed -> {
               if (confirmed) {
                 request.include(partitions.get(index)).records = Optional.of(acquired);
+                response.close();
+              } else {
+                // An isolated member would otherwise repeat the fetch, and its write, at once.
+                loop.schedule(REJECTION_PAUSE_MS, response::close);
               }
-              response.close();
             });
   }
 

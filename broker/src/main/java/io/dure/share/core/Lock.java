@@ -1,5 +1,7 @@
 package io.dure.share.core;
 
+import java.util.OptionalLong;
+
 /** The acquisition lock on the records that a member has acquired or renewed together. */
 public final class Lock {
   final String memberId;
@@ -9,6 +11,9 @@ public final class Lock {
 
   /** The offsets that the lock covered initially, in ascending order. */
   final long[] offsets;
+
+  /** The monotonic time until which the member receives no other records, if these are suspect. */
+  OptionalLong isolatesUntilMs = OptionalLong.empty();
 
   /** The number of records that it still covers. */
   int held;

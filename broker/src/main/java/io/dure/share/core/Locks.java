@@ -6,12 +6,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The acquisition locks of a share-partition. Their number is at most that of acquired records. */
 final class Locks {
+  /** Limits the wait of a member that has lost its records, or whose leader has failed. */
+  static final int MAX_ISOLATION_MS = 60_000;
+
   private final PendingRecords records;
   private final Set<Lock> locks = new LinkedHashSet<>();
   private long nextExpiryMs = Long.MAX_VALUE;
@@ -60,6 +64,23 @@ final class Locks {
   /** Returns a monotonic time before which no lock expires. */
   long nextExpiryMs() {
     return locks.isEmpty() ? Long.MAX_VALUE : nextExpiryMs;
+  }
+
+  /** Gives the member of a lock no other records while the lock lasts. */
+  void isolate(Lock lock, long nowMs) {
+    lock.isolatesUntilMs = OptionalLong.of(Math.min(lock.deadlineMs, nowMs + MAX_ISOLATION_MS));
+  }
+
+  /** Returns the remaining time of each member's isolation, in milliseconds. */
+  Map<String, Long> isolatedMembers(long nowMs) {
+    Map<String, Long> members = new TreeMap<>();
+    for (Lock lock : locks) {
+      long remainingMs = lock.isolatesUntilMs.orElse(nowMs) - nowMs;
+      if (remainingMs > 0) {
+        members.merge(lock.memberId, remainingMs, Math::max);
+      }
+    }
+    return members;
   }
 
   boolean isEmpty() {

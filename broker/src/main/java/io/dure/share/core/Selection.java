@@ -124,6 +124,11 @@ public final class Selection {
         .toArray();
   }
 
+  /** Returns whether the records are suspect, so that the member must not hold any others. */
+  public boolean isIsolating() {
+    return isIsolating;
+  }
+
   public boolean isEmpty() {
     return records.isEmpty();
   }

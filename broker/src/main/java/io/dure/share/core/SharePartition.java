@@ -7,6 +7,7 @@ import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -133,7 +134,20 @@ public final class SharePartition {
       Check.that(!record.is(PendingRecord.Flag.HAS_PREDECESSOR), "a record overtakes its key");
       record.setLastDeliverySize(selection.records.size());
     }
-    return locks.lock(memberId, selection.records, now.nowMs() + settings.lockMs());
+    return lock(memberId, selection.records, selection.isIsolating(), now);
+  }
+
+  private Lock lock(String memberId, List<PendingRecord> held, boolean isolates, Moment now) {
+    Lock lock = locks.lock(memberId, held, now.nowMs() + settings.lockMs());
+    if (isolates) {
+      locks.isolate(lock, now.nowMs());
+    }
+    return lock;
+  }
+
+  /** Returns the members that hold suspect records, with the time left of their isolation. */
+  public Map<String, Long> isolatedMembers(long nowMs) {
+    return locks.isolatedMembers(nowMs);
   }
 
   /** Unlocks records that were never sent, without counting a delivery. */
@@ -178,7 +192,13 @@ public final class SharePartition {
           });
     }
     if (!renewed.isEmpty()) {
-      locks.lock(memberId, renewed, now.nowMs() + settings.lockMs());
+      lock(
+          memberId,
+          renewed,
+          renewed.stream()
+              .map(PendingRecord::lock)
+              .anyMatch(it -> it != null && it.isolatesUntilMs.isPresent()),
+          now);
     }
     return Optional.empty();
   }

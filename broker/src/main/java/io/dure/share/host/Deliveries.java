@@ -45,6 +45,7 @@ public interface Deliveries {
    * @param minBytes nothing is acquired until the log has this many bytes from the first available
    *     record; 0 once the fetch has reached its deadline
    * @param maxBytes the maximum size of the batches, which the first batch may exceed
+   * @param isFirst whether the response has no records yet
    * @param memory grows by the records that are copied to the heap. The caller must not use it
    *     until the acquisition completes
    * @param onAvailable runs on the caller's loop, at most once, if the result is {@link
@@ -58,12 +59,16 @@ public interface Deliveries {
       int rangeRecords,
       int minBytes,
       int maxBytes,
+      boolean isFirst,
       Reservation memory,
       Runnable onAvailable) {}
 
   sealed interface Acquisition {
     /** No record is available now, or the share-partition is being loaded. */
     record None() implements Acquisition {}
+
+    /** The next records are suspect, and are acquired only as the first of a response. */
+    record Deferred() implements Acquisition {}
 
     /** The error is one that a client expects for a partition of a ShareFetch response. */
     record Failed(ShareError error) implements Acquisition {}
@@ -72,8 +77,9 @@ public interface Deliveries {
      * Locked records, which must not be sent before {@code grant} is confirmed.
      *
      * @param batches the batches that contain the records, in ascending order
+     * @param areSuspect whether the response must contain no other records
      */
-    record Records(List<Part> batches, List<AcquiredRange> ranges, Grant grant)
+    record Records(List<Part> batches, List<AcquiredRange> ranges, boolean areSuspect, Grant grant)
         implements Acquisition {}
   }
 

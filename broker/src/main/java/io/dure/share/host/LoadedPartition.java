@@ -133,7 +133,7 @@ final class LoadedPartition {
     Optional<LeaderLog> log = refresh(now);
     writer.verifyIfDue(now.nowMs());
     long minLogEnd = 0;
-    if (log.isPresent()) {
+    if (log.isPresent() && !core.isolatedMembers(now.nowMs()).containsKey(demand.memberId())) {
       try {
         feed.scan(log.get(), demand.maxRecords());
         Selection selection =
@@ -148,9 +148,16 @@ final class LoadedPartition {
               new SelectedBatches(
                       services.readAhead(), key.partition(), demand, core.settings().keyOrder())
                   .fill(selection, log.get());
+          if (selection.isIsolating() && !demand.isFirst()) {
+            return new Acquisition.Deferred();
+          }
           if (!batches.isEmpty()) {
             Lock lock = core.acquire(demand.memberId(), selection, now);
-            return new Acquisition.Records(batches, selection.ranges(), grant(lock));
+            return new Acquisition.Records(
+                batches,
+                selection.ranges(),
+                selection.isIsolating(),
+                grant(demand.memberId(), lock));
           }
         }
       } catch (DiskException e) {
@@ -165,7 +172,7 @@ final class LoadedPartition {
     return new Acquisition.None();
   }
 
-  private PendingGrant grant(Lock lock) {
+  private PendingGrant grant(String memberId, Lock lock) {
     lastDeliveryMs = services.clock().nowMs();
     var grant =
         new PendingGrant(
@@ -173,9 +180,12 @@ final class LoadedPartition {
             lock,
             () -> {
               core.abandon(lock);
+              writer.write(); // the coordinator may have isolated the member for this lock
               proceed();
             });
-    writer.confirm(grant::onWritten);
+    writer.confirm(result ->
+        grant.onWritten(
+            result == StateWriter.Result.COMMITTED && !writer.isIsolatedElsewhere(memberId)));
     return grant;
   }
 

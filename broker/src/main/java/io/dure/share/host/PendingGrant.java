@@ -22,8 +22,8 @@ final class PendingGrant implements Deliveries.Grant {
   /**
    * A lock that has ended meanwhile is not confirmed, since another member may have the records.
    */
-  void onWritten(StateWriter.Result result) {
-    boolean confirmed = result == StateWriter.Result.COMMITTED && lock.isIntact();
+  void onWritten(boolean isPermitted) {
+    boolean confirmed = isPermitted && lock.isIntact();
     if (!confirmed) {
       unlock.run();
     }

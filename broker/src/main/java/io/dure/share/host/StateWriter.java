@@ -9,6 +9,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -54,6 +55,7 @@ final class StateWriter {
   private long startedRounds;
   private long sequence;
   private Optional<ShareSummary> lastSummary = Optional.empty();
+  private List<String> isolatedElsewhere = List.of();
   private long verifiedMs;
   private boolean isRoundWanted;
   private boolean isCoordinatorFull;
@@ -96,11 +98,13 @@ final class StateWriter {
     }
     isRoundWanted = false;
     startedRounds++;
+    Map<String, Long> isolated = core.isolatedMembers(services.clock().nowMs());
     List<SharePage> chunk = new ArrayList<>();
     long bytes = 0;
     for (SharePage page : core.takeChanges()) {
       if (bytes >= ShareRequest.CHUNK_BYTES) {
-        writes.add(new ShareRequest.Write(key, owner, ++sequence, chunk, Optional.empty()));
+        writes.add(
+            new ShareRequest.Write(key, owner, ++sequence, chunk, Optional.empty(), isolated));
         chunk = new ArrayList<>();
         bytes = 0;
       }
@@ -108,7 +112,7 @@ final class StateWriter {
       bytes += page.entries().remaining() + key.groupId().length() + PAGE_OVERHEAD_BYTES;
     }
     lastSummary = Optional.of(core.summary());
-    writes.add(new ShareRequest.Write(key, owner, ++sequence, chunk, lastSummary));
+    writes.add(new ShareRequest.Write(key, owner, ++sequence, chunk, lastSummary, isolated));
     send();
   }
 
@@ -129,6 +133,7 @@ final class StateWriter {
       return;
     }
     long committedRound = startedRounds;
+    isolatedElsewhere = response.orElseThrow().isolatedElsewhere();
     while (!waiters.isEmpty() && waiters.getFirst().round() <= committedRound) {
       waiters.removeFirst().done().accept(Result.COMMITTED);
     }
@@ -188,6 +193,11 @@ final class StateWriter {
     return writes.isEmpty()
         && !core.hasChanges()
         && lastSummary.equals(Optional.of(core.summary()));
+  }
+
+  /** Returns whether the last round found that a member holds suspect records elsewhere. */
+  boolean isIsolatedElsewhere(String memberId) {
+    return isolatedElsewhere.contains(memberId);
   }
 
   boolean isCoordinatorFull() {

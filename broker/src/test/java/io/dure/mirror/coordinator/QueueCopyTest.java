@@ -102,7 +102,8 @@ class QueueCopyTest {
     var summary = new ShareSummary(start, end, pending, 0, 0, Optional.empty(), 0, 0);
     call(new ShareCommand.Open(new ShareRequest.Open(key, Integer.MAX_VALUE, 7)));
     call(
-        new ShareCommand.Write(new ShareRequest.Write(key, 7, 1, List.of(), Optional.of(summary))));
+        new ShareCommand.Write(
+            new ShareRequest.Write(key, 7, 1, List.of(), Optional.of(summary), Map.of())));
   }
 
   private void assertBlocked(String... words) {

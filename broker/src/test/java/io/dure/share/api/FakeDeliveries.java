@@ -12,9 +12,11 @@ import io.dure.sim.SimDisk;
 import io.dure.wire.WireRecords.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Hands out the records that a test offers. Partitions are identified by their index. */
@@ -28,6 +30,7 @@ final class FakeDeliveries implements Deliveries {
   final List<Acknowledgement> acknowledged = new ArrayList<>();
   final Map<Integer, ShareError> failures = new HashMap<>();
   Optional<ShareError> acknowledgeError = Optional.empty();
+  final Set<Integer> suspect = new HashSet<>();
   boolean confirms = true;
 
   /** Whether acknowledgements and confirmations wait for {@link #commit}. */
@@ -88,12 +91,16 @@ final class FakeDeliveries implements Deliveries {
     if (offered == 0 || offered * RECORD_BYTES < demand.minBytes()) {
       return new Acquisition.None();
     }
+    if (suspect.contains(partition) && !demand.isFirst()) {
+      return new Acquisition.Deferred();
+    }
     int count = Math.min(offered, demand.maxRecords());
     demand.memory().resize(demand.memory().bytes() + count);
     available.put(partition, offered - count);
     return new Acquisition.Records(
         List.of(new Region(file, 0, count * RECORD_BYTES)),
         List.of(new AcquiredRange(0, count - 1, 2)),
+        suspect.contains(partition),
         new Grant() {
           @Override
           public void awaitConfirmation(Loop caller, Consumer<Boolean> done) {

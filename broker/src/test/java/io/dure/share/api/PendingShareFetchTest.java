@@ -80,6 +80,19 @@ class PendingShareFetchTest extends ShareFetchFixture {
   }
 
   @Test
+  void suspectRecordsHaveAResponseOfTheirOwn() {
+    connection.open(0, 3, 6);
+    deliveries.suspect.add(3);
+    deliveries.offer(0, 2);
+    deliveries.offer(3, 1);
+    deliveries.offer(6, 2);
+    assertThat(summary(connection.send(fetch(1)))).containsExactly("0: 2");
+    deliveries.offer(0, 2);
+    assertThat(summary(connection.send(fetch(2)))).containsExactly("3: 1");
+    assertThat(summary(connection.send(fetch(3)))).containsExactly("6: 2", "0: 2");
+  }
+
+  @Test
   void busyPartitionsTakeTurns() {
     connection.open(0, 3, 6);
     deliveries.offer(0, 100);
@@ -138,6 +151,8 @@ class PendingShareFetchTest extends ShareFetchFixture {
     deliveries.offer(0, 2);
     deliveries.confirms = false;
     var reply = connection.send(fetch(0, 0));
+    assertThat(reply.isOpen()).isTrue();
+    cluster.loop.advance(REJECTION_PAUSE_MS);
     assertThat(summary(reply)).containsExactly("0: 0");
     assertThat(partitions(reply).getFirst().acquiredRecords()).isEmpty();
     assertThat(deliveries.calls).containsExactly("acquire 0");

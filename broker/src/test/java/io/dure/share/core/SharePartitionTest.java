@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -145,6 +146,23 @@ class SharePartitionTest {
     byte[] bytes = new byte[page.entries().remaining()];
     page.entries().get(bytes);
     return HexFormat.of().formatHex(bytes);
+  }
+
+  @Test
+  void suspectRecordsIsolateTheirMemberUntilTheirLockEnds() {
+    QueueFixture queue = unordered("-");
+    for (int i = 0; i < 3; i++) {
+      queue.acquire("a", 1);
+      assertThat(queue.core.isolatedMembers(queue.nowMs)).isEmpty();
+      queue.core.release("a");
+    }
+    queue.acquire("a", 1);
+    queue.advance(1_000);
+    assertThat(queue.core.isolatedMembers(queue.nowMs)).isEqualTo(Map.of("a", LOCK_MS - 1_000L));
+    queue.acknowledge("a", RENEW, List.of(0L));
+    assertThat(queue.core.isolatedMembers(queue.nowMs)).isEqualTo(Map.of("a", (long) LOCK_MS));
+    queue.acknowledge("a", ACCEPT, List.of(0L));
+    assertThat(queue.core.isolatedMembers(queue.nowMs)).isEmpty();
   }
 
   @Test

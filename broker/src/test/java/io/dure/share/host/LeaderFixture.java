@@ -271,6 +271,7 @@ final class LeaderFixture implements Clock {
               500,
               0,
               1 << 20,
+              true,
               new Reservation(MemoryBudget.unlimited()),
               again);
       leader.acquire(

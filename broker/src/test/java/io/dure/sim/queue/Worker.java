@@ -123,6 +123,7 @@ final class Worker {
             rng.pick(List.of(1, 500)),
             0,
             rng.pick(List.of(300, 1 << 20)),
+            true,
             new Reservation(new MemoryBudget(1_000)),
             again);
     Runnable failed = ifCurrent(this::onFailure);
@@ -139,6 +140,8 @@ final class Worker {
                   result -> {
                     switch (result) {
                       case Acquisition.None _ -> world.scheduler().afterMs(MAX_WAIT_MS, again);
+                      case Acquisition.Deferred _ ->
+                          throw new AssertionError("the first acquisition is deferred");
                       case Acquisition.Failed(ShareError error) -> {
                         world.log(key, () -> "fetch %s fails: %s".formatted(call, error));
                         brokers.respond(failed);
