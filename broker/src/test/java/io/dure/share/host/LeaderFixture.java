@@ -60,6 +60,11 @@ final class LeaderFixture implements Clock {
   /** The number of requests that the coordinator has received. */
   int coordinatorRequests;
 
+  /** The members that the last write has isolated, and those that its response reports. */
+  Map<String, Long> isolated = Map.of();
+
+  List<String> isolatedElsewhere = List.of();
+
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final Map<PartitionId, Log> logs = new HashMap<>();
   private final Map<ShareKey, Stored> stored = new HashMap<>();
@@ -163,8 +168,9 @@ final class LeaderFixture implements Clock {
         state.pages.put(page.from(), page);
       }
       state.summary = request.summary().or(() -> state.summary);
+      isolated = request.isolated();
     }
-    return result;
+    return new ShareRequest.Written(result.errorCode(), result.isFull(), isolatedElsewhere);
   }
 
   private ShareRequest.Written verify(ShareKey key, long owner) {
@@ -192,6 +198,12 @@ final class LeaderFixture implements Clock {
     logs.put(partition, new Log(disk.open(name), new TreeMap<>()));
     partitions.lead(partition, 0);
     return new ShareKey(name, partition);
+  }
+
+  void configure(ShareKey queue, String name, String value) {
+    cluster.write(
+        new MetadataRecord.ConfigChanged(
+            ConfigResource.group(queue.groupId()), name, Optional.of(value)));
   }
 
   /** Appends a batch whose records are due after the delay. */
