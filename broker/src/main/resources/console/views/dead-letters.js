@@ -18,11 +18,12 @@ addWords({
     dl_notopic:
       'The group has no dead-letter topic, so failed records are skipped. To keep them, set errors.deadletterqueue.topic.name on the group.',
     dl_denied: 'You do not have permission to read the dead-letter topic {topic}.',
+    dl_gone: 'Source deleted',
     dl_none: 'No dead letters.',
     dl_partial: 'Not all of {topic} has been searched.',
     dl_archiving_1: '1 dead letter has not been written yet.',
     dl_archiving: '{n} dead letters have not been written yet.',
-    dl_done: '{name} will be delivered to the group again. Its dead letter stays in this list.',
+    dl_done: '{name} will be delivered to the group again.',
     dl_pending: '{name} is already waiting for delivery or in flight.',
   },
   ko: {
@@ -34,10 +35,11 @@ addWords({
     dl_notopic:
       '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
     dl_denied: '데드 레터 토픽 {topic}을(를) 읽을 권한이 없습니다.',
+    dl_gone: '원본 삭제됨',
     dl_none: '데드 레터가 없습니다.',
     dl_partial: '{topic}의 일부만 검색했습니다.',
     dl_archiving: '데드 레터 {n}개가 아직 기록되지 않았습니다.',
-    dl_done: '{name} 레코드를 그룹에 다시 전달합니다. 데드 레터는 이 목록에 남습니다.',
+    dl_done: '{name} 레코드를 그룹에 다시 전달합니다.',
     dl_pending: '{name} 레코드는 이미 전달을 기다리거나 처리 중입니다.',
   },
 });
@@ -66,9 +68,9 @@ export function deadLetters(group, reload) {
     );
 
   async function redrive(letter) {
-    const {topic, partition, offset} = letter;
+    const {topic, topicId, partition, offset} = letter;
     try {
-      const {redriven} = await post('group/redrive', {group, topic, partition, offset});
+      const {redriven} = await post('group/redrive', {group, topic, partition, offset, ...(topicId && {topicId})});
       fill(
         status,
         h('span', {class: 'goodtext'}, t(redriven ? 'dl_done' : 'dl_pending', {name: nameOf(letter)})),
@@ -85,9 +87,12 @@ export function deadLetters(group, reload) {
     h('a', {href: recordRoute(l.topic, l.partition, l.offset)}, nameOf(l)),
     h('a', {href: recordRoute(topic, l.record.partition, l.record.offset)}, moment(l.record.time)),
     l.record.keySize < 0 ? '–' : briefOf(l.record, 'key', ''),
-    l.message,
+    [l.message, l.copyError].filter(Boolean).join(' '),
     count(Number(l.deliveries ?? -1)),
-    known.may.redrive.includes(l.topic) && h('button', {title: command(l), onclick: () => redrive(l)}, t('dl_redrive')),
+    ['deleted', 'replaced'].includes(l.state)
+      ? t('dl_gone')
+      : known.may.redrive.includes(l.topic) &&
+        h('button', {title: command(l), onclick: () => redrive(l)}, t('dl_redrive')),
   ];
 
   const load = inTurn(async () => {
@@ -122,7 +127,7 @@ export function deadLetters(group, reload) {
   return g => {
     known = g;
     fill(unwritten, g.archiving > 0 && tn('dl_archiving', g.archiving));
-    const state = JSON.stringify([g.deadLetterTopic, g.may, g.failed, g.archiving]);
+    const state = JSON.stringify([g.deadLetterTopic, g.may, g.failed, g.dead, g.archiving]);
     if (state !== searched.state || Date.now() - searched.atMs > EVERY_MS) {
       searched = {state, atMs: Date.now()};
       load();
@@ -133,7 +138,7 @@ export function deadLetters(group, reload) {
 
 const nameOf = letter => t('record', {name: t('move', letter), offset: letter.offset});
 
-/** Returns the newest dead letters of the group, and whether these are certain to be the newest. */
+/** Returns those of the newest dead letters whose records were not redriven, and whether no others can be newer. */
 async function search(topic, header, group) {
   const records = [];
   let page = null;
@@ -153,7 +158,21 @@ async function search(topic, header, group) {
     if (letter.group === group && letter.topic && /^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
       letters.push({...letter, record});
   }
-  return {letters, whole: page.rest === '' || records.length >= LIMIT};
+  const shown = [];
+  for (const letter of letters) {
+    const state = await stateOf(letter);
+    if (state !== 'pending' && state !== 'completed') shown.push({...letter, state});
+  }
+  return {letters: shown, whole: page.rest === '' || shown.length >= LIMIT};
+}
+
+/** A dead letter remains visible while its source is unavailable, or hidden from the user. */
+async function stateOf({group, topic, topicId, partition, offset}) {
+  try {
+    return (await get('group/dead', {group, topic, topicId, partition, offset})).state;
+  } catch {
+    return 'unknown';
+  }
 }
 
 /** A copied record may have such headers of its own. The broker's headers follow them. */
@@ -165,6 +184,8 @@ function parse(headers) {
   return {
     group: text('group'),
     topic: text('topic'),
+    topicId: text('topic.id'),
+    copyError: text('copy.error'),
     partition: text('partition'),
     offset: text('offset'),
     message: text('message'),

@@ -13,14 +13,14 @@ addWords({
     q_inFlight: 'In flight',
     q_blocked: 'Blocked',
     q_delayed: 'Delayed',
-    q_failed: 'Dead',
+    q_dead: 'Dead',
     q_next: 'Next retry',
     q_holders: 'Held by',
     qhint_waiting: 'Records that no member has acquired yet.',
     qhint_inFlight: 'Records that members have acquired and not acknowledged yet.',
     qhint_blocked: 'Records that wait for an earlier record with the same key.',
     qhint_delayed: 'Records that wait for a retry or for their delivery time.',
-    qhint_failed: 'The total number of records that were rejected or reached the delivery limit.',
+    qhint_dead: 'Records that were rejected or reached the delivery limit, and have not been redriven.',
     q_in: 'in {time}',
     q_now: 'now',
     q_holds: '{n} from offset {offset}',
@@ -43,14 +43,14 @@ addWords({
     q_inFlight: '처리 중',
     q_blocked: '키 대기',
     q_delayed: '지연됨',
-    q_failed: '실패',
+    q_dead: '실패',
     q_next: '다음 재시도',
     q_holders: '처리 중인 멤버',
     qhint_waiting: '아직 어떤 멤버도 가져가지 않은 레코드입니다.',
     qhint_inFlight: '멤버가 가져갔지만 아직 확인 응답하지 않은 레코드입니다.',
     qhint_blocked: '키가 같은 이전 레코드의 완료를 기다리는 레코드입니다.',
     qhint_delayed: '재시도 또는 전달 시각을 기다리는 레코드입니다.',
-    qhint_failed: '거부되었거나 전달 횟수 제한에 도달한 레코드의 누적 개수입니다.',
+    qhint_dead: '거부되었거나 전달 횟수 제한에 도달한 뒤 다시 전달되지 않은 레코드입니다.',
     q_in: '{time} 후',
     q_now: '지금',
     q_holds: '오프셋 {offset}부터 {n}개',
@@ -68,7 +68,7 @@ addWords({
   },
 });
 
-const COUNTS = ['waiting', 'inFlight', 'blocked', 'delayed', 'failed'];
+const COUNTS = ['waiting', 'inFlight', 'blocked', 'delayed', 'dead'];
 const HOLDERS_SHOWN = 5;
 const hostOf = ({host}) => host.replace(/^\//, '');
 
@@ -142,7 +142,7 @@ function partitions(g, pager) {
       live(p.blocked),
       count(p.delayed),
       next(p),
-      count(p.failed),
+      count(p.dead),
     ];
   };
   return h(
@@ -159,7 +159,7 @@ function partitions(g, pager) {
             [t('q_blocked'), 'num'],
             [t('q_delayed'), 'num'],
             [t('q_next'), 'num'],
-            [t('q_failed'), 'num'],
+            [t('q_dead'), 'num'],
           ],
           g.partitions.map(row),
         )

@@ -12,6 +12,7 @@ import java.util.List;
  * @param waiting the records that can be delivered now, or have not been examined yet
  * @param archiving the records whose dead letters are not committed yet
  * @param failed the total number of records that were rejected or reached the delivery limit
+ * @param dead the records that are dead now; {@code failed} where these are not tracked yet
  * @param deleted the total number of offsets that were deleted before they were completed
  * @param unmeasured the number of partitions whose leader did not respond
  */
@@ -23,10 +24,11 @@ public record QueueTotals(
     long blocked,
     long archiving,
     long failed,
+    long dead,
     long deleted,
     int unmeasured) {
 
-  public static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   public static QueueTotals of(List<QueueReport.Partition> partitions) {
     return partitions.stream().map(QueueTotals::of).reduce(NONE, QueueTotals::plus);
@@ -49,6 +51,7 @@ public record QueueTotals(
         status.blocked(),
         summary.archiving(),
         summary.failed(),
+        summary.deadFrom().isPresent() ? summary.dead() : summary.failed(),
         summary.deleted(),
         partition.logEnd().isEmpty() ? 1 : 0);
   }
@@ -62,6 +65,7 @@ public record QueueTotals(
         blocked + other.blocked,
         archiving + other.archiving,
         failed + other.failed,
+        dead + other.dead,
         deleted + other.deleted,
         unmeasured + other.unmeasured);
   }

@@ -3,6 +3,7 @@ package io.dure.rpc;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         AdminRequest.NodeRequest,
         AdminRequest.DescribeQueue,
         AdminRequest.RedriveRecords,
+        AdminRequest.DescribeDeadRecords,
         AdminRequest.DescribeBalance,
         AdminRequest.CreateJoinToken,
         AdminRequest.ListJoinTokens,
@@ -73,21 +75,49 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
   @Id(140)
   record DescribeQueue(String groupId) implements AdminRequest<QueueReport> {}
 
-  /** Delivers completed records to a share group again; see {@link ShareRequest.Redrive}. */
+  /**
+   * Delivers dead records to a share group again; see {@link ShareRequest.Redrive}.
+   *
+   * @param topicId the ID that the topic must have, as in a dead letter
+   */
   @Id(141)
-  record RedriveRecords(String groupId, String topic, int partition, List<Long> offsets)
+  record RedriveRecords(
+      String groupId,
+      String topic,
+      int partition,
+      List<Long> offsets,
+      @Tag(0) Optional<String> topicId)
       implements AdminRequest<RedriveRecords.Response> {
     public RedriveRecords {
-      if (offsets.size() > ShareRequest.Redrive.MAX_OFFSETS) {
-        throw new IllegalArgumentException(
-            "more than " + ShareRequest.Redrive.MAX_OFFSETS + " offsets");
-      }
+      checkOffsets(offsets);
     }
 
     /**
-     * @param redriven the number of records that were not pending before
+     * @param states the state of each offset before the redrive; empty from the previous release
      */
-    public record Response(int redriven) {}
+    public record Response(int redriven, @Tag(0) List<DeadRecords.State> states) {}
+  }
+
+  /** Finds out which records are dead now; see {@link ShareRequest.FindDead}. */
+  @Id(149)
+  record DescribeDeadRecords(
+      String groupId,
+      String topic,
+      int partition,
+      List<Long> offsets,
+      Optional<String> topicId,
+      Optional<Long> listFrom)
+      implements AdminRequest<DeadRecords> {
+    public DescribeDeadRecords {
+      checkOffsets(offsets);
+    }
+  }
+
+  private static void checkOffsets(List<Long> offsets) {
+    if (offsets.size() > ShareRequest.Redrive.MAX_OFFSETS) {
+      throw new IllegalArgumentException(
+          "more than " + ShareRequest.Redrive.MAX_OFFSETS + " offsets");
+    }
   }
 
   /** Requests the state of the controller's balancer. */

@@ -136,8 +136,8 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
   record Resume(ShareKey key) implements ShareRequest<PeerRequest.Outcome> {}
 
   /**
-   * Requests that the leader deliver completed records again, with a delivery count of 1. Records
-   * that are still pending are left unchanged. Rejected as a whole with OFFSET_OUT_OF_RANGE if an
+   * Requests that the leader deliver dead records again, with a delivery count of 1. Records that
+   * are known not to be dead are left unchanged. Rejected as a whole with OFFSET_OUT_OF_RANGE if an
    * offset is no longer in the log.
    */
   @Id(37)
@@ -145,9 +145,20 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
     public static final int MAX_OFFSETS = 1_000;
 
     /**
-     * @param redriven the number of records that were not pending before
+     * @param states the state of each offset before the redrive; empty from the previous release
      */
-    public record Response(short errorCode, Optional<String> message, int redriven) {}
+    public record Response(
+        short errorCode,
+        Optional<String> message,
+        int redriven,
+        @Tag(0) List<DeadRecords.State> states) {}
+  }
+
+  /** Requests the states of offsets from the leader, and optionally a list of dead records. */
+  @Id(39)
+  record FindDead(ShareKey key, List<Long> offsets, Optional<Long> listFrom)
+      implements ShareRequest<FindDead.Response> {
+    public record Response(short errorCode, Optional<String> message, DeadRecords records) {}
   }
 
   /** Requests that the leader of a dead-letter partition append a batch and commit it. */

@@ -124,6 +124,7 @@ final class AdminExamples {
             onCluster(CREATE)),
         of(deleted(AdminRequest.PurgeTopic::new), topic(DELETE)),
         of(AdminExamples::describeQueue, group(DESCRIBE), topic(DESCRIBE)).hiding(TOPIC),
+        of(AdminExamples::describeDead, group(DESCRIBE), topic(DESCRIBE)),
         of(AdminExamples::redrive, group(READ), topic(READ)),
         of(_ -> new CheckSource(SOURCE, MirrorOptions.DEFAULTS), alter),
         of(_ -> CREATE_MIRROR, copy),
@@ -211,8 +212,23 @@ final class AdminExamples {
             (request, respond) -> {
               fixture.remoteChanges.add(request);
               respond.accept(
-                  Optional.of(new ShareRequest.Redrive.Response((short) 0, Optional.empty(), 1)));
+                  Optional.of(
+                      new ShareRequest.Redrive.Response(
+                          (short) 0, Optional.empty(), 1, List.of())));
             });
-    return new AdminRequest.RedriveRecords(GROUP, TOPIC, 1, List.of(4L));
+    startAll(fixture);
+    return new AdminRequest.RedriveRecords(GROUP, TOPIC, 1, List.of(4L), Optional.empty());
+  }
+
+  private static AdminRequest<?> describeDead(AuthorizationFixture fixture) {
+    startAll(fixture);
+    return new AdminRequest.DescribeDeadRecords(
+        GROUP, TOPIC, 9, List.of(4L), Optional.empty(), Optional.empty());
+  }
+
+  private static void startAll(AuthorizationFixture fixture) {
+    var request = SharePermissions.alterOffsets();
+    request.topics().forEach(topic -> topic.partitions().getFirst().setPartitionIndex(1));
+    fixture.call(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, request);
   }
 }

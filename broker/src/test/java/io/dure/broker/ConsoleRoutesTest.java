@@ -107,6 +107,7 @@ class ConsoleRoutesTest {
         sample("GET groups"),
         sample(GROUP_PAGE),
         sample("GET group/reset" + RESET),
+        sample("GET group/dead" + OF_PARTITION + "&offset=0&group=" + QUEUE),
         sample("GET security"),
         ofCluster("GET moves").offeredBy("GET pulse", "cluster"),
         ofCluster("GET numbers"),
@@ -213,6 +214,8 @@ class ConsoleRoutesTest {
                   .setName(TOPIC)
                   .setPartitions(List.of(partition)));
       console.broker.call(ApiKeys.OFFSET_COMMIT, 9, commit);
+      var start = SharePermissions.alterOffsets().setGroupId(QUEUE);
+      console.broker.call(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, start);
       var join = new ShareGroupHeartbeatRequestData().setGroupId(QUEUE).setMemberId("member");
       console.broker.call(
           ApiKeys.SHARE_GROUP_HEARTBEAT, 1, join.setSubscribedTopicNames(List.of(TOPIC)));
@@ -224,7 +227,7 @@ class ConsoleRoutesTest {
                   respond.accept(
                       Optional.of(
                           new ShareRequest.Redrive.Response(
-                              WireError.NONE.code(), Optional.empty(), 1))));
+                              WireError.NONE.code(), Optional.empty(), 1, List.of()))));
       var record =
           new LocalRecordReader.Entry(
               0, 5, Optional.empty(), Optional.empty(), List.of(), LocalRecordReader.Visible.YES);

@@ -9,6 +9,7 @@ import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Member;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.RecordContent;
 import io.dure.wire.WireError;
@@ -101,10 +102,13 @@ public final class FakeAdmin implements ClusterClient {
                   String group,
                   String topic,
                   int index,
-                  List<Long> offsets) -> {
+                  List<Long> offsets,
+                  _) -> {
             record("redrive %s %s-%d %d", group, topic, index, offsets.getFirst());
-            yield new AdminRequest.RedriveRecords.Response(1);
+            yield new AdminRequest.RedriveRecords.Response(1, List.of());
           }
+          case AdminRequest.DescribeDeadRecords it ->
+              DeadRecords.all(it.offsets(), DeadRecords.State.DEAD);
           case AdminRequest.ListDeletedTopics _ -> {
             var topic =
                 new AdminRequest.ListDeletedTopics.Topic(FakeNode.topicId("old"), "old", 1, 5, 9);

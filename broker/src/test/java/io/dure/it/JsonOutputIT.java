@@ -61,7 +61,7 @@ class JsonOutputIT {
          {'topic':'t','partition':0,'offset':1,'previous':0,'lag':2,'previousLag':3}]}
         """);
     String counts =
-        "'lag':2,'waiting':2,'inFlight':0,'delayed':0,'blocked':0,'archiving':0,'dead':0,'deleted':0";
+        "'lag':2,'waiting':2,'inFlight':0,'delayed':0,'blocked':0,'archiving':0,'dead':0,'deadNow':0,'deleted':0";
     assertJson(
         json("queue describe q"),
         """

@@ -7,13 +7,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
-/**
- * A record in a dead-letter topic.
- *
- * @param source the partition of the record that failed
- * @param offset the offset of the record that failed
- */
-record DeadLetter(TopicPartition source, long offset, ConsumerRecord<byte[], byte[]> record) {
+/** A record in a dead-letter topic, with the position of the record that failed. */
+record DeadLetter(Source source, ConsumerRecord<byte[], byte[]> record) {
   private static final String HEADER_PREFIX = "__dlq.errors.";
 
   /** Returns the dead letter, or empty if the record is not a dead letter of the group. */
@@ -27,8 +22,9 @@ record DeadLetter(TopicPartition source, long offset, ConsumerRecord<byte[], byt
         || offset.isEmpty()) {
       return Optional.empty();
     }
-    var source = new TopicPartition(topic.get(), Integer.parseInt(partition.get()));
-    return Optional.of(new DeadLetter(source, Long.parseLong(offset.get()), record));
+    var at = new TopicPartition(topic.get(), Integer.parseInt(partition.get()));
+    var source = new Source(at, header(record, "topic.id"), Long.parseLong(offset.get()));
+    return Optional.of(new DeadLetter(source, record));
   }
 
   Optional<Long> deliveries() {
@@ -37,6 +33,10 @@ record DeadLetter(TopicPartition source, long offset, ConsumerRecord<byte[], byt
 
   Optional<String> reason() {
     return header(record, "message");
+  }
+
+  Optional<String> copyError() {
+    return header(record, "copy.error");
   }
 
   private static Optional<String> header(ConsumerRecord<byte[], byte[]> record, String name) {

@@ -85,8 +85,12 @@ final class DeadLetters implements AutoCloseable {
         .collect(Collectors.toMap(Position.Resolved::partition, Position.Resolved::end));
   }
 
+  interface Action {
+    void accept(DeadLetter letter) throws ExecutionException, InterruptedException;
+  }
+
   /** Passes each dead letter to the action, in order within each partition. */
-  void forEach(java.util.function.Consumer<DeadLetter> action) {
+  void forEach(Action action) throws ExecutionException, InterruptedException {
     Map<TopicPartition, Long> remaining = new HashMap<>(ends());
     consumer.assign(List.copyOf(remaining.keySet()));
     ranges.forEach(range -> consumer.seek(range.partition(), range.offset()));
@@ -103,11 +107,12 @@ final class DeadLetters implements AutoCloseable {
         return;
       }
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        progressNs = System.nanoTime();
         var partition = new TopicPartition(topic, record.partition());
-        if (record.offset() < remaining.getOrDefault(partition, 0L)) {
-          DeadLetter.of(record, group).ifPresent(action);
+        Optional<DeadLetter> letter = DeadLetter.of(record, group);
+        if (letter.isPresent() && record.offset() < remaining.getOrDefault(partition, 0L)) {
+          action.accept(letter.get());
         }
+        progressNs = System.nanoTime();
       }
       if (System.nanoTime() - progressNs > TimeUnit.MILLISECONDS.toNanos(cluster.timeoutMs)) {
         throw new org.apache.kafka.common.errors.TimeoutException(

@@ -1,37 +1,48 @@
 package io.dure.cli.queue;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
-/** Keeps a value for each of the most recent dead letters, up to a limit. */
+/** Keeps a value for the last dead letter of each of the records that died last, up to a limit. */
 final class MostRecent<T> {
-  private record Entry<T>(long timeMs, long sequence, T value) {}
+  private record Entry<T>(long timeMs, long sequence, Source source, T value) {}
 
-  private final Comparator<Entry<T>> oldestFirst =
-      Comparator.<Entry<T>>comparingLong(Entry::timeMs).thenComparingLong(Entry::sequence);
-  private final PriorityQueue<Entry<T>> entries = new PriorityQueue<>(oldestFirst);
+  private final NavigableSet<Entry<T>> entries =
+      new TreeSet<>(
+          Comparator.<Entry<T>>comparingLong(Entry::timeMs).thenComparingLong(Entry::sequence));
+  private final Map<Source, Entry<T>> bySource = new HashMap<>();
   private final int limit;
-  private long added;
+  private long sequence;
+  private long omitted;
 
   MostRecent(int limit) {
     this.limit = limit;
   }
 
-  void add(long timeMs, T value) {
-    entries.add(new Entry<>(timeMs, added++, value));
+  void add(long timeMs, Source source, T value) {
+    var entry = new Entry<>(timeMs, sequence++, source, value);
+    Entry<T> earlier = bySource.put(source, entry);
+    if (earlier != null) {
+      entries.remove(earlier);
+    }
+    entries.add(entry);
     if (entries.size() > limit) {
-      entries.remove();
+      bySource.remove(entries.removeFirst().source());
+      omitted++;
     }
   }
 
-  /** Returns the number of values that were added, including those that were not kept. */
-  long added() {
-    return added;
+  /** Returns the number of values that exceeded the limit. */
+  long omitted() {
+    return omitted;
   }
 
   /** Returns the kept values, oldest first. */
   List<T> values() {
-    return entries.stream().sorted(oldestFirst).map(Entry::value).toList();
+    return entries.stream().map(Entry::value).toList();
   }
 }

@@ -9,10 +9,13 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.DeadRecords.State;
 import io.dure.text.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,11 +26,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dure queue dead}: lists the most recent dead letters of a share group. */
+/** {@code dure queue dead}: lists the dead letters of the records that are dead now. */
 @Command(
     name = "dead",
     mixinStandardHelpOptions = true,
-    description = "List a queue's most recent dead letters.")
+    description = "List the most recent dead letters of a queue's dead records.")
 final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known {
   private static final int MAX_LAST = 10_000;
   private static final int EXCERPT_BYTES = 256;
@@ -50,10 +53,21 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
       description = "List only dead letters written since this time, such as 1h or 2026-01-31.")
   Optional<String> since = Optional.empty();
 
+  @Option(names = "--all", description = "Include the records that were redriven.")
+  boolean all;
+
   private Optional<String> topic = Optional.empty();
 
   /** What is shown of a dead letter. It does not keep the record, which may be large. */
-  private record Row(Map<String, Object> json, List<Cell> cells) {}
+  private record Row(Map<String, Object> json, List<Cell> cells) {
+    Row with(State state) {
+      String name = state.name().toLowerCase(Locale.ROOT);
+      json.put("state", name);
+      var all = new ArrayList<>(cells);
+      all.addFirst(Cell.of(name));
+      return new Row(json, all);
+    }
+  }
 
   @Override
   public RequiredAccess requiredAccess() {
@@ -75,7 +89,21 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
       String name = DeadLetters.topicOf(cluster, admin, group);
       topic = Optional.of(name);
       try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
-        letters.forEach(letter -> rows.add(letter.record().timestamp(), row(letter)));
+        // Dead letters remain readable while the source is unavailable, or hidden from the user.
+        var states = new RecordStates(cluster.dureAdmin(), group, _ -> true);
+        letters.forEach(letter -> {
+          Row row = row(letter);
+          Source source = letter.source();
+          long timeMs = letter.record().timestamp();
+          states.find(
+              source,
+              state -> {
+                if (all || (state != State.PENDING && state != State.COMPLETED)) {
+                  rows.add(timeMs, source, row.with(state));
+                }
+              });
+        });
+        states.flush();
       }
       show(rows, name);
     }
@@ -86,16 +114,27 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
     TerminalOutput output = TerminalOutput.standard();
     if (cluster.json()) {
       output.line(Json.write(rows.values().stream().map(Row::json).toList()));
-    } else if (rows.added() == 0) {
+    } else if (rows.values().isEmpty()) {
       output.line("no dead letters of " + group + " in " + name);
     } else {
       output.table(
-          List.of("TIME", "TOPIC", "PARTITION", "OFFSET", "DELIVERIES", "KEY", "VALUE", "REASON"),
+          List.of(
+              "STATE",
+              "TIME",
+              "TOPIC",
+              "PARTITION",
+              "OFFSET",
+              "DELIVERIES",
+              "KEY",
+              "VALUE",
+              "REASON"),
           rows.values().stream().map(Row::cells).toList());
     }
-    if (rows.added() > last) {
+    if (rows.omitted() > 0) {
       TerminalOutput.standardError()
-          .line("listed the last %d of %d dead letters; see --last".formatted(last, rows.added()));
+          .line(
+              "listed the last %d of %d dead letters; see --last"
+                  .formatted(last, last + rows.omitted()));
     }
   }
 
@@ -104,14 +143,17 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
     Optional<String> key = Optional.ofNullable(record.key()).map(QueueDeadCommand::excerpt);
     Optional<String> value = Optional.ofNullable(record.value()).map(QueueDeadCommand::excerpt);
     Optional<String> reason = letter.reason().map(it -> excerpt(it.getBytes(UTF_8)));
+    Optional<String> copyError = letter.copyError().map(it -> excerpt(it.getBytes(UTF_8)));
+    Source source = letter.source();
     return new Row(
         object(
             "timestamp", record.timestamp(),
-            "topic", letter.source().topic(),
-            "partition", letter.source().partition(),
-            "offset", letter.offset(),
+            "topic", source.partition().topic(),
+            "partition", source.partition().partition(),
+            "offset", source.offset(),
             "deliveries", letter.deliveries(),
             "reason", reason,
+            "copyError", copyError,
             "keyExcerpt", key,
             "valueExcerpt", value,
             "deadLetter",
@@ -121,13 +163,13 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
                     "offset", record.offset())),
         List.of(
             Cell.of(Instant.ofEpochMilli(record.timestamp()).truncatedTo(ChronoUnit.SECONDS)),
-            new Cell(letter.source().topic(), Style.NAME),
-            Cell.of(letter.source().partition()),
-            Cell.of(letter.offset()),
+            new Cell(source.partition().topic(), Style.NAME),
+            Cell.of(source.partition().partition()),
+            Cell.of(source.offset()),
             Cell.of(letter.deliveries().map(String::valueOf).orElse("-")),
             cell(key),
             cell(value),
-            Cell.of(reason.orElse("-"))));
+            Cell.of(reason.orElse("-") + copyError.map(it -> " " + it).orElse(""))));
   }
 
   private static String excerpt(byte[] bytes) {

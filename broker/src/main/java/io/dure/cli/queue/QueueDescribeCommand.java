@@ -147,6 +147,11 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               .formatted(
                   output.style(Style.WARN, "warning: "), Plural.count(total.deleted(), "record")));
     }
+    if (total.failed() > total.dead()) {
+      output.line(
+          Plural.count(total.failed(), "failure")
+              + " in total, including records that were redriven, deleted or reset since");
+    }
     if (total.failed() > 0) {
       String command =
           queue.report().deadLetterTopic().isPresent()

@@ -4,15 +4,19 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
+import io.dure.admin.QueueTotals;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
 import io.dure.cli.client.Topics;
+import io.dure.cli.queue.Redrive.Row;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.DeadRecords.State;
+import io.dure.rpc.QueueReport;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,12 +26,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,9 +43,9 @@ import picocli.CommandLine.Parameters;
 /**
  * {@code dure queue redrive}: delivers dead records to their share group again.
  *
- * <p>A dead letter stays in its topic after a redrive. So that {@code --all} does not repeat
- * records that have succeeded since, it commits its position in that topic as the offsets of a
- * consumer group.
+ * <p>The brokers know which records are dead, except for the oldest. So that {@code --all} does not
+ * repeat those, or report deleted records again, it commits its position in the dead-letter topic
+ * as the offsets of a consumer group.
  */
 @Command(
     name = "redrive",
@@ -60,7 +66,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
   @Option(names = "--offset", paramLabel = "N", description = "Offset of a single record.")
   Optional<Long> offset = Optional.empty();
 
-  @Option(names = "--all", description = "Redrive all dead letters since the last --all.")
+  @Option(names = "--all", description = "Redrive all dead records.")
   boolean all;
 
   @Option(
@@ -72,7 +78,9 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
   @Option(names = "--last", paramLabel = "N", description = "Redrive the last N dead letters.")
   Optional<Integer> last = Optional.empty();
 
-  @Option(names = "--again", description = "Include dead letters that an earlier --all redrove.")
+  @Option(
+      names = "--again",
+      description = "Include records of unknown state that an earlier --all redrove.")
   boolean again;
 
   @Option(names = "--yes", description = "Confirm --all, --since or --last.")
@@ -84,10 +92,8 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
   private final Redrive redrive = new Redrive();
   private Optional<String> deadLetterTopic = Optional.empty();
 
-  /** The number of dead letters that were skipped because an earlier {@code --all} covered them. */
+  /** The number of dead letters that were skipped because of an earlier redrive. */
   private long earlier;
-
-  private record Source(TopicPartition partition, long offset) {}
 
   private String progressGroup() {
     return group + ".redrive";
@@ -117,10 +123,15 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     boolean runs = !dryRun && (yes || offset.isPresent());
     try (Admin admin = cluster.majorityAdmin()) {
       Map<TopicPartition, OffsetAndMetadata> progress = new HashMap<>();
+      var states =
+          new RecordStates(
+              cluster.dureAdmin(), group, it -> it instanceof UnsupportedVersionException);
+      ShareGroups.describe(admin, group);
       if (offset.isPresent()) {
-        selectOne(admin);
-      } else {
-        select(admin, sinceMs).forEach((at, end) -> progress.put(at, new OffsetAndMetadata(end)));
+        selectOne(admin, states);
+      } else if (!all || selectDead(states).deadLetterTopic().isPresent()) {
+        select(admin, states, sinceMs)
+            .forEach((at, end) -> progress.put(at, new OffsetAndMetadata(end)));
       }
       redrive.keepWithin(
           Positions.resolve(admin, new Position.Earliest(), existingPartitions(admin)));
@@ -131,22 +142,34 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
       } finally {
         show(runs);
       }
-      if (runs && all && !redrive.partitions().isEmpty()) {
+      if (runs && !progress.isEmpty() && all && !redrive.partitions().isEmpty()) {
         admin.alterConsumerGroupOffsets(progressGroup(), progress).all().get();
       }
     }
     if (!runs && !dryRun && redrive.available() > 0) {
-      throw new CommandException(
-          "no records were redriven; add --yes to confirm. A record that was redriven in another"
-              + " way and has succeeded since is processed again.");
+      throw new CommandException("no records were redriven; add --yes to confirm");
     }
-    if (runs && redrive.deleted() > 0) {
-      throw new CommandException(
-          ("%s not redriven because of deletion from the log; to resend the copy in a dead letter,"
-                  + " use %s consume -o json and %s produce --input json")
-              .formatted(Plural.count(redrive.deleted(), "record"), DURE, DURE));
+    String resend =
+        "; to resend the copy in a dead letter, use %s consume -o json and %s produce --input json"
+            .formatted(DURE, DURE);
+    List<String> refusals =
+        Stream.of(
+                refusal(Row::deleted, "of deletion from the log" + resend),
+                refusal(Row::replaced, "the topic was deleted and created again" + resend),
+                refusal(Row::unread, "the queue does not read the partition"),
+                refusal(Row::completed, "of an earlier completion; only dead records are redriven"))
+            .flatMap(Optional::stream)
+            .toList();
+    if (runs && !refusals.isEmpty()) {
+      throw new CommandException(String.join("; ", refusals));
     }
     return 0;
+  }
+
+  private Optional<String> refusal(ToLongFunction<Row> count, String reason) {
+    return Optional.of(redrive.sum(count))
+        .filter(it -> it > 0)
+        .map(it -> Plural.count(it, "record") + " not redriven because " + reason);
   }
 
   private void checkOptions() {
@@ -163,8 +186,8 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     }
   }
 
-  private void selectOne(Admin admin) throws ExecutionException, InterruptedException {
-    ShareGroups.describe(admin, group);
+  private void selectOne(Admin admin, RecordStates states)
+      throws ExecutionException, InterruptedException {
     List<TopicPartition> one =
         Topics.partitions(
             Topics.describe(admin, topic.orElseThrow()), List.of(partition.orElseThrow()));
@@ -176,29 +199,54 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
           "%s has no record at offset %d; it ends before offset %d"
               .formatted(log.partition(), wanted, log.end()));
     }
-    redrive.add(log.partition(), wanted);
+    var source = new Source(log.partition(), Optional.empty(), wanted);
+    states.find(source, state -> redrive.add(source, state));
+    states.flush();
+  }
+
+  /** Selects the known dead records, including those without a dead letter. */
+  private QueueReport selectDead(RecordStates states)
+      throws ExecutionException, InterruptedException {
+    QueueReport report = cluster.dureAdmin().call(new AdminRequest.DescribeQueue(group));
+    for (QueueReport.Partition each : report.partitions()) {
+      var at = new TopicPartition(each.topic(), each.index());
+      if (QueueTotals.of(each).dead() > 0) {
+        states.forEachDead(at, it -> redrive.add(new Source(at, Optional.empty(), it), State.DEAD));
+      }
+    }
+    return report;
   }
 
   /** Selects dead letters, and returns the offsets up to which their topic was read. */
-  private Map<TopicPartition, Long> select(Admin admin, long sinceMs)
+  private Map<TopicPartition, Long> select(Admin admin, RecordStates states, long sinceMs)
       throws ExecutionException, InterruptedException {
     String name = DeadLetters.topicOf(cluster, admin, group);
     deadLetterTopic = Optional.of(name);
     Map<TopicPartition, OffsetAndMetadata> done =
         admin.listConsumerGroupOffsets(progressGroup()).partitionsToOffsetAndMetadata().get();
-    var recent = new MostRecent<Source>(last.orElse(0));
+    var recent = new MostRecent<Map.Entry<Source, State>>(last.orElse(0));
     try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
       letters.forEach(letter -> {
         OffsetAndMetadata end = done.get(new TopicPartition(name, letter.record().partition()));
-        if (!again && end != null && letter.record().offset() < end.offset()) {
-          earlier++;
-        } else if (last.isPresent()) {
-          recent.add(letter.record().timestamp(), new Source(letter.source(), letter.offset()));
-        } else {
-          redrive.add(letter.source(), letter.offset());
-        }
+        boolean isCovered = !again && end != null && letter.record().offset() < end.offset();
+        Source source = letter.source();
+        long timeMs = letter.record().timestamp();
+        states.find(
+            source,
+            state -> {
+              if (state == State.COMPLETED
+                  || (isCovered && state != State.DEAD)
+                  || (last.isPresent() && state == State.PENDING)) {
+                earlier++;
+              } else if (last.isPresent()) {
+                recent.add(timeMs, source, Map.entry(source, state));
+              } else {
+                redrive.add(source, state);
+              }
+            });
       });
-      recent.values().forEach(source -> redrive.add(source.partition(), source.offset()));
+      states.flush();
+      recent.values().forEach(it -> redrive.add(it.getKey(), it.getValue()));
       return letters.ends();
     }
   }
@@ -224,12 +272,12 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
         .toList();
   }
 
-  private int send(TopicPartition source, List<Long> offsets)
+  private AdminRequest.RedriveRecords.Response send(
+      TopicPartition at, Optional<String> topicId, List<Long> offsets)
       throws ExecutionException, InterruptedException {
     return cluster
         .dureAdmin()
-        .call(new AdminRequest.RedriveRecords(group, source.topic(), source.partition(), offsets))
-        .redriven();
+        .call(new AdminRequest.RedriveRecords(group, at.topic(), at.partition(), offsets, topicId));
   }
 
   private void show(boolean ran) {
@@ -243,13 +291,13 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
                   "dryRun",
                   !ran,
                   "records",
-                  redrive.available() + redrive.deleted(),
+                  redrive.sum(Row::records),
                   "redriven",
-                  redrive.redriven(),
+                  redrive.sum(Row::redriven),
                   "pending",
-                  redrive.pending(),
+                  redrive.sum(Row::pending),
                   "deleted",
-                  redrive.deleted(),
+                  redrive.sum(Row::deleted),
                   "redrivenEarlier",
                   earlier,
                   "partitions",
@@ -258,13 +306,14 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     }
     output.line(
         ran
-            ? "redrove %s to %s".formatted(Plural.count(redrive.redriven(), "record"), group)
+            ? "redrove %s to %s"
+                .formatted(Plural.count(redrive.sum(Row::redriven), "record"), group)
             : "would redrive %s to %s"
                 .formatted(Plural.count(redrive.available(), "record"), group));
     redrive.printTable(output);
     if (earlier > 0) {
       output.line(
-          "skipped %s that an earlier --all redrove; --again includes such dead letters"
+          "skipped %s that an earlier redrive has covered"
               .formatted(Plural.count(earlier, "dead letter")));
     }
   }

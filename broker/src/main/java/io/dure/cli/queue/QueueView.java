@@ -68,7 +68,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
                 Cell.of(it.inFlight()),
                 Cell.of(it.delayed()),
                 Cell.of(it.blocked()),
-                new Cell(String.valueOf(it.failed()), it.failed() > 0 ? Style.WARN : Style.PLAIN)))
+                new Cell(String.valueOf(it.dead()), it.dead() > 0 ? Style.WARN : Style.PLAIN)))
         .orElseGet(() -> COLUMNS.stream().map(_ -> new Cell("-", Style.DIM)).toList());
   }
 
@@ -131,6 +131,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
         "blocked", counts.map(QueueTotals::blocked),
         "archiving", counts.map(QueueTotals::archiving),
         "dead", counts.map(QueueTotals::failed),
+        "deadNow", counts.map(QueueTotals::dead),
         "deleted", counts.map(QueueTotals::deleted));
   }
 

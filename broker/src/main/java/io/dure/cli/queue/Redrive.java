@@ -5,17 +5,24 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.DeadRecords.State;
 import io.dure.rpc.ShareRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.ToLongFunction;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
@@ -25,20 +32,30 @@ final class Redrive {
 
   /** The cluster's admin API. */
   interface Broker {
-    /** Redrives all of the offsets or none, and returns the number that were not pending. */
-    int redrive(TopicPartition partition, List<Long> offsets)
+    RedriveRecords.Response redrive(
+        TopicPartition partition, Optional<String> topicId, List<Long> offsets)
         throws ExecutionException, InterruptedException;
   }
 
   /** The records of one partition. */
   private static final class Part {
+    /** The records that may be dead. */
     final NavigableSet<Long> offsets = new TreeSet<>();
-    long redriven;
-    long pending;
-    long deleted;
 
-    long records() {
-      return offsets.size() + deleted;
+    final Map<State, Set<Long>> refused = new EnumMap<>(State.class);
+    Optional<String> topicId = Optional.empty();
+    long redriven;
+
+    /** The pending records that a broker of the previous release has counted, but not named. */
+    long unnamed;
+
+    Set<Long> with(State state) {
+      return state.isRedrivable() ? offsets : refused.computeIfAbsent(state, _ -> new HashSet<>());
+    }
+
+    void refuse(long offset, State state) {
+      offsets.remove(offset);
+      with(state).add(offset);
     }
   }
 
@@ -47,9 +64,16 @@ final class Redrive {
           Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
   private int size;
 
-  void add(TopicPartition partition, long offset) {
-    if (parts.computeIfAbsent(partition, _ -> new Part()).offsets.add(offset)
-        && ++size > MAX_RECORDS) {
+  static <T> List<List<T>> batches(List<T> all) {
+    return all.stream().gather(Gatherers.windowFixed(ShareRequest.Redrive.MAX_OFFSETS)).toList();
+  }
+
+  void add(Source source, State state) {
+    Part part = parts.computeIfAbsent(source.partition(), _ -> new Part());
+    if (state.isRedrivable()) {
+      part.topicId = part.topicId.or(source::topicId);
+    }
+    if (part.with(state).add(source.offset()) && ++size > MAX_RECORDS) {
       throw new CommandException(
           "more than %d records are selected; select fewer with --since or --last"
               .formatted(MAX_RECORDS));
@@ -70,19 +94,17 @@ final class Redrive {
     logs.forEach(log -> byPartition.put(log.partition(), log));
     parts.forEach((partition, part) -> {
       Position.Resolved<TopicPartition> log = byPartition.get(partition);
-      int before = part.offsets.size();
-      part.offsets.removeIf(it -> log == null || it < log.start() || it >= log.end());
-      part.deleted += before - part.offsets.size();
+      List.copyOf(part.offsets).stream()
+          .filter(it -> log == null || it < log.start() || it >= log.end())
+          .forEach(it -> part.refuse(it, State.DELETED));
     });
   }
 
   /** Redrives the records in batches. After a failure, the counts cover the completed batches. */
   void run(Broker broker) throws ExecutionException, InterruptedException {
     for (Map.Entry<TopicPartition, Part> each : parts.entrySet()) {
-      List<Long> offsets = List.copyOf(each.getValue().offsets);
-      for (int from = 0; from < offsets.size(); from += ShareRequest.Redrive.MAX_OFFSETS) {
-        int to = Math.min(offsets.size(), from + ShareRequest.Redrive.MAX_OFFSETS);
-        send(broker, each.getKey(), each.getValue(), offsets.subList(from, to));
+      for (List<Long> offsets : batches(List.copyOf(each.getValue().offsets))) {
+        send(broker, each.getKey(), each.getValue(), offsets);
       }
     }
   }
@@ -90,14 +112,18 @@ final class Redrive {
   private static void send(Broker broker, TopicPartition partition, Part part, List<Long> offsets)
       throws ExecutionException, InterruptedException {
     try {
-      int redriven = broker.redrive(partition, offsets);
-      part.redriven += redriven;
-      part.pending += offsets.size() - redriven;
+      RedriveRecords.Response response = broker.redrive(partition, part.topicId, offsets);
+      part.redriven += response.redriven();
+      part.unnamed += response.states().isEmpty() ? offsets.size() - response.redriven() : 0;
+      for (int i = 0; i < response.states().size(); i++) {
+        if (!response.states().get(i).isRedrivable()) {
+          part.refuse(offsets.get(i), response.states().get(i));
+        }
+      }
     } catch (OffsetOutOfRangeException deleted) {
       // The response does not name the deleted records, so they are found by bisection.
       if (offsets.size() == 1) {
-        part.offsets.remove(offsets.getFirst());
-        part.deleted++;
+        part.refuse(offsets.getFirst(), State.DELETED);
       } else {
         send(broker, partition, part, offsets.subList(0, offsets.size() / 2));
         send(broker, partition, part, offsets.subList(offsets.size() / 2, offsets.size()));
@@ -105,53 +131,61 @@ final class Redrive {
     }
   }
 
-  /** Returns the number of selected records that are still in the log. */
+  /** Returns the number of selected records that may be dead. */
   long available() {
-    return sum(part -> part.offsets.size());
+    return parts.values().stream().mapToLong(part -> part.offsets.size()).sum();
   }
 
-  long redriven() {
-    return sum(part -> part.redriven);
+  long sum(ToLongFunction<Row> count) {
+    return rows().stream().mapToLong(count).sum();
   }
 
-  /** Returns the number of records that were still pending, so that nothing changed for them. */
-  long pending() {
-    return sum(part -> part.pending);
-  }
-
-  long deleted() {
-    return sum(part -> part.deleted);
-  }
-
-  private long sum(ToLongFunction<Part> count) {
-    return parts.values().stream().mapToLong(count).sum();
-  }
-
+  /** The counts after {@code redriven} are the reasons why records are not redriven. */
   record Row(
-      String topic, int partition, long records, long redriven, long pending, long deleted) {}
+      String topic,
+      int partition,
+      long records,
+      long redriven,
+      long pending,
+      long deleted,
+      long completed,
+      long replaced,
+      long unread) {}
 
   List<Row> rows() {
     var rows = new ArrayList<Row>();
     parts.forEach((at, it) ->
         rows.add(
             new Row(
-                at.topic(), at.partition(), it.records(), it.redriven, it.pending, it.deleted)));
+                at.topic(),
+                at.partition(),
+                it.offsets.size() + it.refused.values().stream().mapToLong(Set::size).sum(),
+                it.redriven,
+                it.with(State.PENDING).size() + it.unnamed,
+                it.with(State.DELETED).size(),
+                it.with(State.COMPLETED).size(),
+                it.with(State.REPLACED).size(),
+                it.with(State.UNREAD).size())));
     return rows;
   }
 
   void printTable(TerminalOutput output) {
-    var rows = new ArrayList<List<Cell>>();
-    parts.forEach((partition, part) ->
-        rows.add(
-            List.of(
-                new Cell(partition.toString(), Style.NAME),
-                Cell.of(part.records()),
-                Cell.of(part.redriven),
-                Cell.of(part.pending),
-                new Cell(
-                    String.valueOf(part.deleted), part.deleted > 0 ? Style.WARN : Style.PLAIN))));
-    if (!rows.isEmpty()) {
-      output.table(List.of("PARTITION", "RECORDS", "REDRIVEN", "ALREADY PENDING", "DELETED"), rows);
+    var cells = new ArrayList<List<Cell>>();
+    for (Row row : rows()) {
+      long deleted = row.deleted() + row.replaced();
+      cells.add(
+          List.of(
+              new Cell(row.topic() + "-" + row.partition(), Style.NAME),
+              Cell.of(row.records()),
+              Cell.of(row.redriven()),
+              Cell.of(row.pending()),
+              new Cell(String.valueOf(deleted), deleted > 0 ? Style.WARN : Style.PLAIN),
+              Cell.of(row.completed() + row.unread())));
+    }
+    if (!cells.isEmpty()) {
+      output.table(
+          List.of("PARTITION", "RECORDS", "REDRIVEN", "ALREADY PENDING", "DELETED", "NOT DEAD"),
+          cells);
     }
   }
 }

@@ -11,7 +11,9 @@ import io.dure.console.node.ClusterReader;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagHistory.Point;
+import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.ShareStatus;
@@ -22,6 +24,7 @@ import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -196,8 +199,26 @@ record QueueApi(
             group.id(),
             query.required("topic"),
             (int) query.requiredNumber("partition", Integer.MAX_VALUE),
-            List.of(query.requiredNumber("offset", Long.MAX_VALUE)));
-    boolean redriven = client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS).redriven() > 0;
-    return Response.of(Map.of("redriven", redriven));
+            List.of(query.requiredNumber("offset", Long.MAX_VALUE)),
+            query.given("topicId"));
+    RedriveRecords.Response response = client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS);
+    if (response.states().contains(DeadRecords.State.COMPLETED)) {
+      throw new ClusterClient.Rejected("the record is not dead; the group has completed it");
+    }
+    return Response.of(Map.of("redriven", response.redriven() > 0));
+  }
+
+  /** Returns whether the record of a dead letter is dead now. */
+  Response deadState(Query query) {
+    var request =
+        new DescribeDeadRecords(
+            new VisibleGroups(lag.monitor(), permissions).requested(query).id(),
+            query.required("topic"),
+            (int) query.requiredNumber("partition", Integer.MAX_VALUE),
+            List.of(query.requiredNumber("offset", Long.MAX_VALUE)),
+            query.given("topicId"),
+            Optional.empty());
+    DeadRecords found = lag.reader().deadRecords(request);
+    return Response.of(Map.of("state", found.states().getFirst().name().toLowerCase(Locale.ROOT)));
   }
 }

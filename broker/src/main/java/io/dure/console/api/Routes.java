@@ -115,6 +115,12 @@ final class Routes {
     post("group/reset", groupActions::reset);
     post("group/undo", groupActions::undo);
     post("group/delete", groupActions::delete);
+    get(
+        "group/dead",
+        query -> {
+          recordAccess.requireVisible(query.required("topic"));
+          return queues.deadState(query);
+        });
     post("group/redrive", ofTopic(queues::redrive));
 
     var acls = new AclApi(node, permissions.user());

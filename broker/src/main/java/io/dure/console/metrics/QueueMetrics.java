@@ -41,6 +41,7 @@ final class QueueMetrics {
             page,
             "dure_queue_archiving_records",
             "Records whose dead letters are not committed yet");
+    var dead = gauge(page, "dure_queue_dead_records", "Records that are dead now");
     Map<String, Long> failed = new HashMap<>();
     Map<String, Long> deleted = new HashMap<>();
     for (int i = 0; i < groups.size() && hasTime.getAsBoolean(); i++) {
@@ -58,6 +59,7 @@ final class QueueMetrics {
         lag.set(id, (double) totals.lag());
         inFlight.set(id, (double) totals.inFlight());
         blocked.set(id, (double) totals.blocked());
+        dead.set(id, (double) totals.dead());
         failed.put(id, totals.failed());
         deleted.put(id, totals.deleted());
       }

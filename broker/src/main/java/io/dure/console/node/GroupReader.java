@@ -6,8 +6,10 @@ import static io.dure.console.node.ClusterClient.check;
 
 import io.dure.base.NodeId;
 import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -213,5 +215,9 @@ public final class GroupReader {
   /** Returns the delivery state of a share group. */
   public QueueReport queue(String group) {
     return client.send(new DescribeQueue(group), RESPONSE_TIMEOUT_MS);
+  }
+
+  public DeadRecords deadRecords(DescribeDeadRecords request) {
+    return client.send(request, RESPONSE_TIMEOUT_MS);
   }
 }

@@ -2,6 +2,7 @@ package io.dure.group.share;
 
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget.Growth;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;
@@ -200,13 +201,16 @@ final class DeliveryStore {
   }
 
   /**
-   * Discards the pending records, sets the start offset, and fences the owner. After a negative
-   * offset the next owner chooses the start.
+   * Discards the pending and dead records, sets the start offset, and fences the owner. After a
+   * negative offset the next owner chooses the start.
    */
   void reset(ShareKey key, long offset, ShareContext context) {
     ShareSummary old = table.find(key).flatMap(StoredPartition::summary).orElse(ShareSummary.at(0));
     var summary =
         new ShareSummary(offset, offset, 0, 0, 0, Optional.empty(), old.failed(), old.deleted());
+    if (old.failed() > 0 && FeatureLevel.RELEASE_0_2.isReached(context.image())) {
+      summary = summary.withDead(0, offset);
+    }
     store(
         key,
         new StateHeader(

@@ -66,28 +66,32 @@ public final class QueueReports {
       Loop loop,
       Consumer<QueueReport> done,
       Consumer<Denial> failed) {
-    disabled(cluster.image())
-        .ifPresentOrElse(
-            failed, () -> new Build(groupId, topics, loop, done, failed).askCoordinator());
+    stored(groupId, loop, new Build(groupId, topics, loop, done)::askLeaders, failed);
   }
 
-  private final class Build {
+  /** Requests the group's partitions and their summaries from its coordinator. */
+  void stored(
+      String groupId,
+      Loop loop,
+      Consumer<Map<PartitionId, Optional<ShareSummary>>> done,
+      Consumer<Denial> failed) {
+    disabled(cluster.image())
+        .ifPresentOrElse(failed, () -> new Lookup(groupId, loop, done, failed).askCoordinator());
+  }
+
+  private final class Lookup {
     private final String groupId;
-    private final Predicate<String> topics;
     private final Loop loop;
-    private final Consumer<QueueReport> done;
+    private final Consumer<Map<PartitionId, Optional<ShareSummary>>> done;
     private final Consumer<Denial> failed;
     private final long coordinatorDeadlineMs = cluster.nowMs() + TIMEOUT_MS;
-    private final List<QueueReport.Partition> partitions = new ArrayList<>();
 
-    Build(
+    Lookup(
         String groupId,
-        Predicate<String> topics,
         Loop loop,
-        Consumer<QueueReport> done,
+        Consumer<Map<PartitionId, Optional<ShareSummary>>> done,
         Consumer<Denial> failed) {
       this.groupId = groupId;
-      this.topics = topics;
       this.loop = loop;
       this.done = done;
       this.failed = failed;
@@ -121,7 +125,7 @@ public final class QueueReports {
               .map(it -> WireError.of(it.errorCode()))
               .orElse(WireError.COORDINATOR_NOT_AVAILABLE);
       if (error == WireError.NONE) {
-        askLeaders(response.orElseThrow().partitions());
+        done.accept(response.orElseThrow().partitions());
       } else {
         onError(error);
       }
@@ -139,6 +143,21 @@ public final class QueueReports {
         failed.accept(
             new Denial(error, "The group's coordinator is not available. Try again shortly."));
       }
+    }
+  }
+
+  private final class Build {
+    private final String groupId;
+    private final Predicate<String> topics;
+    private final Loop loop;
+    private final Consumer<QueueReport> done;
+    private final List<QueueReport.Partition> partitions = new ArrayList<>();
+
+    Build(String groupId, Predicate<String> topics, Loop loop, Consumer<QueueReport> done) {
+      this.groupId = groupId;
+      this.topics = topics;
+      this.loop = loop;
+      this.done = done;
     }
 
     private void askLeaders(Map<PartitionId, Optional<ShareSummary>> stored) {
@@ -197,11 +216,12 @@ public final class QueueReports {
 
     /** Accounts for the records that were deleted while the share-partition was not loaded. */
     private ShareSummary withoutDeleted(PartitionId id, ShareSummary stored, long logStart) {
-      if (logStart <= stored.start()) {
+      boolean affectsDead = stored.dead() > 0 && logStart > stored.deadFrom().orElse(0L);
+      if (logStart <= stored.start() && !affectsDead) {
         return stored;
       }
       if (logStart < stored.end()) {
-        // Only the leader can determine which pending records are affected, for the next report.
+        // Only the leader can determine which records are affected, for the next report.
         DeadLetterResumer.resume(cluster, new ShareKey(groupId, id), loop);
         return stored;
       }
@@ -214,7 +234,9 @@ public final class QueueReports {
           stored.archiving(),
           Optional.empty(),
           stored.failed(),
-          deleted);
+          deleted,
+          0,
+          stored.deadFrom().map(_ -> logStart));
     }
 
     private void finish() {

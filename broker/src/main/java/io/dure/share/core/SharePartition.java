@@ -347,7 +347,7 @@ public final class SharePartition {
         failed,
         window.deleted(),
         counts.dead,
-        deadFrom);
+        deadFrom.map(it -> Math.max(it, window.logStart())));
   }
 
   public ShareStatus status(Moment now, Optional<String> problem) {

@@ -142,6 +142,7 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     DeadLetter letter = next();
     List<Header> headers = new ArrayList<>(own);
     headers.add(header("topic", topic));
+    headers.add(header("topic.id", key.partition().topic().toString()));
     headers.add(header("partition", Integer.toString(key.partition().index())));
     headers.add(header("offset", Long.toString(letter.offset())));
     headers.add(header("group", key.groupId()));

@@ -6,6 +6,7 @@ import io.dure.base.Moment;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareStatus;
 import io.dure.runtime.loop.Loop;
@@ -225,8 +226,7 @@ final class LoadedPartition {
       done.accept(rejected(rejection.orElse(NO_MEMORY)));
       return;
     }
-    int redriven = core.redrive(offsets);
-    var response = new Redrive.Response(WireError.NONE.code(), Optional.empty(), redriven);
+    Redrive.Response response = new DeadSet(core).redrive(offsets);
     writer.confirm(
         result -> done.accept(errorOf(result).map(LoadedPartition::rejected).orElse(response)));
     proceed();
@@ -244,7 +244,12 @@ final class LoadedPartition {
   }
 
   static Redrive.Response rejected(ShareError error) {
-    return new Redrive.Response(error.error().code(), Optional.of(error.message()), 0);
+    return new Redrive.Response(error.error().code(), Optional.of(error.message()), 0, List.of());
+  }
+
+  FindDead.Response findDead(FindDead request) {
+    proceed(); // notices deleted records
+    return new DeadSet(core).find(request);
   }
 
   /** Checks whether an operator has reset or deleted the state, and then runs {@code done}. */

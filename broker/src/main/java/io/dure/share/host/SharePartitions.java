@@ -8,10 +8,12 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Delegation;
 import io.dure.memory.MemoryBudgets;
+import io.dure.rpc.DeadRecords;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.AppendDeadLetters;
 import io.dure.rpc.ShareRequest.DescribePartitions;
+import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareRequest.Resume;
 import io.dure.runtime.loop.Loop;
@@ -169,7 +171,20 @@ public final class SharePartitions implements Deliveries {
                 request.key(),
                 loaded -> loaded.redrive(request.offsets(), it -> respond.accept(Optional.of(it))),
                 error -> respond.accept(Optional.of(LoadedPartition.rejected(error)))));
+    handlers.register(FindDead.class, this::findDead);
     handlers.register(AppendDeadLetters.class, this::append);
+  }
+
+  private void findDead(FindDead request, Consumer<Optional<FindDead.Response>> respond) {
+    var none = new DeadRecords(List.of(), List.of());
+    Consumer<ShareError> fail =
+        it ->
+            respond.accept(
+                Optional.of(
+                    new FindDead.Response(it.error().code(), Optional.of(it.message()), none)));
+    Consumer<LoadedPartition> find = it -> respond.accept(Optional.of(it.findDead(request)));
+    // The check unloads a state that an operator has reset since it was loaded.
+    whenLoaded(request.key(), it -> it.verify(_ -> whenLoaded(request.key(), find, fail)), fail);
   }
 
   private void whenLoaded(ShareKey key, Consumer<LoadedPartition> run, Consumer<ShareError> fail) {

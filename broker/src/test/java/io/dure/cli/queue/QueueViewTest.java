@@ -45,7 +45,7 @@ class QueueViewTest {
 
   @Test
   void waitingIsTheRestOfTheLag() {
-    assertThat(queue.total()).contains(new QueueTotals(40, 28, 2, 4, 5, 1, 6, 7, 0));
+    assertThat(queue.total()).contains(new QueueTotals(40, 28, 2, 4, 5, 1, 6, 6, 7, 0));
     assertThat(queue.dueInMs(queue.report().partitions().getFirst())).contains(500L);
   }
 

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.Position;
+import io.dure.rpc.AdminRequest.RedriveRecords.Response;
+import io.dure.rpc.DeadRecords.State;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -23,48 +26,51 @@ class RedriveTest {
   @Test
   void duplicatesAreSentOnceInBatches() throws Exception {
     for (int i = 0; i < 5_000; i++) {
-      redrive.add(ORDERS, i % 2_500);
+      redrive.add(source(ORDERS, i % 2_500), State.DEAD);
     }
 
-    redrive.run((_, offsets) -> {
+    redrive.run((_, _, offsets) -> {
       batches.add(offsets);
-      return offsets.size() - 1;
+      return new Response(offsets.size() - 1, List.of());
     });
 
     assertThat(batches).extracting(List::size).containsExactly(1_000, 1_000, 500);
-    assertThat(List.of(redrive.redriven(), redrive.pending())).containsExactly(2_497L, 3L);
+    assertThat(List.of(redrive.sum(Redrive.Row::redriven), redrive.sum(Redrive.Row::pending)))
+        .containsExactly(2_497L, 3L);
   }
 
   @Test
   void deletedRecordsDoNotStopTheOthers() throws Exception {
     for (int i = 0; i < 10; i++) {
-      redrive.add(ORDERS, i);
+      redrive.add(source(ORDERS, i), State.DEAD);
     }
-    redrive.add(new TopicPartition("deleted", 0), 0);
+    redrive.add(source(new TopicPartition("deleted", 0), 0), State.DEAD);
     redrive.keepWithin(List.of(new Position.Resolved<>(ORDERS, 2, 9, 2)));
 
-    redrive.run((_, offsets) -> {
+    redrive.run((_, _, offsets) -> {
       if (offsets.contains(5L)) {
         throw new OffsetOutOfRangeException("deleted");
       }
       batches.add(offsets);
-      return offsets.size();
+      return new Response(offsets.size(), List.of());
     });
 
     assertThat(batches.stream().flatMap(List::stream)).containsExactly(2L, 3L, 4L, 6L, 7L, 8L);
-    assertThat(redrive.deleted()).isEqualTo(5);
+    assertThat(redrive.sum(Redrive.Row::deleted)).isEqualTo(5);
     assertJson(
         Json.write(redrive.rows()),
         """
-        [{'topic':'deleted','partition':0,'records':1,'redriven':0,'pending':0,'deleted':1},
-         {'topic':'orders','partition':0,'records':10,'redriven':6,'pending':0,'deleted':4}]
+        [{'topic':'deleted','partition':0,'records':1,'redriven':0,'pending':0,'deleted':1,
+          'completed':0,'replaced':0,'unread':0},
+         {'topic':'orders','partition':0,'records':10,'redriven':6,'pending':0,'deleted':4,
+          'completed':0,'replaced':0,'unread':0}]
         """);
   }
 
   @Test
   void onlyWellFormedDeadLettersOfTheGroupAreSelected() {
     assertThat(DeadLetter.of(letter("billing", "7"), "billing"))
-        .map(it -> it.source() + "@" + it.offset())
+        .map(it -> it.source().partition() + "@" + it.source().offset())
         .contains("orders-0@7");
     assertThat(DeadLetter.of(letter("other", "7"), "billing")).isEmpty();
     assertThat(DeadLetter.of(letter("billing", "-7"), "billing")).isEmpty();
@@ -73,11 +79,17 @@ class RedriveTest {
   @Test
   void mostRecentKeepsTheLatestTimesAcrossPartitions() {
     var recent = new MostRecent<String>(2);
-    recent.add(3, "c");
-    recent.add(3, "d");
-    recent.add(1, "a");
+    recent.add(2, source(ORDERS, 4), "b");
+    recent.add(3, source(ORDERS, 3), "c");
+    recent.add(3, source(ORDERS, 4), "earlier d");
+    recent.add(3, source(ORDERS, 4), "d");
+    recent.add(1, source(ORDERS, 1), "a");
 
     assertThat(recent.values()).containsExactly("c", "d");
+  }
+
+  private static Source source(TopicPartition partition, long offset) {
+    return new Source(partition, Optional.empty(), offset);
   }
 
   private static ConsumerRecord<byte[], byte[]> letter(String group, String offset) {

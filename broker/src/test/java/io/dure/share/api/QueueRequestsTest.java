@@ -4,6 +4,7 @@ import static io.dure.share.api.QueueFixture.onGroup;
 import static io.dure.share.api.QueueFixture.onTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.operation.Operations;
@@ -35,6 +36,7 @@ class QueueRequestsTest {
   private final List<WireError> errors = new ArrayList<>();
   private final List<Redrive> forwarded = new ArrayList<>();
   private final List<Integer> redriven = new ArrayList<>();
+  private Optional<String> topicId = Optional.empty();
 
   QueueRequestsTest() {
     new QueueAdminRequests(cluster, fixture.reports).addTo(table);
@@ -53,7 +55,7 @@ class QueueRequestsTest {
 
   private void redrive(int partition) {
     table.handle(
-        new RedriveRecords("workers", "jobs", partition, List.of(4L, 7L)),
+        new RedriveRecords("workers", "jobs", partition, List.of(4L, 7L), topicId),
         cluster.request(0),
         it -> redriven.add(it.redriven()),
         it -> errors.add(it.error()));
@@ -67,7 +69,8 @@ class QueueRequestsTest {
             Redrive.class,
             (request, respond) -> {
               forwarded.add(request);
-              respond.accept(Optional.of(new Redrive.Response(error.code(), Optional.empty(), 2)));
+              respond.accept(
+                  Optional.of(new Redrive.Response(error.code(), Optional.empty(), 2, List.of())));
             });
   }
 
@@ -165,6 +168,40 @@ class QueueRequestsTest {
     assertThat(forwarded).containsExactly(new Redrive(fixture.key(1), List.of(4L, 7L)));
     assertThat(redriven).containsExactly(2);
     assertThat(audited).containsExactly("redrove jobs-1 at offsets 4, 7 for share group workers");
+  }
+
+  @Test
+  void redriveOfAReplacedTopicDoesNotReachTheLeader() {
+    leaderResponds(WireError.NONE);
+    topicId = Optional.of("another");
+    redrive(1);
+    topicId = Optional.of(fixture.partition(1).topic().toString());
+    redrive(1);
+
+    assertThat(errors).containsExactly(WireError.UNKNOWN_TOPIC_ID);
+    assertThat(forwarded).hasSize(1);
+  }
+
+  @Test
+  void redriveOfAnUnreadPartitionDoesNotReachTheLeader() {
+    leaderResponds(WireError.NONE);
+    fixture.stored.remove(fixture.partition(1));
+
+    redrive(1);
+
+    assertThat(errors).containsExactly(WireError.INVALID_REQUEST);
+    assertThat(forwarded).isEmpty();
+  }
+
+  @Test
+  void deadRecordsDeletedWhileNotLoadedAreNotCounted() {
+    fixture.stored.put(fixture.partition(0), Optional.of(QueueFixture.STORED.withDead(2, 0)));
+    fixture.logStart = 5;
+    describe("workers");
+    assertThat(fixture.resumed).containsExactly(fixture.key(0));
+
+    fixture.logStart = 60;
+    assertThat(QueueTotals.of(partitions().getFirst()).dead()).isZero();
   }
 
   @Test

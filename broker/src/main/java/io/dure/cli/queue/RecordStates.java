@@ -1,0 +1,91 @@
+package io.dure.cli.queue;
+
+import io.dure.cli.client.DureAdmin;
+import io.dure.rpc.AdminRequest.DescribeDeadRecords;
+import io.dure.rpc.DeadRecords;
+import io.dure.rpc.DeadRecords.State;
+import io.dure.rpc.ShareRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+
+/** Asks the brokers in batches whether records are dead now. */
+final class RecordStates {
+  private static final int MAX_QUEUED = 10 * ShareRequest.Redrive.MAX_OFFSETS;
+
+  private record Log(TopicPartition partition, Optional<String> topicId) {}
+
+  private record Query(long offset, Consumer<State> done) {}
+
+  private final DureAdmin dure;
+  private final String group;
+  private final Predicate<ApiException> isTolerated;
+  private final Map<Log, List<Query>> queued = new LinkedHashMap<>();
+  private int size;
+
+  /**
+   * @param isTolerated selects the errors after which the state is unknown
+   */
+  RecordStates(DureAdmin dure, String group, Predicate<ApiException> isTolerated) {
+    this.dure = dure;
+    this.group = group;
+    this.isTolerated = isTolerated;
+  }
+
+  /** Passes the record's state to {@code done}, at the latest in {@link #flush}. */
+  void find(Source source, Consumer<State> done) throws ExecutionException, InterruptedException {
+    queued
+        .computeIfAbsent(new Log(source.partition(), source.topicId()), _ -> new ArrayList<>())
+        .add(new Query(source.offset(), done));
+    if (++size == MAX_QUEUED) {
+      flush();
+    }
+  }
+
+  void flush() throws ExecutionException, InterruptedException {
+    for (Map.Entry<Log, List<Query>> each : queued.entrySet()) {
+      for (List<Query> batch : Redrive.batches(each.getValue())) {
+        List<Long> offsets = batch.stream().map(Query::offset).toList();
+        List<State> states = call(each.getKey(), offsets, Optional.empty()).states();
+        for (int i = 0; i < batch.size(); i++) {
+          batch.get(i).done().accept(states.get(i));
+        }
+      }
+    }
+    queued.clear();
+    size = 0;
+  }
+
+  /** Passes the offsets of all dead records of a partition to the action. */
+  void forEachDead(TopicPartition partition, Consumer<Long> action)
+      throws ExecutionException, InterruptedException {
+    var log = new Log(partition, Optional.empty());
+    List<Long> page = call(log, List.of(), Optional.of(0L)).listed();
+    while (!page.isEmpty()) {
+      page.forEach(action);
+      page = call(log, List.of(), Optional.of(page.getLast() + 1)).listed();
+    }
+  }
+
+  private DeadRecords call(Log log, List<Long> offsets, Optional<Long> listFrom)
+      throws ExecutionException, InterruptedException {
+    TopicPartition at = log.partition();
+    try {
+      return dure.call(
+          new DescribeDeadRecords(
+              group, at.topic(), at.partition(), offsets, log.topicId(), listFrom));
+    } catch (ApiException e) {
+      if (!isTolerated.test(e)) {
+        throw e;
+      }
+      return DeadRecords.all(offsets, State.UNKNOWN);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.dure.share.host;
+
+import io.dure.rpc.DeadRecords;
+import io.dure.rpc.DeadRecords.State;
+import io.dure.rpc.ShareRequest.FindDead;
+import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.share.core.RecordRemedies.Entry;
+import io.dure.share.core.SharePartition;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The records of a share-partition that are dead now. Only these can be redriven. */
+record DeadSet(SharePartition core) {
+  private static final int MAX_LISTED = 10_000;
+
+  FindDead.Response find(FindDead request) {
+    List<Long> listed =
+        request.listFrom().stream()
+            .flatMap(from -> core.remedies().dead(from, MAX_LISTED).stream())
+            .map(Entry::offset)
+            .toList();
+    var records = new DeadRecords(states(request.offsets()), listed);
+    return new FindDead.Response(WireError.NONE.code(), Optional.empty(), records);
+  }
+
+  Redrive.Response redrive(List<Long> offsets) {
+    List<State> states = states(offsets);
+    List<Long> dead =
+        IntStream.range(0, offsets.size())
+            .filter(i -> states.get(i).isRedrivable())
+            .mapToObj(offsets::get)
+            .toList();
+    return new Redrive.Response(
+        WireError.NONE.code(), Optional.empty(), core.redrive(dead), states);
+  }
+
+  private List<State> states(List<Long> offsets) {
+    return core.remedies().describe(offsets).stream().map(DeadSet::state).toList();
+  }
+
+  private static State state(Entry record) {
+    return switch (record.standing()) {
+      case DEAD -> State.DEAD;
+      case UNKNOWN -> State.UNKNOWN;
+      case COMPLETED -> State.COMPLETED;
+      case DELETED -> State.DELETED;
+      case NOT_READ, SHELVED, BLOCKED, DELAYED, AVAILABLE, IN_FLIGHT, ARCHIVING -> State.PENDING;
+    };
+  }
+}
