@@ -40,7 +40,7 @@ public record ShareSettings(
   /** Returns the delay after {@code failures} failed deliveries of a record, at least one. */
   public long retryDelayMs(int failures) {
     int doublings = failures - 1;
-    return doublings >= Long.numberOfLeadingZeros(retryDelayMs)
+    return retryDelayMs > 0 && doublings >= Long.numberOfLeadingZeros(retryDelayMs)
         ? retryDelayMaxMs
         : Math.min(retryDelayMs << doublings, retryDelayMaxMs);
   }

@@ -104,6 +104,17 @@ class ShareDefaultsTest {
   }
 
   @Test
+  void retryDelayDoesNotOverflowAtAnyDeliveryCount() {
+    for (int failures = 1; failures <= 1_000; failures++) {
+      assertThat(settings().retryDelayMs(failures)).as("without a delay").isZero();
+    }
+    store("share.retry.delay.ms", "1");
+    for (int failures = 21; failures <= 1_000; failures++) {
+      assertThat(settings().retryDelayMs(failures)).isEqualTo(900_000);
+    }
+  }
+
+  @Test
   void resetDurationIsConvertedWithoutOverflow() {
     store("share.auto.offset.reset", "by_duration:PT1H");
     assertThat(settings().offsetReset()).isEqualTo(new OffsetReset.ByDuration(3_600_000));
