@@ -108,9 +108,8 @@ final class WindowFeed {
     if (needsScan(maxRecords) && hasUnscannedRecords(log) && reserve(0)) {
       step(log, maxRecords);
     }
-    if (wantsRecords(maxRecords)
-        && hasUnscannedRecords(log)
-        && core.window().shelveDelayed(!hasMemory())) {
+    boolean isStopped = wantsRecords(maxRecords) && hasUnscannedRecords(log) && !hasMemory();
+    if (core.window().shelveDelayed(isStopped)) {
       reserve(0);
     }
   }

@@ -10,6 +10,7 @@ import io.dure.share.core.QueueFixture.Entry;
 import io.dure.share.core.RecordRemedies.Standing;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,22 @@ class ShelfTest {
     queue.advance(DAY_MS);
     assertThat(queue.acquireRanges("a", 2, 1))
         .containsExactly(new AcquiredRange(0, 0, 2), new AcquiredRange(2, 2, 2));
+  }
+
+  @Test
+  void irregularRetriesTakeLessThanTwoBytesEach() {
+    var random = new SplittableRandom(1);
+    var queue = new QueueFixture(settings(5, 500, DAY_MS, false, false));
+    queue.maxTracked = WINDOW;
+    queue.produce("-".repeat(COUNT));
+    for (List<Long> held = queue.acquire("a", 500);
+        !held.isEmpty();
+        held = queue.acquire("a", 500)) {
+      held.forEach(
+          it -> queue.acknowledge("a", random.nextBoolean() ? RELEASE : ACCEPT, List.of(it)));
+      queue.advance(1_000);
+    }
+    assertThat(storedBytes(queue)).isLessThan(2L * queue.core.pendingRecords());
   }
 
   @Test
