@@ -112,9 +112,14 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
     public record Starts(String groupId, TopicId topic, Map<Integer, Long> offsets) {}
   }
 
-  /** Requests the state of share-partitions from their leader. Does not load them. */
+  /**
+   * Requests the state of share-partitions from their leader. Does not load them.
+   *
+   * @param namesGroups whether a problem may name other groups, because the user may list them all
+   */
   @Id(35)
-  record DescribePartitions(String groupId, List<PartitionId> partitions)
+  record DescribePartitions(
+      String groupId, List<PartitionId> partitions, @Tag(0) boolean namesGroups)
       implements ShareRequest<DescribePartitions.Response> {
     /** Omits the partitions that the node does not lead. */
     public record Response(Map<PartitionId, Partition> partitions) {}

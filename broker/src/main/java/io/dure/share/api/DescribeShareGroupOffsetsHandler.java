@@ -106,6 +106,7 @@ public final class DescribeShareGroupOffsetsHandler
         reports.build(
             group.groupId(),
             topicsOf(group, context.access()),
+            false,
             context.loop(),
             report -> succeed(group, report.partitions()),
             error -> fail(group, error));

@@ -71,7 +71,14 @@ public final class QueueAdminRequests {
     Denial.of(access, DESCRIBE, ResourceType.GROUP, request.groupId())
         .ifPresentOrElse(
             rejected,
-            () -> reports.build(request.groupId(), visible, context.loop(), done, rejected));
+            () ->
+                reports.build(
+                    request.groupId(),
+                    visible,
+                    access.allowsQuietlyOnCluster(DESCRIBE),
+                    context.loop(),
+                    done,
+                    rejected));
   }
 
   void findDead(

@@ -37,6 +37,7 @@ public record QueueProblems(LocalSummaries summaries, QueueReports reports, Loop
                 reports.build(
                     group,
                     _ -> true,
+                    true,
                     home,
                     report -> {
                       of(report).forEach(found);

@@ -59,14 +59,17 @@ public final class QueueReports {
   /**
    * Reports on the group's partitions in the selected topics. Must be called on {@code loop}, which
    * also runs exactly one of the callbacks.
+   *
+   * @param namesGroups whether a problem may name other groups
    */
   public void build(
       String groupId,
       Predicate<String> topics,
+      boolean namesGroups,
       Loop loop,
       Consumer<QueueReport> done,
       Consumer<Denial> failed) {
-    stored(groupId, loop, new Build(groupId, topics, loop, done)::askLeaders, failed);
+    stored(groupId, loop, new Build(groupId, topics, namesGroups, loop, done)::askLeaders, failed);
   }
 
   /** Requests the group's partitions and their summaries from its coordinator. */
@@ -149,13 +152,20 @@ public final class QueueReports {
   private final class Build {
     private final String groupId;
     private final Predicate<String> topics;
+    private final boolean namesGroups;
     private final Loop loop;
     private final Consumer<QueueReport> done;
     private final List<QueueReport.Partition> partitions = new ArrayList<>();
 
-    Build(String groupId, Predicate<String> topics, Loop loop, Consumer<QueueReport> done) {
+    Build(
+        String groupId,
+        Predicate<String> topics,
+        boolean namesGroups,
+        Loop loop,
+        Consumer<QueueReport> done) {
       this.groupId = groupId;
       this.topics = topics;
+      this.namesGroups = namesGroups;
       this.loop = loop;
       this.done = done;
     }
@@ -181,7 +191,7 @@ public final class QueueReports {
             .requests()
             .request(
                 leader,
-                new DescribePartitions(groupId, led.stream().map(Stored::id).toList()),
+                new DescribePartitions(groupId, led.stream().map(Stored::id).toList(), namesGroups),
                 cluster.nowMs() + TIMEOUT_MS,
                 loop,
                 response -> {

@@ -358,6 +358,10 @@ public final class SharePartition {
     return records.counts.pending;
   }
 
+  public int blockedRecords() {
+    return records.counts.blocked;
+  }
+
   /** Returns the number of pending records that are not shelved. */
   public int trackedRecords() {
     return records.counts.tracked();

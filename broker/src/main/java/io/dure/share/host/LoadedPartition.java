@@ -3,6 +3,7 @@ package io.dure.share.host;
 import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Moment;
+import io.dure.memory.Budget;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
@@ -43,6 +44,13 @@ final class LoadedPartition {
           WireError.POLICY_VIOLATION,
           "The partition's leader has no memory for more pending records. Retry when earlier records are completed, or increase the heap size of all brokers.");
 
+  private static final String PAUSED =
+      "Deliveries are paused until all locks end, because other partitions wait for memory. "
+          + Budget.QUEUES.advice();
+
+  /** Locked records cannot be given back, and each attempt restarts the scan. */
+  private static final int GIVE_BACK_INTERVAL_MS = 2_000;
+
   private final ShareServices services;
   private final ShareKey key;
   private final SharePartition core;
@@ -52,8 +60,10 @@ final class LoadedPartition {
   private final WindowFeed feed;
   private final DeadLetterWriter deadLetters;
   private final Runnable onChange;
+  private final Turn turn = new Turn();
   private ClusterImage configuredFrom = ClusterImage.EMPTY;
   private long lastDeliveryMs;
+  private long nextGiveBackMs = Long.MIN_VALUE;
   private boolean isClosed;
 
   /**
@@ -120,7 +130,7 @@ final class LoadedPartition {
         fetchers.wakeAll(); // their next attempt returns the error
         return;
       }
-      if (core.canDeliver()) {
+      if (core.canDeliver() && !turn.isPaused(services.clock().nowMs())) {
         fetchers.wake(log.get().highWatermark());
       }
       if ((core.window().isRescanning() || fetchers.hasWaiters()) && feed.needsScan(1)) {
@@ -134,7 +144,9 @@ final class LoadedPartition {
     Optional<LeaderLog> log = refresh(now);
     writer.verifyIfDue(now.nowMs());
     long minLogEnd = 0;
-    if (log.isPresent() && !core.isolatedMembers(now.nowMs()).containsKey(demand.memberId())) {
+    if (log.isPresent()
+        && !turn.isPaused(now.nowMs())
+        && !core.isolatedMembers(now.nowMs()).containsKey(demand.memberId())) {
       try {
         feed.scan(log.get(), demand.maxRecords());
         Selection selection =
@@ -175,6 +187,7 @@ final class LoadedPartition {
 
   private PendingGrant grant(String memberId, Lock lock) {
     lastDeliveryMs = services.clock().nowMs();
+    turn.onDelivery(lastDeliveryMs);
     var grant =
         new PendingGrant(
             services.loop(),
@@ -257,11 +270,16 @@ final class LoadedPartition {
     writer.verify(done);
   }
 
-  ShareStatus status() {
+  ShareStatus status(String holder) {
     Moment now = services.now();
     Optional<LeaderLog> log = refresh(now);
     onChange.run();
-    return core.status(now, deadLetters.problem().or(() -> log.flatMap(feed::problem)))
+    return core.status(
+            now,
+            deadLetters
+                .problem()
+                .or(() -> Optional.of(PAUSED + holder).filter(_ -> turn.isPaused(now.nowMs())))
+                .or(() -> log.flatMap(it -> feed.problem(it, holder))))
         .withChoseStart(choseStart);
   }
 
@@ -293,8 +311,31 @@ final class LoadedPartition {
 
   /** Shelves the records that no member holds. They are read again as far as memory allows. */
   void giveBack() {
+    nextGiveBackMs = services.clock().nowMs() + GIVE_BACK_INTERVAL_MS;
     feed.giveBack();
     proceed();
+  }
+
+  boolean canGiveBack(long nowMs) {
+    return nowMs >= nextGiveBackMs && feed.unusedFairBytes() < 0;
+  }
+
+  int blockedRecords() {
+    return core.blockedRecords();
+  }
+
+  /** Returns whether the log has records to read, for which the fair part has room. */
+  boolean mayGrow(LeaderLog log) {
+    return feed.hasUnscannedRecords(log) && feed.unusedFairBytes() > 0;
+  }
+
+  Turn turn() {
+    return turn;
+  }
+
+  /** Returns whether its turn is over, and a pause would bring the share-partition to rest. */
+  boolean canYield(long nowMs) {
+    return nowMs >= turn.endMs() && deadLetters.problem().isEmpty();
   }
 
   /** Returns whether a fetch would find a record now, or could look for one in the log. */

@@ -7,7 +7,6 @@ import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareStatus;
 import io.dure.share.core.ShareError;
 import io.dure.wire.WireError;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,31 +14,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The share-partitions of one event loop, which ticks only while any waits for memory. If they do
  * not all fit into the memory budget, they are loaded in the order of their requests, in place of
- * idle ones.
+ * others ({@link MemoryReclaim}).
  */
-final class LoopSharePartitions {
+final class LoopSharePartitions implements SharePartitionHost.Owner {
   private static final String WAITING =
       "The leader has no memory to load this partition for the group, so fetches wait. "
           + Budget.QUEUES.advice();
 
   private final ShareServices services;
-  private final Runnable reclaimEverywhere;
+  private final LongConsumer reclaimEverywhere;
   private final Map<ShareKey, SharePartitionHost> hosts = new LinkedHashMap<>();
   private final SequencedSet<SharePartitionHost> waiting = new LinkedHashSet<>();
 
   /** Whether a request has found no memory for its host since the last tick. */
   private boolean lacksHost;
 
+  /** Whether {@link #onCrowded} was called since the last tick. */
+  private boolean isCrowded;
+
   private boolean isTicking;
 
   /**
    * @param reclaimEverywhere runs {@link #reclaim} on every loop, since any may hold the memory
    */
-  LoopSharePartitions(ShareServices services, Runnable reclaimEverywhere) {
+  LoopSharePartitions(ShareServices services, LongConsumer reclaimEverywhere) {
     this.reclaimEverywhere = reclaimEverywhere;
     this.services = services;
   }
@@ -71,8 +74,7 @@ final class LoopSharePartitions {
   Optional<SharePartitionHost> getOrCreate(ShareKey key) {
     if (!hosts.containsKey(key)) {
       if (services.memory().tryAddHost()) {
-        hosts.put(
-            key, new SharePartitionHost(services, key, this::enqueue, host -> remove(key, host)));
+        hosts.put(key, new SharePartitionHost(services, key, this));
       } else {
         lacksHost |= services.memory().allowsAnotherHost();
         scheduleTick();
@@ -82,9 +84,15 @@ final class LoopSharePartitions {
     return find(key);
   }
 
-  private void remove(ShareKey key, SharePartitionHost host) {
-    hosts.remove(key);
-    waiting.remove(host);
+  @Override
+  public void onCrowded() {
+    isCrowded = true;
+    scheduleTick();
+  }
+
+  @Override
+  public void onClosed(ShareKey key) {
+    waiting.remove(hosts.remove(key));
     services.memory().removeHost();
   }
 
@@ -93,7 +101,8 @@ final class LoopSharePartitions {
     hosts.values().forEach(host -> host.tickBy(Long.MIN_VALUE));
   }
 
-  private void enqueue(SharePartitionHost host) {
+  @Override
+  public void onWaiting(SharePartitionHost host) {
     if (!(waiting.isEmpty() && host.tryLoad())) {
       waiting.add(host);
       scheduleTick();
@@ -116,18 +125,9 @@ final class LoopSharePartitions {
     return awaitedBytes;
   }
 
-  /** Unloads idle share-partitions, the longest idle first, while any loop waits for memory. */
-  void reclaim() {
-    long nowMs = services.clock().nowMs();
-    List<SharePartitionHost> idle =
-        hosts.values().stream()
-            .filter(host -> host.isEvictable(nowMs))
-            .sorted(Comparator.comparingLong(host -> host.loaded().orElseThrow().lastActiveMs()))
-            .toList();
-    for (int i = 0; i < idle.size() && services.memory().isShort(); i++) {
-      idle.get(i).evict(nowMs);
-      services.memory().budget().countEvictions(1);
-    }
+  void reclaim(long spareBytes) {
+    new MemoryReclaim(services.memory(), hosts.values(), spareBytes, services.clock().nowMs())
+        .run();
   }
 
   private void scheduleTick() {
@@ -142,8 +142,10 @@ final class LoopSharePartitions {
     long awaitedBytes = loadWaiting() + (lacksHost ? WindowFeed.MIN_BYTES : 0);
     lacksHost = false;
     services.memory().setAwaitedBytes(services.loop(), awaitedBytes);
-    if (services.memory().isShort()) {
-      reclaimEverywhere.run();
+    long spareBytes = isCrowded ? services.memory().budget().limitBytes() / 8 : 0;
+    isCrowded = false;
+    if (services.memory().isShort(spareBytes)) {
+      reclaimEverywhere.accept(spareBytes);
     }
     if (awaitedBytes > 0 || !waiting.isEmpty()) {
       scheduleTick();
@@ -151,10 +153,12 @@ final class LoopSharePartitions {
   }
 
   /** Describes a share-partition; empty if this node does not lead the partition. */
-  void describe(ShareKey key, Consumer<Optional<DescribePartitions.Partition>> done) {
+  void describe(
+      ShareKey key, boolean namesGroups, Consumer<Optional<DescribePartitions.Partition>> done) {
     boolean isWaiting =
         find(key).map(waiting::contains).orElseGet(() -> !services.memory().hasRoomForHost());
-    Optional<String> loadProblem = isWaiting ? Optional.of(WAITING) : Optional.empty();
+    String holder = namesGroups ? services.memory().largestHolder() : "";
+    Optional<String> loadProblem = isWaiting ? Optional.of(WAITING + holder) : Optional.empty();
     Consumer<Optional<ShareStatus>> respond =
         status ->
             done.accept(
@@ -169,7 +173,8 @@ final class LoopSharePartitions {
         .ifPresentOrElse(
             partition ->
                 partition.verify(isOwner ->
-                    respond.accept(isOwner ? Optional.of(partition.status()) : Optional.empty())),
+                    respond.accept(
+                        isOwner ? Optional.of(partition.status(holder)) : Optional.empty())),
             () -> respond.accept(Optional.empty()));
   }
 }

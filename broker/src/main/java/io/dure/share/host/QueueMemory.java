@@ -5,12 +5,19 @@ import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.memory.MemoryBudgets;
 import io.dure.memory.Reservation;
+import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
+import io.dure.text.PrintableText;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Admits the share-partitions of all event loops to the {@code queues} budget. Thread-safe. */
+/**
+ * Admits the share-partitions of all event loops to the {@code queues} budget. The active ones have
+ * equal parts of three quarters of it, and exceed them only while those are not used up.
+ * Thread-safe.
+ */
 final class QueueMemory {
   /** The size of a {@link SharePartitionHost} with one waiting fetch, whether loaded or not. */
   private static final int HOST_BYTES = 700;
@@ -22,6 +29,8 @@ final class QueueMemory {
   private final MemoryBudget hosts;
 
   private final Map<Loop, Long> awaitedBytes = new ConcurrentHashMap<>();
+  private final Map<String, Long> groupBytes = new ConcurrentHashMap<>();
+  private final Set<ShareKey> active = ConcurrentHashMap.newKeySet();
 
   QueueMemory(MemoryBudgets budgets) {
     this.budget = budgets.of(Budget.QUEUES);
@@ -77,9 +86,55 @@ final class QueueMemory {
     awaitedBytes.put(loop, bytes);
   }
 
-  /** Returns whether idle share-partitions must be unloaded to make room for waiting ones. */
-  boolean isShort() {
-    long bytes = awaitedBytes.values().stream().mapToLong(Long::longValue).sum();
-    return !budget.fits(Growth.EXTENSION, bytes);
+  long awaitedBytes() {
+    return awaitedBytes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Returns whether memory must be freed for the waiting share-partitions and this much more. */
+  boolean isShort(long spareBytes) {
+    return !budget.fits(Growth.EXTENSION, awaitedBytes() + spareBytes);
+  }
+
+  /**
+   * Records the growth of a share-partition's reservation, which may be negative.
+   *
+   * @param isActive whether it has more than the minimum, or records to read
+   */
+  void onUsage(ShareKey key, long growthBytes, boolean isActive) {
+    if (isActive) {
+      active.add(key);
+    } else {
+      active.remove(key);
+    }
+    groupBytes.merge(key.groupId(), growthBytes, Long::sum);
+    groupBytes.remove(key.groupId(), 0L);
+  }
+
+  /** Returns what an active share-partition may always reserve, apart from shelved records. */
+  long fairBytes() {
+    long bytes = (sharedBytes() - hosts.usedBytes()) / Math.max(1, active.size());
+    return Math.max(WindowFeed.MIN_BYTES, bytes);
+  }
+
+  private long sharedBytes() {
+    return budget.limitBytes() / 4 * 3;
+  }
+
+  /** Returns whether a share-partition may grow by this much beyond its fair part. */
+  boolean hasSpare(long bytes) {
+    return budget.usedBytes() + bytes <= sharedBytes();
+  }
+
+  /** Returns a sentence that names the group with the most memory, after a space, or nothing. */
+  String largestHolder() {
+    return groupBytes.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(it ->
+            " Share group %s holds the most memory, %d KiB of %d KiB."
+                .formatted(
+                    PrintableText.escape(it.getKey()),
+                    it.getValue() >> 10,
+                    budget.limitBytes() >> 10))
+        .orElse("");
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.share.host;
 
 import io.dure.base.Moment;
+import io.dure.memory.MemoryBudget.Growth;
 import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.loop.Loop;
@@ -49,6 +50,17 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private static final int LOAD_TIMEOUT_MS = 8_000;
 
+  /** Manages the hosts of an event loop. */
+  interface Owner {
+    /** The host needs memory, and waits for a call of {@link #tryLoad}. */
+    void onWaiting(SharePartitionHost host);
+
+    /** The budget is too full for a share-partition to reach its fair part. */
+    void onCrowded();
+
+    void onClosed(ShareKey key);
+  }
+
   private sealed interface State {
     /**
      * @param error why the last load failed, if that is not temporary
@@ -73,28 +85,20 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private final ShareServices services;
   private final ShareKey key;
-  private final Consumer<SharePartitionHost> enqueue;
-  private final Consumer<SharePartitionHost> onClosed;
+  private final Owner owner;
   private final Fetchers fetchers = new Fetchers();
 
   /** The requests of other nodes that wait for the load, each within its limit of requests. */
   private final ArrayDeque<Task> tasks = new ArrayDeque<>(0);
 
   private State state = UNLOADED;
+  private long publishedBytes;
   private long lastUseMs;
   private long timerMs = Long.MAX_VALUE;
   private Runnable cancelTimer = () -> {};
 
-  /**
-   * @param enqueue receives this host when it needs memory, and later calls {@link #tryLoad}
-   */
-  SharePartitionHost(
-      ShareServices services,
-      ShareKey key,
-      Consumer<SharePartitionHost> enqueue,
-      Consumer<SharePartitionHost> onClosed) {
-    this.onClosed = onClosed;
-    this.enqueue = enqueue;
+  SharePartitionHost(ShareServices services, ShareKey key, Owner owner) {
+    this.owner = owner;
     this.services = services;
     this.key = key;
   }
@@ -178,7 +182,7 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   private void awaitMemory(long bytes) {
     state = new State.Waiting(bytes);
-    enqueue.accept(this);
+    owner.onWaiting(this);
   }
 
   /** Returns the memory that the share-partition waits for, or 0. */
@@ -266,9 +270,31 @@ final class SharePartitionHost implements StateLoader.Listener {
     return (!isNeeded || nowMs - partition.lastActiveMs() >= IDLE_MS) && partition.isAtRest();
   }
 
-  /** Unloads an evictable share-partition. Its fetches continue to wait. */
+  /** Returns whether it is loaded, but has delivered nothing and has nothing to do. */
+  boolean isUnused() {
+    return loaded()
+        .filter(it -> !it.turn().hasBegun() && it.isAtRest() && log().filter(it::hasWork).isEmpty())
+        .isPresent();
+  }
+
+  long reservedBytes() {
+    return state instanceof State.Loaded it ? it.memory().bytes() : 0;
+  }
+
+  private void publishUsage() {
+    boolean mayGrow = loaded().flatMap(it -> log().filter(it::mayGrow)).isPresent();
+    long bytes = reservedBytes();
+    services.memory().onUsage(key, bytes - publishedBytes, mayGrow || bytes > WindowFeed.MIN_BYTES);
+    publishedBytes = bytes;
+    if (mayGrow && !services.memory().budget().fits(Growth.NEW, 1)) {
+      owner.onCrowded();
+    }
+  }
+
+  /** Unloads a share-partition that is at rest. Its fetches continue to wait. */
   void evict(long nowMs) {
     LoadedPartition partition = loaded().orElseThrow();
+    services.memory().budget().countEvictions(1);
     long quietMs = log().map(partition::quietMs).orElse(0L);
     // Other settings could make delayed records available.
     int maxMs = quietMs == Long.MAX_VALUE ? MAX_PARKED_MS : IDLE_MS;
@@ -309,6 +335,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     } else if (last instanceof State.Parked(_, Partitions.Watch watch)) {
       watch.close();
     }
+    publishUsage();
     scheduleTick();
   }
 
@@ -366,7 +393,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (isIdle || hasMoved()) {
       unload(new State.Closed());
       failTasks(Long.MAX_VALUE, LoadedPartition.NOT_OWNER);
-      onClosed.accept(this);
+      owner.onClosed(key);
       return;
     }
     if (fetchers.hasWaiters() || !tasks.isEmpty()) {
@@ -375,6 +402,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     if (state instanceof State.Loaded(LoadedPartition partition, _) && !partition.onTick(nowMs)) {
       unload();
     }
+    publishUsage();
   }
 
   /** Locks are kept during an election, in case this node wins it. */

@@ -82,7 +82,7 @@ public final class SharePartitions implements Deliveries {
                     clock,
                     rng,
                     loop),
-                () -> postToAll(LoopSharePartitions::reclaim));
+                bytes -> postToAll(all -> all.reclaim(bytes)));
   }
 
   private void postToAll(Consumer<LoopSharePartitions> task) {
@@ -221,7 +221,11 @@ public final class SharePartitions implements Deliveries {
                   }
                 }
               });
-      post(partition, all -> all.describe(new ShareKey(request.groupId(), partition), collect));
+      post(
+          partition,
+          all ->
+              all.describe(
+                  new ShareKey(request.groupId(), partition), request.namesGroups(), collect));
     }
   }
 

@@ -118,7 +118,7 @@ final class WindowFeed {
   private void step(LeaderLog log, int maxRecords) {
     long unscanned = log.visibleEnd(LogScanner.isolationOf(core)) - core.window().scanOffset();
     int room = Math.clamp(unscanned, 0, LogScanner.MAX_RECORDS);
-    while (room > 0 && !memory.tryResize(growth(room), bytesWith(room))) {
+    while (room > 0 && !tryGrowTo(bytesWith(room))) {
       room /= 2;
     }
     lastScanMs = services.clock().nowMs();
@@ -153,11 +153,24 @@ final class WindowFeed {
     return Math.max(memory.bytes(), usedBytes + core.growthBytes(records));
   }
 
-  /** The last eighth of the budget is reserved for share-partitions with few records. */
-  private Growth growth(int records) {
-    return core.trackedRecords() + records <= core.settings().maxLocks()
-        ? memory.budget().stepOf(bytesWith(records))
-        : Growth.NEW;
+  private boolean tryGrowTo(long bytes) {
+    return isFair(bytes) && memory.tryResize(memory.budget().stepOf(bytes), bytes);
+  }
+
+  private boolean hasMemory() {
+    long bytes = bytesWith(1);
+    return isFair(bytes)
+        && memory.budget().fits(memory.budget().stepOf(bytes), bytes - memory.bytes());
+  }
+
+  private boolean isFair(long bytes) {
+    return bytes <= memory.bytes() + Math.max(0, unusedFairBytes())
+        || services.memory().hasSpare(bytes - memory.bytes());
+  }
+
+  /** Returns what remains of the fair part; negative if that is exceeded. */
+  long unusedFairBytes() {
+    return services.memory().fairBytes() + core.shelfBytes() - memory.bytes();
   }
 
   /** Returns how many more records may become pending. */
@@ -201,19 +214,21 @@ final class WindowFeed {
     return (allowedRecords() > 0 || core.window().isRescanning()) && hasMemory();
   }
 
-  private boolean hasMemory() {
-    return memory.budget().fits(growth(1), bytesWith(1) - memory.bytes());
-  }
-
-  /** Returns why later records are not delivered although no record is available. */
-  Optional<String> problem(LeaderLog log) {
+  /**
+   * Returns why later records are not delivered although no record is available.
+   *
+   * @param holder the text that follows if the leader's memory is the reason
+   */
+  Optional<String> problem(LeaderLog log, String holder) {
     if (core.canDeliver() || !core.needsRecords(1) || needsScan(1) || !hasUnscannedRecords(log)) {
       return Optional.empty();
     }
     String remedy =
         core.pendingRecords() >= maxPending()
             ? "That is the limit for one partition. Use more partitions."
-            : "The brokers have no memory for more. Increase their heap size.";
+            : hasMemory()
+                ? "The group has used up its room on its coordinator. Increase the brokers' heap size."
+                : "The brokers have no memory for more. Increase their heap size." + holder;
     return Optional.of(
         "Records from offset %d on are not delivered while %d earlier records are pending. %s"
             .formatted(core.window().scanOffset(), core.pendingRecords(), remedy));
@@ -222,7 +237,7 @@ final class WindowFeed {
   /** Logs deleted records and a full window at most once a minute. */
   void onTick(LeaderLog log, long nowMs) {
     if (nowMs >= nextWarningMs) {
-      Optional<String> problem = problem(log);
+      Optional<String> problem = problem(log, "");
       if (problem.isPresent() && core.pendingRecords() >= maxPending()) {
         LOG.warn("{}: {}", services.nameOf(key), problem.get());
       } else if (problem.isPresent()) {

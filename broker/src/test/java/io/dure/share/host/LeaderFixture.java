@@ -226,10 +226,10 @@ final class LeaderFixture implements Clock {
     partitions.commit(queue.partition(), count);
   }
 
-  Optional<String> problem(ShareKey key) {
+  Optional<String> problem(ShareKey key, boolean namesGroups) {
     var found = new ArrayList<DescribePartitions.Partition>();
     handlers.handle(
-        new DescribePartitions(key.groupId(), List.of(key.partition())),
+        new DescribePartitions(key.groupId(), List.of(key.partition()), namesGroups),
         response -> found.addAll(response.orElseThrow().partitions().values()));
     loop.turn();
     DescribePartitions.Partition partition = found.getFirst();

@@ -18,6 +18,7 @@ final class Membership {
   private final Brokers brokers;
   private final SimScheduler scheduler;
   private final PartitionId coordinatorPartition;
+  private final String group;
   private final String name;
   private int incarnation = 1;
   private int epoch;
@@ -25,10 +26,15 @@ final class Membership {
   private boolean isSilent;
 
   Membership(
-      Brokers brokers, SimScheduler scheduler, PartitionId coordinatorPartition, String name) {
+      Brokers brokers,
+      SimScheduler scheduler,
+      PartitionId coordinatorPartition,
+      String group,
+      String name) {
     this.brokers = brokers;
     this.scheduler = scheduler;
     this.coordinatorPartition = coordinatorPartition;
+    this.group = group;
     this.name = name;
   }
 
@@ -67,7 +73,7 @@ final class Membership {
     String member = memberId();
     var request =
         new ShareGroupHeartbeatRequestData()
-            .setGroupId(QueueProfile.GROUP)
+            .setGroupId(group)
             .setMemberId(member)
             .setMemberEpoch(epoch)
             .setSubscribedTopicNames(List.of(QueueProfile.TOPIC));

@@ -133,9 +133,8 @@ final class QueueOperator {
         });
   }
 
-  void configureGroup() {
-    var group = new Command.ConfigTarget.Of(ConfigResource.group(QueueProfile.GROUP));
-    alterAndAwait(group, profile.groupSettings());
+  void configureGroup(String group, Map<String, String> settings) {
+    alterAndAwait(new Command.ConfigTarget.Of(ConfigResource.group(group)), settings);
   }
 
   /** Makes the dead-letter topic accept or reject dead letters, and waits for the commit. */
@@ -209,7 +208,7 @@ final class QueueOperator {
   /** Waits until the leader reports that the group has completed all records of a partition. */
   ShareSummary awaitNoLag(PartitionId partition, long timeoutMs) {
     var last = new AtomicReference<Optional<ShareStatus>>(Optional.empty());
-    var request = new ShareRequest.DescribePartitions(QueueProfile.GROUP, List.of(partition));
+    var request = new ShareRequest.DescribePartitions(QueueProfile.GROUP, List.of(partition), true);
     cluster.await(
         () ->
             "partition %d, which ends at %d, has no lag: %s"

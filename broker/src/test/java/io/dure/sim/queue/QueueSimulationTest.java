@@ -31,7 +31,14 @@ class QueueSimulationTest {
   /** Some leader has two partitions, which must take turns, and reads a few records at a time. */
   @Test
   void partitionsThatDoNotFitAtOnceCompleteEveryRecord() {
-    assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 6, 9_000).run())
+    assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 6, 9_000, false).run())
+        .doesNotThrowAnyException();
+  }
+
+  /** The budget holds one share-partition, and the neighbor always has a lock. */
+  @Test
+  void busyNeighborDoesNotStopTheGroup() {
+    assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 1, 9_000, true).run())
         .doesNotThrowAnyException();
   }
 

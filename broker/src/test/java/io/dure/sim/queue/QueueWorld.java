@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 /**
  * One run with a share group. Producers, workers and an operator run during the faults. Afterward
  * the outstanding dead letters must be written without any worker, and then reliable workers must
- * complete all records. Finally the rules are checked against the clients' history and the logs.
+ * complete all records. Finally the rules are checked against the clients' history and the logs. In
+ * half of the runs, a {@link BusyNeighbor} competes for the memory.
  */
 final class QueueWorld {
   private static final long PRODUCE_MS = 6_000;
@@ -30,6 +31,7 @@ final class QueueWorld {
   private static final List<Long> QUEUE_BYTES = List.of(9_000L, 40_000L, 64L << 20, 64L << 20);
 
   private final SimRng rng;
+  private final boolean hasNeighbor;
   private final QueueProfile profile;
   private final FaultyCluster cluster;
   private final Trace trace;
@@ -40,10 +42,16 @@ final class QueueWorld {
   private final List<Worker> workers = new ArrayList<>();
 
   QueueWorld(long seed, Trace.Sink sink) {
-    this(seed, sink, 1, new SimRng(seed ^ 0xB0D6E7L).pick(QUEUE_BYTES));
+    this(
+        seed,
+        sink,
+        1,
+        new SimRng(seed ^ 0xB0D6E7L).pick(QUEUE_BYTES),
+        new SimRng(seed ^ 0x4E16B0L).below(2) == 0);
   }
 
-  QueueWorld(long seed, Trace.Sink sink, int minPartitions, long queueBytes) {
+  QueueWorld(long seed, Trace.Sink sink, int minPartitions, long queueBytes, boolean hasNeighbor) {
+    this.hasNeighbor = hasNeighbor;
     rng = new SimRng(seed ^ 0x5A4E9E0EL);
     profile = QueueProfile.pick(rng, minPartitions);
     cluster = new FaultyCluster(seed, sink, Map.of(Budget.QUEUES, queueBytes));
@@ -99,10 +107,15 @@ final class QueueWorld {
                 1 + rng.below(2),
                 QueueOperator.acceptsDeadLetters(true))
             : List.of();
-    operator.configureGroup();
+    operator.configureGroup(QueueProfile.GROUP, profile.groupSettings());
     var deadLetters = new DeadLetters(profile, history, logs, sources, targets);
     var completion = new CompletionRules(profile, history, deadLetters);
     sources.forEach(partition -> startClients(partition, offsets));
+    var neighbor = new BusyNeighbor(this, sources.getFirst(), offsets);
+    if (hasNeighbor) {
+      operator.configureGroup(BusyNeighbor.GROUP, BusyNeighbor.SETTINGS);
+      neighbor.start();
+    }
     operator.begin(sources);
     scheduler().runForMs(rng.between(1, 600));
     cluster.runFaults();
@@ -121,7 +134,7 @@ final class QueueWorld {
       deadLetters.update();
       check(partition, summary, completion);
     }
-    return stats(deadLetters);
+    return stats(deadLetters, neighbor);
   }
 
   private List<PartitionId> createTracked(String name, int count, Map<String, String> settings) {
@@ -134,7 +147,8 @@ final class QueueWorld {
     new RecordProducer(brokers, scheduler(), rng.split(), profile, logs, partition)
         .runUntil(scheduler().nowMs() + PRODUCE_MS);
     for (int i = 0; i < profile.workersPerPartition(); i++) {
-      var membership = new Membership(brokers, scheduler(), offsets, "w" + workers.size());
+      var membership =
+          new Membership(brokers, scheduler(), offsets, QueueProfile.GROUP, "w" + workers.size());
       var worker = new Worker(this, rng.split(), partition, membership);
       workers.add(worker);
       worker.start();
@@ -177,7 +191,7 @@ final class QueueWorld {
     }
   }
 
-  private Stats stats(DeadLetters deadLetters) {
+  private Stats stats(DeadLetters deadLetters, BusyNeighbor neighbor) {
     List<History.Events> all = history.records().stream().map(history::of).toList();
     return cluster.stats(
         Map.of(
@@ -188,6 +202,7 @@ final class QueueWorld {
                     .flatMap(it -> it.redrives().stream())
                     .filter(History.Call::isConfirmed)
                     .count(),
+            "deliveries to the neighbor", neighbor.deliveries(),
             "dead letters", deadLetters.count()));
   }
 }
