@@ -36,12 +36,31 @@ export default async function ({page, broker, check, until, capture}) {
     await shows('the settings are shown', '#queue-settings', /share\.ordering\s+key\s+group/);
     await shows('the dead letter is listed', '#dead', /queues-jobs-0, offset 0\s.*\sa\s+Offset rejected by client\.\s+1\s/s);
     check('no action for consumer groups is offered', await page.locator('.head button:visible').count() === 0);
+    await shows('the pending records have their reasons', '#pending', /offset 1\s+b\s.*Waits for a retry until.*blocks its key.*offset 2\s+b\s.*Behind offset 1 of its key.*offset 3\s+c\s.*Held by/s);
+    await page.locator('#pending').scrollIntoViewIfNeeded();
     await capture('page');
 
     await page.getByRole('button', {name: 'Redrive'}).click();
     await shows('Redrive shows the equivalent command', '#dead .command', /dure queue redrive 'queue <b>' --topic queues-jobs --partition 0 --offset 0$/);
     await shows('the record waits again', '#lag', /Lag\s+4\s+Waiting\s+1\s/);
     await capture('redrive');
+
+    const act = (offset, name) => page.locator('#pending tr', {hasText: `offset ${offset}`}).first().getByRole('button', {name}).click();
+    const submit = (name) => page.locator('dialog[open]').getByRole('button', {name}).click();
+    await act(3, 'Send to dead letters');
+    await submit('Send to dead letters');
+    await shows('a held record is not changed without force', 'dialog[open]', /is held by worker/);
+    await page.keyboard.press('Escape');
+    await act(1, 'Retry now');
+    await submit('Retry now');
+    await shows('the retried record waits for a member', '#pending', /offset 1\s+b\s[^]{0,30}Waits for a member/);
+    await act(1, 'Skip');
+    await page.locator('dialog[open] [name=confirm]').fill('1');
+    await shows('Skip shows the equivalent command', 'dialog[open]', /queue skip 'queue <b>' --topic queues-jobs --partition 0 --offset 1 --yes/);
+    await capture('skip');
+    await submit('Skip');
+    await shows('the next record of the key is no longer blocked', '#pending', /offset 2\s+b\s[^]{0,30}Waits for a member/);
+    check('the metrics have the age', /dure_queue_oldest_waiting_seconds\{group="queue <b>"\} [1-9]/.test(await (await page.request.get(broker.url + '/metrics')).text()));
 
     await post('topic/delete', {topic: 'dlq.queues', confirm: 'dlq.queues'});
     fs.writeFileSync(file, '');
@@ -52,7 +71,7 @@ export default async function ({page, broker, check, until, capture}) {
     await page.locator('#language').selectOption('en');
     await until('the doctor reports the problem', async () => (await (await page.request.get(broker.url + '/api/findings')).text()).includes('QUEUE_PROBLEM'));
     const metrics = await (await page.request.get(broker.url + '/metrics')).text();
-    check('the metrics count the unwritten dead letters', /dure_queue_archiving_records\{group="queue <b>"\} [12]\./.test(metrics));
+    check('the metrics count the unwritten dead letters', /dure_queue_archiving_records\{group="queue <b>"\} [1-3]\./.test(metrics));
     await post('topics', {topic: 'dlq.queues', partitions: 1, 'set.errors.deadletterqueue.group.enable': 'true'});
   } finally {
     fs.writeFileSync(file, '');

@@ -5,6 +5,7 @@ import {t, tn, addWords} from '../words.js';
 import {deadLetters} from './dead-letters.js';
 import {age, diagnosisOf, lagOf} from './lag.js';
 import {listTable} from './listing.js';
+import {pendingRecords} from './pending-records.js';
 import {recordRoute, routeOf} from './record-query.js';
 
 addWords({
@@ -72,10 +73,19 @@ const COUNTS = ['waiting', 'inFlight', 'blocked', 'delayed', 'dead'];
 const HOLDERS_SHOWN = 5;
 const hostOf = ({host}) => host.replace(/^\//, '');
 
-/** Returns a function that renders the group's data and a pager. `reload` is called after a redrive. */
+/** Returns a function that renders the group's data and a pager. `reload` is called after a change. */
 export function queueView(group, reload) {
   const dead = deadLetters(group, reload);
-  return (g, pager) => [problems(g), summary(g), partitions(g, pager), dead(g), members(g), g.settings && settings(g)];
+  const pending = pendingRecords(group, reload);
+  return (g, pager) => [
+    problems(g),
+    summary(g),
+    partitions(g, pager),
+    pending(g),
+    dead(g),
+    members(g),
+    g.settings && settings(g),
+  ];
 }
 
 function problems(g) {

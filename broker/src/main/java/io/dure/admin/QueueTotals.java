@@ -4,6 +4,7 @@ import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The sums over partitions of a share group.
@@ -54,6 +55,13 @@ public record QueueTotals(
         summary.deadFrom().isPresent() ? summary.dead() : summary.failed(),
         summary.deleted(),
         partition.logEnd().isEmpty() ? 1 : 0);
+  }
+
+  /** Returns the age of the oldest waiting record, or empty if it is unknown in any partition. */
+  public static Optional<Long> oldestWaitingMs(List<QueueReport.Partition> partitions) {
+    return partitions.stream()
+        .map(QueueReport.Partition::oldestWaitingMs)
+        .reduce(Optional.of(0L), (a, b) -> a.flatMap(x -> b.map(y -> Math.max(x, y))));
   }
 
   private QueueTotals plus(QueueTotals other) {

@@ -18,6 +18,8 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         AdminRequest.DescribeQueue,
         AdminRequest.RedriveRecords,
         AdminRequest.DescribeDeadRecords,
+        AdminRequest.ListQueuedRecords,
+        AdminRequest.RemedyRecord,
         AdminRequest.DescribeBalance,
         AdminRequest.CreateJoinToken,
         AdminRequest.ListJoinTokens,
@@ -71,9 +73,58 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     public record Response(List<TopicProducer> producers, boolean truncated) {}
   }
 
-  /** Requests the state of a share group's partitions whose topics the client may describe. */
+  /** Requests the oldest records that a share group has not completed. */
+  @Id(145)
+  record ListQueuedRecords(
+      String groupId,
+      Optional<String> topic,
+      Optional<Integer> partition,
+      boolean onlyBlocking,
+      int max)
+      implements AdminRequest<ListQueuedRecords.Response> {
+    public ListQueuedRecords {
+      if (max < 1 || max > QueuedRecord.MAX_LISTED) {
+        throw new IllegalArgumentException("invalid number of records: " + max);
+      }
+    }
+
+    /**
+     * @param problems one for each partition whose records are missing
+     */
+    public record Response(List<QueuedRecord> records, List<String> problems, long wallMs) {}
+  }
+
+  /** Changes one pending record of a share group; see {@link ShareRequest.ApplyRemedy}. */
+  @Id(146)
+  record RemedyRecord(
+      String groupId,
+      String topic,
+      int partition,
+      long offset,
+      QueuedRecord.Remedy remedy,
+      boolean force)
+      implements AdminRequest<RemedyRecord.Response> {
+    public RemedyRecord {
+      if (offset < 0) {
+        throw new IllegalArgumentException("negative offset");
+      }
+    }
+
+    public record Response() {}
+  }
+
+  /**
+   * Requests the state of a share group's partitions whose topics the client may describe.
+   *
+   * @param withAges whether the leaders read their logs to find the oldest waiting records
+   */
   @Id(140)
-  record DescribeQueue(String groupId) implements AdminRequest<QueueReport> {}
+  record DescribeQueue(String groupId, @Tag(0) boolean withAges)
+      implements AdminRequest<QueueReport> {
+    public DescribeQueue(String groupId) {
+      this(groupId, false);
+    }
+  }
 
   /**
    * Delivers dead records to a share group again; see {@link ShareRequest.Redrive}.

@@ -22,6 +22,8 @@ public record QueueReport(
    *     share-partition, it contains the stored summary and no holders
    * @param isLoaded whether the leader has loaded the share-partition
    * @param loadProblem why the leader cannot load it, with the remedy
+   * @param oldestWaitingMs the longest time for which a record has been due without being held; 0
+   *     if none is, and empty if that is unknown or was not requested
    */
   public record Partition(
       String topic,
@@ -30,7 +32,23 @@ public record QueueReport(
       Optional<Long> logEnd,
       Optional<ShareStatus> status,
       boolean isLoaded,
-      @Tag(0) Optional<String> loadProblem) {
+      @Tag(0) Optional<String> loadProblem,
+      @Tag(1) Optional<Long> oldestWaitingMs) {
+    public Partition(
+        String topic,
+        int index,
+        Optional<NodeId> leader,
+        Optional<Long> logEnd,
+        Optional<ShareStatus> status,
+        boolean isLoaded,
+        Optional<String> loadProblem) {
+      this(topic, index, leader, logEnd, status, isLoaded, loadProblem, Optional.empty());
+    }
+
+    public Partition withOldestWaitingMs(Optional<Long> ms) {
+      return new Partition(topic, index, leader, logEnd, status, isLoaded, loadProblem, ms);
+    }
+
     /** Returns why records cannot be delivered or dead letters cannot be written. */
     public Optional<String> problem() {
       return loadProblem.or(() -> status.flatMap(ShareStatus::problem));

@@ -136,6 +136,32 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
         @Tag(0) Optional<String> loadProblem) {}
   }
 
+  /** Requests the first records that are not completed. Loads the share-partition. */
+  @Id(42)
+  record ListRecords(ShareKey key, boolean onlyBlocking, int max)
+      implements ShareRequest<ListRecords.Response> {
+    public record Response(Optional<String> problem, List<QueuedRecord> records) {}
+  }
+
+  /**
+   * Requests that the leader change a pending record, and respond when that is committed.
+   *
+   * @param force whether to end the lock of a member, rather than reject the request
+   */
+  @Id(43)
+  record ApplyRemedy(ShareKey key, long offset, QueuedRecord.Remedy remedy, boolean force)
+      implements ShareRequest<PeerRequest.Outcome> {}
+
+  /**
+   * Requests the age of the oldest waiting record. Loads the share-partition only if its summary
+   * has pending records that may be due.
+   */
+  @Id(44)
+  record FindOldest(ShareKey key, ShareSummary summary)
+      implements ShareRequest<FindOldest.Response> {
+    public record Response(Optional<Long> waitingMs) {}
+  }
+
   /** Requests that the leader load a share-partition and write its outstanding dead letters. */
   @Id(36)
   record Resume(ShareKey key) implements ShareRequest<PeerRequest.Outcome> {}

@@ -14,6 +14,7 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.share.api.DescribeShareGroupOffsetsHandler;
 import io.dure.share.api.QueueAdminRequests;
 import io.dure.share.api.QueueProblems;
+import io.dure.share.api.QueueRecordRequests;
 import io.dure.share.api.QueueReports;
 import io.dure.share.api.ShareFetchApis;
 import io.dure.share.api.ShareGroupApis;
@@ -62,6 +63,7 @@ public final class ShareFeature implements BrokerFeature {
         group(DESCRIBE).and(topic(DESCRIBE)),
         new DescribeShareGroupOffsetsHandler(cluster, reports));
     new QueueAdminRequests(cluster, reports).addTo(table);
+    new QueueRecordRequests(cluster, reports).addTo(table);
     groups.registerWith(peers);
     partitions.registerWith(peers);
   }

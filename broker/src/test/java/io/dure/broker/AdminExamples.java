@@ -35,6 +35,8 @@ import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
 import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareRequest;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -126,6 +128,8 @@ final class AdminExamples {
         of(AdminExamples::describeQueue, group(DESCRIBE), topic(DESCRIBE)).hiding(TOPIC),
         of(AdminExamples::describeDead, group(DESCRIBE), topic(DESCRIBE)),
         of(AdminExamples::redrive, group(READ), topic(READ)),
+        of(AdminExamples::listQueued, group(DESCRIBE), topic(READ)),
+        of(AdminExamples::remedy, group(READ), topic(READ)),
         of(_ -> new CheckSource(SOURCE, MirrorOptions.DEFAULTS), alter),
         of(_ -> CREATE_MIRROR, copy),
         of(mirrored(new DescribeMirrors(Optional.empty())), describe),
@@ -196,6 +200,27 @@ final class AdminExamples {
   private static AdminRequest<?> cancelPromotion(AuthorizationFixture fixture) {
     fixture.call(mirrored(PROMOTE).apply(fixture), Access.ALL);
     return new CancelPromotion("old");
+  }
+
+  private static AdminRequest<?> listQueued(AuthorizationFixture fixture) {
+    describeQueue(fixture);
+    return new AdminRequest.ListQueuedRecords(
+        GROUP, Optional.of(TOPIC), Optional.empty(), false, 5);
+  }
+
+  private static AdminRequest<?> remedy(AuthorizationFixture fixture) {
+    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
+    describeQueue(fixture);
+    fixture
+        .cluster
+        .handlersOf(fixture.cluster.self())
+        .register(
+            ShareRequest.ApplyRemedy.class,
+            (request, respond) -> {
+              fixture.remoteChanges.add(request);
+              respond.accept(Optional.of(new PeerRequest.Outcome((short) 0, Optional.empty())));
+            });
+    return new AdminRequest.RemedyRecord(GROUP, TOPIC, 0, 4, QueuedRecord.Remedy.SKIP, false);
   }
 
   private static AdminRequest<?> describeQueue(AuthorizationFixture fixture) {

@@ -12,6 +12,8 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.records.LocalRecordReader;
+import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareRequest;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -168,6 +170,9 @@ class ConsoleRoutesTest {
             ApiKeys.OFFSET_DELETE),
         sample("POST group/delete" + OF_GROUP + "&confirm=" + GROUP, ApiKeys.DELETE_GROUPS)
             .offeredBy(GROUP_PAGE, "delete"),
+        sample("GET group/pending?group=" + QUEUE),
+        sample("POST group/remedy" + OF_PARTITION + "&offset=0&remedy=retry&group=" + QUEUE)
+            .and(onTopic(READ, TOPIC), new ResourcePermission(READ, ResourceType.GROUP, QUEUE)),
         sample("POST group/redrive" + OF_PARTITION + "&offset=0&group=" + QUEUE)
             .and(onTopic(READ, TOPIC), new ResourcePermission(READ, ResourceType.GROUP, QUEUE)),
         sample(
@@ -195,6 +200,7 @@ class ConsoleRoutesTest {
 
     Scene(Set<ResourcePermission> permissions) {
       FakeCluster cluster = console.cluster;
+      cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
       for (String request :
           List.of(
               "topics?partitions=1&topic=" + DELETED,
@@ -228,6 +234,13 @@ class ConsoleRoutesTest {
                       Optional.of(
                           new ShareRequest.Redrive.Response(
                               WireError.NONE.code(), Optional.empty(), 1, List.of()))));
+      cluster
+          .handlersOf(cluster.self())
+          .register(
+              ShareRequest.ApplyRemedy.class,
+              (_, respond) ->
+                  respond.accept(
+                      Optional.of(new PeerRequest.Outcome((short) 0, Optional.empty()))));
       var record =
           new LocalRecordReader.Entry(
               0, 5, Optional.empty(), Optional.empty(), List.of(), LocalRecordReader.Visible.YES);

@@ -11,6 +11,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
+import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.RecordContent;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
@@ -96,7 +97,25 @@ public final class FakeAdmin implements ClusterClient {
   public <R> R send(AdminRequest<R> request, long timeoutMs) {
     return (R)
         switch (request) {
-          case AdminRequest.DescribeQueue(String group) ->
+          case AdminRequest.ListQueuedRecords _ -> {
+            var record =
+                new QueuedRecord(
+                    "orders",
+                    0,
+                    11,
+                    Optional.of("k"),
+                    Optional.of(5L),
+                    1,
+                    QueuedRecord.Reason.BLOCKED,
+                    Optional.of(9L),
+                    Optional.of(10L),
+                    Optional.empty(),
+                    false);
+            yield new AdminRequest.ListQueuedRecords.Response(
+                List.of(record), List.of(), node.wallMs);
+          }
+          case AdminRequest.RemedyRecord _ -> new AdminRequest.RemedyRecord.Response();
+          case AdminRequest.DescribeQueue(String group, _) ->
               new QueueReport(group, node.queue, Optional.of("dlq.orders"), node.wallMs);
           case AdminRequest.RedriveRecords(
                   String group,

@@ -35,12 +35,16 @@ import picocli.CommandLine.Parameters;
       QueueCreateCommand.class,
       QueueCommand.ListAll.class,
       QueueDescribeCommand.class,
+      QueuePendingCommand.class,
+      QueueRemedyCommand.Retry.class,
+      QueueRemedyCommand.Skip.class,
+      QueueRemedyCommand.Reject.class,
       QueueDeadCommand.class,
       QueueRedriveCommand.class,
       QueueResetCommand.class,
       QueueCommand.Delete.class
     },
-    synopsisSubcommandLabel = "(create | list | describe | dead | redrive | reset | delete)")
+    synopsisSubcommandLabel = "COMMAND")
 public final class QueueCommand {
   static final String GROUP = "Name of the queue, which is the ID of its share group.";
 
@@ -61,7 +65,7 @@ public final class QueueCommand {
           // A queue may have been deleted since it was listed.
           Optional<ShareGroupDescription> group = ShareGroups.find(admin, name);
           if (group.isPresent()) {
-            queues.add(QueueView.read(cluster.dureAdmin(), group.get()));
+            queues.add(QueueView.read(cluster.dureAdmin(), group.get(), false));
           }
         }
       }

@@ -176,7 +176,7 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
     return new String(bytes, 0, Math.min(bytes.length, EXCERPT_BYTES), UTF_8);
   }
 
-  private static Cell cell(Optional<String> text) {
+  static Cell cell(Optional<String> text) {
     return text.map(it ->
             it.codePointCount(0, it.length()) > CELL_CHARACTERS
                 ? it.substring(0, it.offsetByCodePoints(0, CELL_CHARACTERS - 1)) + "…"

@@ -53,7 +53,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     var queues = new ArrayList<QueueView>();
     try (Admin admin = cluster.majorityAdmin()) {
       for (String name : names) {
-        queues.add(QueueView.read(cluster.dureAdmin(), ShareGroups.describe(admin, name)));
+        queues.add(QueueView.read(cluster.dureAdmin(), ShareGroups.describe(admin, name), true));
       }
     }
     if (cluster.json()) {
@@ -76,7 +76,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     if (!queue.report().partitions().isEmpty()) {
       var columns = new ArrayList<>(List.of("PARTITION", "START", "END"));
       columns.addAll(QueueView.COLUMNS);
-      columns.add("NEXT DUE");
+      columns.addAll(List.of("NEXT DUE", "OLDEST WAITING"));
       output.table(
           columns, queue.report().partitions().stream().map(it -> row(queue, it)).toList());
     }
@@ -100,6 +100,12 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     row.addAll(QueueView.cells(QueueView.counts(List.of(partition))));
     row.add(
         Cell.of(queue.dueInMs(partition).map(ms -> "in " + Units.formatDuration(ms)).orElse("-")));
+    row.add(
+        Cell.of(
+            partition
+                .oldestWaitingMs()
+                .map(ms -> ms == 0 ? "-" : Units.formatDuration(ms))
+                .orElse("unknown")));
     return row;
   }
 

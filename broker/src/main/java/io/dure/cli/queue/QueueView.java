@@ -25,7 +25,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
 
   record Member(String id, String clientId, String host) {}
 
-  static QueueView read(DureAdmin dure, ShareGroupDescription group)
+  static QueueView read(DureAdmin dure, ShareGroupDescription group, boolean withAges)
       throws ExecutionException, InterruptedException {
     return new QueueView(
         group.groupState().toString(),
@@ -33,7 +33,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
             .map(it -> new Member(it.consumerId(), it.clientId(), it.host().replaceFirst("^/", "")))
             .sorted(Comparator.comparing(Member::id))
             .toList(),
-        dure.call(new AdminRequest.DescribeQueue(group.groupId())));
+        dure.call(new AdminRequest.DescribeQueue(group.groupId(), withAges)));
   }
 
   String id() {
@@ -113,6 +113,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
 
   Map<String, Object> asMap() {
     Map<String, Object> map = summary();
+    map.put("oldestWaitingMs", QueueTotals.oldestWaitingMs(report.partitions()));
     map.put("partitions", report.partitions().stream().map(this::partitionMap).toList());
     map.put(
         "workers",
@@ -143,6 +144,7 @@ record QueueView(String state, List<Member> members, QueueReport report) {
             "start", partition.status().map(status -> status.summary().start()),
             "end", partition.logEnd());
     map.putAll(countsMap(counts(List.of(partition))));
+    map.put("oldestWaitingMs", partition.oldestWaitingMs());
     map.put("nextDueInMs", dueInMs(partition));
     map.put(
         "holders",

@@ -12,10 +12,13 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.LagHistory.Point;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
+import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.AdminRequest.RemedyRecord;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.QueueReport.Partition;
+import io.dure.rpc.QueuedRecord.Remedy;
 import io.dure.rpc.ShareStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -34,6 +37,7 @@ import java.util.stream.Collectors;
 record QueueApi(
     ClusterReader cluster, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
+  private static final int LISTED_RECORDS = 20;
   private static final int MAX_PROBLEMS = 5;
 
   /**
@@ -185,6 +189,36 @@ record QueueApi(
         .filter(it -> it.name().startsWith("share.") || it.name().startsWith("errors."))
         .map(it -> new Row(it.name(), it.value(), it.source(), it.description()))
         .toList();
+  }
+
+  /** Lists the oldest records that the group has not completed. */
+  Response pending(Query query) {
+    String group = new VisibleGroups(lag.monitor(), permissions).requested(query).id();
+    var request =
+        new ListQueuedRecords(
+            group, Optional.empty(), Optional.empty(), query.flag("blocking"), LISTED_RECORDS);
+    return Response.of(lag.reader().queuedRecords(request));
+  }
+
+  /** Retries, skips or rejects a pending record. */
+  Response remedy(Query query, ClusterClient client) {
+    String group = new VisibleGroups(lag.monitor(), permissions).requested(query).id();
+    long offset = query.requiredNumber("offset", Long.MAX_VALUE);
+    Remedy remedy =
+        switch (query.required("remedy")) {
+          case "retry" -> Remedy.RETRY;
+          case "skip" -> Remedy.SKIP;
+          case "reject" -> Remedy.REJECT;
+          default -> throw new Query.InvalidQueryException("remedy must be retry, skip or reject");
+        };
+    if (remedy == Remedy.SKIP) {
+      query.confirm(Long.toString(offset), "offset");
+    }
+    int partition = (int) query.requiredNumber("partition", Integer.MAX_VALUE);
+    var request =
+        new RemedyRecord(
+            group, query.required("topic"), partition, offset, remedy, query.flag("force"));
+    return Response.of(client.send(request, ClusterClient.RESPONSE_TIMEOUT_MS));
   }
 
   /** Delivers a record to the group again. */

@@ -111,6 +111,8 @@ final class Routes {
           Group group = visibleGroups.requested(query);
           return group.isShare() ? queues.one(group, query) : groups.one(group, query);
         });
+    get("group/pending", queues::pending);
+    post("group/remedy", ofTopic(queues::remedy));
     get("group/reset", groupActions::preview);
     post("group/reset", groupActions::reset);
     post("group/undo", groupActions::undo);

@@ -42,13 +42,20 @@ final class QueueMetrics {
             "dure_queue_archiving_records",
             "Records whose dead letters are not committed yet");
     var dead = gauge(page, "dure_queue_dead_records", "Records that are dead now");
+    var oldest =
+        gauge(
+            page,
+            "dure_queue_oldest_waiting_seconds",
+            "Longest time for which a record has been due without a member holding it");
     Map<String, Long> failed = new HashMap<>();
     Map<String, Long> deleted = new HashMap<>();
     for (int i = 0; i < groups.size() && hasTime.getAsBoolean(); i++) {
       String id = groups.get(i).id();
       QueueTotals totals;
       try {
-        totals = QueueTotals.of(reader.queue(id).partitions());
+        var partitions = reader.queueWithAges(id).partitions();
+        totals = QueueTotals.of(partitions);
+        QueueTotals.oldestWaitingMs(partitions).ifPresent(ms -> oldest.set(id, ms / 1000.0));
         members.set(id, reader.members(groups.get(i)).size());
       } catch (ClusterClient.Rejected e) {
         continue; // the coordinator has moved, or the group was deleted

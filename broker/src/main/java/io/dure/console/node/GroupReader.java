@@ -8,6 +8,7 @@ import io.dure.base.NodeId;
 import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
+import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.DeadRecords;
 import io.dure.rpc.QueueReport;
@@ -219,5 +220,14 @@ public final class GroupReader {
 
   public DeadRecords deadRecords(DescribeDeadRecords request) {
     return client.send(request, RESPONSE_TIMEOUT_MS);
+  }
+
+  public ListQueuedRecords.Response queuedRecords(ListQueuedRecords request) {
+    return client.send(request, RESPONSE_TIMEOUT_MS);
+  }
+
+  /** Like {@link #queue}, with the ages of the oldest waiting records. */
+  public QueueReport queueWithAges(String group) {
+    return client.send(new DescribeQueue(group, true), RESPONSE_TIMEOUT_MS);
   }
 }

@@ -68,6 +68,10 @@ public final class QueueAdminRequests {
       Consumer<Denial> rejected) {
     Access access = context.access();
     Predicate<String> visible = topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic);
+    Consumer<QueueReport> next =
+        request.withAges()
+            ? it -> new QueueRecordRequests(cluster, reports).addAges(it, context.loop(), done)
+            : done;
     Denial.of(access, DESCRIBE, ResourceType.GROUP, request.groupId())
         .ifPresentOrElse(
             rejected,
@@ -77,7 +81,7 @@ public final class QueueAdminRequests {
                     visible,
                     access.allowsQuietlyOnCluster(DESCRIBE),
                     context.loop(),
-                    done,
+                    next,
                     rejected));
   }
 

@@ -1,6 +1,7 @@
 package io.dure.share.core;
 
 import io.dure.share.core.PendingRecord.Flag;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,8 @@ public final class RecordRemedies {
    * One record.
    *
    * @param failures the deliveries that have ended without an acceptance; 0 unless it is pending
-   * @param dueMs the wall-clock time for which it is known to wait
+   * @param dueMs the wall-clock time at which it is or was due, or 0; empty if its delivery time
+   *     applies and is only in the log
    * @param blocksKey whether a later record is known to wait for it
    */
   public record Entry(
@@ -42,7 +44,12 @@ public final class RecordRemedies {
       int failures,
       Optional<Long> dueMs,
       Optional<String> holder,
-      boolean blocksKey) {}
+      boolean blocksKey) {
+    /** Returns the entry of a record that is not pending. */
+    public static Entry of(long offset, Standing standing) {
+      return new Entry(offset, standing, 0, Optional.empty(), Optional.empty(), false);
+    }
+  }
 
   private final SharePartition core;
   private final Window window;
@@ -74,7 +81,12 @@ public final class RecordRemedies {
     if (offset < window.logStart() || offset >= window.end()) {
       standing = offset < window.logStart() ? Standing.DELETED : Standing.NOT_READ;
     }
-    return new Entry(offset, standing, 0, Optional.empty(), Optional.empty(), false);
+    return Entry.of(offset, standing);
+  }
+
+  /** Returns the value by which key order identifies a key. */
+  public static long keyHash(ByteBuffer key) {
+    return KeyChains.hash(key);
   }
 
   /** Returns the first pending records from {@code offset} on. */
@@ -131,17 +143,20 @@ public final class RecordRemedies {
         record.offset(),
         standing,
         record.state().isPending() ? record.failures() : 0,
-        Optional.of(record.dueMs())
-            .filter(it -> record.state().isWaiting() && it > window.wallMs()),
+        standing != Standing.SHELVED || record.failures() > 0 || record.is(Flag.EXPEDITED)
+            ? Optional.of(record.dueMs())
+            : Optional.empty(),
         Optional.ofNullable(record.lock()).map(it -> it.memberId),
         blocksKey(record));
   }
 
-  /**
-   * Returns the first offset that waits for a member or for its key; the scan's end if none does.
-   */
-  public long oldestWaiting() {
-    return Math.min(window.end(), records.firstDueOffset(window.wallMs()));
+  /** Returns the first records that wait, beginning with the first that may be due. */
+  public List<Entry> due(int max) {
+    return list(
+        Math.min(window.end(), records.firstDueOffset(window.wallMs())),
+        max,
+        it -> it.pending > 0,
+        it -> it.state().isWaiting());
   }
 
   // Each remedy ends the record's lock, and returns false unless it is waiting or in flight.

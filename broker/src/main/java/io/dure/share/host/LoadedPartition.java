@@ -7,6 +7,7 @@ import io.dure.memory.Budget;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.ApplyRemedy;
 import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareStatus;
@@ -174,8 +175,7 @@ final class LoadedPartition {
           }
         }
       } catch (DiskException e) {
-        return new Acquisition.Failed(
-            new ShareError(WireError.KAFKA_STORAGE_ERROR, "The partition's log cannot be read."));
+        return new Acquisition.Failed(RecordRequests.UNREADABLE);
       }
     }
     fetchers.await(demand, caller, minLogEnd);
@@ -263,6 +263,19 @@ final class LoadedPartition {
   FindDead.Response findDead(FindDead request) {
     proceed(); // notices deleted records
     return new DeadSet(core).find(request);
+  }
+
+  /** Returns the access to single records for the current task; empty during an election. */
+  Optional<RecordRequests> records() {
+    onChange.run();
+    return refresh(services.now()).map(log -> new RecordRequests(services, key, core, feed, log));
+  }
+
+  void remedy(ApplyRemedy request, Consumer<Optional<ShareError>> done) {
+    Optional<ShareError> rejection =
+        records().map(it -> it.apply(request)).orElse(Optional.of(NOT_OWNER));
+    writer.confirm(result -> done.accept(errorOf(result).or(() -> rejection)));
+    proceed();
   }
 
   /** Checks whether an operator has reset or deleted the state, and then runs {@code done}. */

@@ -6,6 +6,7 @@ import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.share.core.DeliveryTime;
 import io.dure.share.core.SharePartition;
+import io.dure.share.core.ShareSettings;
 import io.dure.share.core.Window;
 import io.dure.share.host.BatchIterator.Batch;
 import java.nio.ByteBuffer;
@@ -43,7 +44,11 @@ final class LogScanner implements RecordWalk.Reader {
   }
 
   static Isolation isolationOf(SharePartition core) {
-    return core.settings().readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+    return isolationOf(core.settings());
+  }
+
+  static Isolation isolationOf(ShareSettings settings) {
+    return settings.readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
   }
 
   /** Scans batches while {@code isNeeded}, up to the limits of a step or the end of the log. */
@@ -118,7 +123,7 @@ final class LogScanner implements RecordWalk.Reader {
     isCut = records++ >= MAX_RECORDS || !window.onRecord(offset, key, dueMs);
   }
 
-  private static long deliveryTimeMs(LogRecord record) {
+  static long deliveryTimeMs(LogRecord record) {
     for (LogRecord.Header header : record.headers().reversed()) {
       if (header.key().equals(DeliveryTime.HEADER)) {
         return header.value().map(value -> DeliveryTime.parse(value).orElse(0)).orElse(0L);

@@ -66,6 +66,10 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
                 WireError.NOT_LEADER_OR_FOLLOWER, "This broker does not lead the partition."));
   }
 
+  ShareServices services() {
+    return services;
+  }
+
   Optional<SharePartitionHost> find(ShareKey key) {
     return Optional.ofNullable(hosts.get(key));
   }

@@ -12,8 +12,11 @@ import io.dure.rpc.DeadRecords;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.AppendDeadLetters;
+import io.dure.rpc.ShareRequest.ApplyRemedy;
 import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareRequest.FindDead;
+import io.dure.rpc.ShareRequest.FindOldest;
+import io.dure.rpc.ShareRequest.ListRecords;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareRequest.Resume;
 import io.dure.runtime.loop.Loop;
@@ -173,6 +176,52 @@ public final class SharePartitions implements Deliveries {
                 error -> respond.accept(Optional.of(LoadedPartition.rejected(error)))));
     handlers.register(FindDead.class, this::findDead);
     handlers.register(AppendDeadLetters.class, this::append);
+    handlers.register(
+        ListRecords.class,
+        (request, respond) ->
+            whenLoaded(
+                request.key(),
+                loaded -> respond.accept(loaded.records().map(it -> it.list(request))),
+                error -> respond.accept(Optional.of(RecordRequests.notListed(error)))));
+    handlers.register(ApplyRemedy.class, this::remedy);
+    handlers.register(
+        FindOldest.class,
+        (request, respond) ->
+            findOldest(request, ms -> respond.accept(Optional.of(new FindOldest.Response(ms)))));
+  }
+
+  private void remedy(ApplyRemedy request, Consumer<Optional<Outcome>> respond) {
+    Consumer<ShareError> fail = error -> respond.accept(failure(error.error(), error.message()));
+    whenLoaded(
+        request.key(),
+        loaded ->
+            loaded.remedy(
+                request,
+                error -> error.ifPresentOrElse(fail, () -> respond.accept(Optional.of(DONE)))),
+        fail);
+  }
+
+  private void findOldest(FindOldest request, Consumer<Optional<Long>> done) {
+    ShareKey key = request.key();
+    Consumer<LoadedPartition> ask =
+        loaded -> done.accept(loaded.records().flatMap(RecordRequests::oldestWaitingMs));
+    post(
+        key.partition(),
+        all -> {
+          Optional<LoadedPartition> loaded = all.find(key).flatMap(SharePartitionHost::loaded);
+          if (loaded.isPresent()) {
+            ask.accept(loaded.get());
+          } else if (RecordInspector.suffices(request.summary(), all.services().now().wallMs())) {
+            done.accept(
+                partitions
+                    .leaderLog(key.partition())
+                    .flatMap(log ->
+                        new RecordInspector(all.services(), key, log)
+                            .oldestWaitingMs(List.of(), request.summary().end())));
+          } else {
+            whenLoaded(key, ask, _ -> done.accept(Optional.empty()));
+          }
+        });
   }
 
   private void findDead(FindDead request, Consumer<Optional<FindDead.Response>> respond) {

@@ -226,6 +226,19 @@ final class LeaderFixture implements Clock {
     partitions.commit(queue.partition(), count);
   }
 
+  /** Sends the request of another node to the leader, and waits for its response. */
+  <R> R call(ShareRequest<R> request) {
+    var responses = new ArrayList<R>();
+    cluster
+        .requests()
+        .request(
+            cluster.self(), request, nowMs() + 20_000, loop, it -> responses.add(it.orElseThrow()));
+    while (responses.isEmpty()) {
+      loop.advance(1);
+    }
+    return responses.getFirst();
+  }
+
   Optional<String> problem(ShareKey key, boolean namesGroups) {
     var found = new ArrayList<DescribePartitions.Partition>();
     handlers.handle(
