@@ -132,6 +132,19 @@ class ShareStateTest {
   }
 
   @Test
+  void allPartitionsOfAConsumedTopicAreListedWithoutMembers() {
+    open(1);
+    write(1, 1);
+    shard.addPartition(topic, 2);
+
+    assertThat(summaries())
+        .containsOnly(
+            Map.entry(partition, Optional.of(SUMMARY)),
+            Map.entry(new PartitionId(topic, 1), Optional.empty()),
+            Map.entry(new PartitionId(topic, 2), Optional.of(ShareSummary.at(0))));
+  }
+
+  @Test
   void delayedWriteIsRejectedEvenAfterARepeatedOpen() {
     open(1);
     writeWithoutSummary(1, 2, page(0, 10, 1));

@@ -65,15 +65,13 @@ final class DeliveryStore {
     if (repeated.isEmpty() && (summary.isEmpty() || !hasOwner)) {
       forgetPages(key, context);
     }
-    int initialPartitions = initialPartitions(key, context);
-    // All records of a partition that was added later are new to the group.
-    boolean isAdded = known.isEmpty() && key.partition().index() >= initialPartitions;
     var opened =
         new StateHeader(
             Optional.of(open.owner()),
             0,
-            isAdded ? Optional.of(ShareSummary.at(0)) : summary,
-            initialPartitions);
+            summary.or(
+                () -> table.find(key.groupId()).flatMap(it -> it.implicitSummary(key.partition()))),
+            initialPartitions(key, context));
     store(key, repeated.orElse(opened), context);
     return read(table.find(key).orElseThrow(), Long.MIN_VALUE);
   }

@@ -2,6 +2,7 @@ package io.dure.group.share;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.rpc.ShareSummary;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -86,6 +87,17 @@ final class ShareGroup {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the state of a partition that was added after the group started on its topic, until
+   * state is stored for it. All records of such a partition are new to the group.
+   */
+  Optional<ShareSummary> implicitSummary(PartitionId partition) {
+    return firstHeaderOf(partition.topic())
+        .filter(
+            it -> partition.index() >= it.initialPartitions() && !partitions.containsKey(partition))
+        .map(_ -> ShareSummary.at(0));
   }
 
   List<PartitionId> storedPartitions() {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Lists, resets and deletes the delivery state on behalf of operators. */
@@ -29,19 +30,25 @@ final class ShareOffsets {
     this.store = store;
   }
 
-  /** Omits deleted topics, although their state is kept while they can be restored. */
+  /**
+   * Lists all partitions of the topics that have subscribers or state. Omits deleted topics,
+   * although their state is kept while they can be restored.
+   */
   ShareRequest.ListSummaries.Response list(String groupId, ClusterImage image) {
     Optional<ShareGroup> group = table.find(groupId);
     if (group.isEmpty()) {
       return new ShareRequest.ListSummaries.Response(WireError.GROUP_ID_NOT_FOUND.code(), Map.of());
     }
     var partitions = new LinkedHashMap<PartitionId, Optional<ShareSummary>>();
-    for (AssignedTopic topic : AssignedTopic.of(group.get().subscribedTopics(), image)) {
+    Map<PartitionId, Optional<ShareSummary>> stored = stored(group.get(), image);
+    var topics = new TreeSet<>(group.get().subscribedTopics());
+    stored.keySet().forEach(id -> image.topic(id.topic()).ifPresent(it -> topics.add(it.name())));
+    for (AssignedTopic topic : AssignedTopic.of(topics, image)) {
       for (int index : topic.partitions()) {
-        partitions.put(new PartitionId(topic.id(), index), Optional.empty());
+        var id = new PartitionId(topic.id(), index);
+        partitions.put(id, stored.getOrDefault(id, group.get().implicitSummary(id)));
       }
     }
-    partitions.putAll(stored(group.get(), image));
     return new ShareRequest.ListSummaries.Response(WireError.NONE.code(), partitions);
   }
 

@@ -19,6 +19,7 @@ import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.ShareDefaults;
+import io.dure.share.core.ShareSettings.OffsetReset;
 import io.dure.share.host.DeadLetterResumer;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
@@ -157,6 +158,9 @@ public final class QueueReports {
     private final Consumer<QueueReport> done;
     private final List<QueueReport.Partition> partitions = new ArrayList<>();
 
+    /** If so, all records of a partition without a start offset count toward the lag. */
+    private final boolean startsAtEarliest;
+
     Build(
         String groupId,
         Predicate<String> topics,
@@ -168,6 +172,8 @@ public final class QueueReports {
       this.namesGroups = namesGroups;
       this.loop = loop;
       this.done = done;
+      startsAtEarliest =
+          defaults.forGroup(cluster.image(), groupId).offsetReset() instanceof OffsetReset.Earliest;
     }
 
     private void askLeaders(Map<PartitionId, Optional<ShareSummary>> stored) {
@@ -212,6 +218,9 @@ public final class QueueReports {
                       .map(it ->
                           live.map(log -> withoutDeleted(stored.id(), it, log.logStart()))
                               .orElse(it))
+                      .or(() ->
+                          live.filter(_ -> startsAtEarliest)
+                              .map(log -> ShareSummary.at(log.logStart())))
                       .map(it -> new ShareStatus(it, 0, List.of(), Optional.empty())));
       partitions.add(
           new QueueReport.Partition(

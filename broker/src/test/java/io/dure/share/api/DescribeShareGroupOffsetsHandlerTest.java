@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
 import io.dure.security.AclOperation;
@@ -82,6 +84,17 @@ class DescribeShareGroupOffsetsHandlerTest {
             "jobs-1 -1 -1 NONE",
             "jobs-2 10 -1 LEADER_NOT_AVAILABLE");
     assertThat(describe(0, group("workers"))).hasSize(4);
+  }
+
+  @Test
+  void partitionWithoutStateHasALagIfTheGroupStartsAtTheBeginning() {
+    fixture.logStart = 10;
+    fixture.stored.put(fixture.partition(1), Optional.empty());
+    cluster.write(
+        new MetadataRecord.ConfigChanged(
+            ConfigResource.group("workers"), "share.auto.offset.reset", Optional.of("earliest")));
+
+    assertThat(describe(1, group("workers"))).contains("jobs-0 10 55 NONE", "jobs-1 10 90 NONE");
   }
 
   @Test
