@@ -29,7 +29,11 @@ final class QueueEnd implements QueueWorker.End {
       throws ExecutionException, InterruptedException {
     this.admin = admin;
     this.group = group;
-    ends = Positions.resolve(admin, new Position.Latest(), partitions);
+    // A partition that has never had a record may have no start offset.
+    ends =
+        Positions.resolve(admin, new Position.Latest(), partitions).stream()
+            .filter(it -> it.end() > 0)
+            .toList();
   }
 
   @Override
