@@ -9,6 +9,7 @@ import io.dure.cli.client.ShareGroups;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.client.ShareFetchRounds;
 import io.dure.text.Units;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,16 +19,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Connects {@code dure consume --queue} to its share group, and runs a {@link QueueWorker}. */
 record QueueSession(
     ClusterOptions cluster, String group, List<String> topics, ConsumeRangeOptions range) {
 
-  /** The consumer fetches from one broker at a time, so a long wait would delay the others. */
+  /** The longest time for which a waiting fetch delays a record that arrives at another broker. */
   private static final int FETCH_WAIT_MS = 100;
 
   /** The time for the last acknowledgement and for leaving the group, beyond the task's grace. */
@@ -77,8 +76,7 @@ record QueueSession(
   private boolean work(Map<String, Object> settings, QueueTask task, long max, QueueWorker.End end)
       throws ExecutionException, InterruptedException {
     var closed = new CountDownLatch(1);
-    var bytes = new ByteArrayDeserializer();
-    try (var consumer = new KafkaShareConsumer<>(settings, bytes, bytes)) {
+    try (var consumer = ShareFetchRounds.consumer(settings)) {
       var worker = new QueueWorker(consumer, task, QueueSession::warn);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(worker, task, closed)));
       consumer.subscribe(topics);
