@@ -3,6 +3,7 @@ package io.dure.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,6 +123,16 @@ final class Compare implements Callable<Integer> {
               + " is then repeated until the JIT compilers use less than 5%% of the brokers' CPU"
               + " time.")
   int warm = 8;
+
+  @Option(
+      names = "--warm-limit",
+      paramLabel = "SECONDS",
+      description =
+          "Repeat no turn after the command has run for this long. Later turns count even if the"
+              + " JIT compilers are busy, so check their share in the results.")
+  long warmLimit = Long.MAX_VALUE;
+
+  private final long commandStartNs = System.nanoTime();
 
   @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
   boolean flush;
@@ -360,13 +371,16 @@ final class Compare implements Callable<Integer> {
             "backlog",
             "producer beside a reader of " + backlogMib + " MiB",
             each -> new ColdRead(each.cluster(), seconds, !brief).measure(backlogMib << 20, turn)));
+    // Apache Kafka reads less from its log with the smaller limit.
+    drain(rows, "fetch.max.bytes 128 KiB", Map.of("fetch.max.bytes", 128 << 10));
+    drain(rows, "default settings", Map.of());
     rows.add(
         new Row(
             "queue",
-            "share group, backlog of 100 B records",
-            each -> new QueueBacklog(each.cluster(), brief).fill(),
-            each -> new QueueBacklog(each.cluster(), brief).drain("drain-" + turn, seconds),
-            _ -> {}));
+            "share group, keeping up with " + QueueFlow.RECORDS_PER_SECOND + " records/s",
+            _ -> {},
+            each -> new QueueFlow(each.cluster(), "flow-" + turn).run(seconds),
+            each -> each.cluster().clients().deleteTopic("flow-" + turn)));
     rows.add(
         new Row(
             "keyed",
@@ -405,6 +419,17 @@ final class Compare implements Callable<Integer> {
     rows.removeIf(
         row -> tls && List.of("growth", "encoded", "backlog", "first-writes").contains(row.what()));
     return rows;
+  }
+
+  private void drain(List<Row> rows, String name, Map<String, Object> settings) {
+    rows.add(
+        new Row(
+            "queue",
+            "share group, backlog of 100 B records, " + name,
+            each -> new QueueBacklog(each.cluster(), brief).fill(),
+            each ->
+                new QueueBacklog(each.cluster(), brief).drain("drain-" + turn, settings, seconds),
+            _ -> {}));
   }
 
   private void encoded(List<Row> rows) {
@@ -481,7 +506,11 @@ final class Compare implements Callable<Integer> {
     Callable<Figures> turn = () -> turn(subject, row, profiled);
     return brief
         ? WarmTurn.measureOnce(pids, turn)
-        : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn);
+        : WarmTurn.measure(
+            subject.name() + "  " + row.name(),
+            pids,
+            turn,
+            () -> Duration.ofNanos(System.nanoTime() - commandStartNs).toSeconds() < warmLimit);
   }
 
   /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */

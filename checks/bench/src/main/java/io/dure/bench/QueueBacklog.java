@@ -9,12 +9,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Measures how fast share consumers with default settings drain a backlog of small records. */
+/** Measures how fast share consumers drain a backlog of small records. */
 final class QueueBacklog {
+  static final int PARTITIONS = 12;
+  static final int CONSUMERS = 6;
+  static final int RECORD_BYTES = 100;
+
   private static final String TOPIC = "backlog";
-  private static final int PARTITIONS = 12;
-  private static final int CONSUMERS = 6;
-  private static final int RECORD_BYTES = 100;
 
   private final Cluster cluster;
   private final int backlog;
@@ -26,8 +27,16 @@ final class QueueBacklog {
     this.backlog = brief ? 300_000 : 3_000_000;
   }
 
-  /** Writes the backlog, in batches of the default size. Each turn reads it with a new group. */
+  /**
+   * Writes the backlog in batches of the default size, unless an earlier measurement has written
+   * it. Each turn reads it with a new group.
+   */
   void fill() throws Exception {
+    try (var admin = cluster.clients().admin()) {
+      if (admin.listTopics().names().get().contains(TOPIC)) {
+        return;
+      }
+    }
     byte[] value = new byte[RECORD_BYTES];
     cluster
         .clients()
@@ -42,13 +51,13 @@ final class QueueBacklog {
    * Measures from the moment when all consumers have joined. Ends early when a quarter of the
    * backlog is left, before partitions run empty and fetches wait.
    */
-  Figures drain(String group, int seconds) throws Exception {
+  Figures drain(String group, Map<String, Object> settings, int seconds) throws Exception {
     var go = new CountDownLatch(1);
     try (var workers = new ShareWorkers(cluster.clients(), group, TOPIC)) {
       try {
         workers.start(
             CONSUMERS,
-            Map.of(),
+            settings,
             records -> {
               if (!records.isEmpty()) {
                 go.await();

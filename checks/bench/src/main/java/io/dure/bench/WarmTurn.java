@@ -2,6 +2,7 @@ package io.dure.bench;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 
 /**
  * Repeats a turn until the brokers are warm. A JVM that is still compiling spends up to half of its
@@ -26,9 +27,20 @@ final class WarmTurn {
    * @throws IllegalStateException if the brokers do not become warm
    */
   static Figures measure(String name, List<Long> pids, Callable<Figures> turn) throws Exception {
+    return measure(name, pids, turn, () -> true);
+  }
+
+  /** Also returns the figures of a turn that was not warm, once {@code mayRepeat} is false. */
+  static Figures measure(
+      String name, List<Long> pids, Callable<Figures> turn, BooleanSupplier mayRepeat)
+      throws Exception {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Figures figures = measureOnce(pids, turn);
       if (figures.values().getOrDefault(COMPILER_PERCENT, Double.NaN) < MAX_COMPILER_PERCENT) {
+        return figures;
+      }
+      if (!mayRepeat.getAsBoolean()) {
+        System.out.println(name + "  not warm, but counted because of --warm-limit");
         return figures;
       }
       System.out.println(name + "  warming up, not counted: " + Report.format(figures.values()));
