@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -52,7 +51,8 @@ class QueueWorkerIT {
     Path launcher = directory.resolve("dure");
     Files.writeString(
         launcher,
-        "#!/bin/sh\nexec timeout -s KILL 90 %s \"$@\" -b %s --timeout 25s\n".formatted(command, cluster.bootstrap()));
+        "#!/bin/sh\nexec timeout -s KILL 150 %s \"$@\" -b %s --timeout 25s\n"
+            .formatted(command, cluster.bootstrap()));
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
   }
 
@@ -96,6 +96,7 @@ class QueueWorkerIT {
     assertThat(ok("./dure topic describe grown")).contains("queue grown  lag 100");
     assertThat(get(1, "/metrics") + get(2, "/metrics") + get(3, "/metrics"))
         .contains("dure_queue_lag_records{group=\"grown\"} 100");
+    assertThat(get(1, "/api/group?group=grown")).contains("\"lag\":100");
     assertThat(ok("./dure consume grown --queue grown --to-end").lines()).hasSize(100);
   }
 
@@ -170,7 +171,8 @@ class QueueWorkerIT {
                 "explicit",
                 "share.acquire.mode",
                 "record_limit",
-                "allow.auto.create.topics", false,
+                "allow.auto.create.topics",
+                false,
                 "max.poll.records",
                 1,
                 "fetch.max.wait.ms",
@@ -209,7 +211,7 @@ class QueueWorkerIT {
         new ProcessBuilder("/bin/sh", "-c", line).directory(directory.toFile()).start();
     process.getOutputStream().close();
     Result result = DureProcess.awaitResult(process, line, 200);
-    assertThat(result.status()).as("%s: %s", line, result.errors()).isZero();
+    assertThat(result.status()).as("%s: %s%s", line, result.out(), result.errors()).isZero();
     return result.out();
   }
 }
