@@ -181,6 +181,7 @@ final class QueueWorld {
     List<LogRecord> visible = logs.visible(partition, profile.readCommitted());
     new DeliveryRules(profile, history, completion).check(partition, visible);
     completion.checkNoneForgotten(partition, visible, summary.deleted());
+    new DeadSetRules(profile, history, cluster, brokers).check(partition, visible, summary);
     if (profile.keyOrder()) {
       completion.checkKeyOrder(partition, visible);
     }
