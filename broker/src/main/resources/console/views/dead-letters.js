@@ -140,30 +140,27 @@ const nameOf = letter => t('record', {name: t('move', letter), offset: letter.of
 
 /** Returns those of the newest dead letters whose records were not redriven, and whether no others can be newer. */
 async function search(topic, header, group) {
-  const records = [];
-  let page = null;
-  for (let i = 0; i < MAX_REQUESTS && records.length < LIMIT && page?.rest !== ''; i++) {
-    page = await get('records', {topic, header, limit: LIMIT - records.length, at: page?.rest});
-    records.push(...page.records);
-  }
   const letters = [];
-  for (const record of records.sort((a, b) => b.time - a.time)) {
-    const isWhole =
-      record.headerCount === record.headers.length &&
-      record.headers.every(each => each.valueSize < 0 || bytesOf(each.value).length === each.valueSize);
-    const {headers} = isWhole
-      ? record
-      : await get('record', {topic, partition: record.partition, offset: record.offset});
-    const letter = parse(headers);
-    if (letter.group === group && letter.topic && /^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
-      letters.push({...letter, record});
+  let page = null;
+  for (let i = 0; i < MAX_REQUESTS && letters.length < LIMIT && page?.rest !== ''; i++) {
+    page = await get('records', {topic, header, limit: LIMIT, at: page?.rest});
+    for (const record of page.records) {
+      const letter = parse(await headersOf(topic, record));
+      if (letter.group !== group || !letter.topic || !/^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
+        continue;
+      const state = await stateOf(letter);
+      if (state !== 'pending' && state !== 'completed') letters.push({...letter, state, record});
+    }
   }
-  const shown = [];
-  for (const letter of letters) {
-    const state = await stateOf(letter);
-    if (state !== 'pending' && state !== 'completed') shown.push({...letter, state});
-  }
-  return {letters: shown, whole: page.rest === '' || shown.length >= LIMIT};
+  letters.sort((a, b) => b.record.time - a.record.time);
+  return {letters: letters.slice(0, LIMIT), whole: page.rest === '' || letters.length >= LIMIT};
+}
+
+async function headersOf(topic, record) {
+  const isWhole =
+    record.headerCount === record.headers.length &&
+    record.headers.every(each => each.valueSize < 0 || bytesOf(each.value).length === each.valueSize);
+  return (isWhole ? record : await get('record', {topic, partition: record.partition, offset: record.offset})).headers;
 }
 
 /** A dead letter remains visible while its source is unavailable, or hidden from the user. */

@@ -26,6 +26,7 @@ import io.dure.broker.audit.OffsetResets;
 import io.dure.broker.audit.TopicChanges;
 import io.dure.broker.config.AdminResourceHandler;
 import io.dure.broker.config.AlterConfigsApi;
+import io.dure.broker.config.DeadLetterTargets;
 import io.dure.broker.config.DescribeConfigsHandler;
 import io.dure.broker.config.IncrementalAlterConfigsApi;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
@@ -309,6 +310,7 @@ public record ApiHandlers(
         onSettings(ALTER_CONFIGS)
             .and(manual.when("[some settings](acls.md#settings-that-make-the-broker-act)"));
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
+    var targets = new DeadLetterTargets(cluster);
     table
         .read(
             ApiKeys.DESCRIBE_CONFIGS,
@@ -318,13 +320,15 @@ public record ApiHandlers(
             ApiKeys.ALTER_CONFIGS,
             alterSettings,
             ConfigChanges::replaced,
-            reloads.wrap(replace, ForwardingHandler.of(replace, cluster)))
+            reloads.wrap(replace, targets.wrap(replace, ForwardingHandler.of(replace, cluster))))
         .change(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
             alterSettings,
             ConfigChanges::altered,
             reloads.wrap(
-                alter, new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers())))
+                alter,
+                targets.wrap(
+                    alter, new IncrementalAlterConfigsHandler(alter, cluster, broker.loggers()))))
         .read(
             ApiKeys.LIST_CONFIG_RESOURCES,
             cluster(DESCRIBE_CONFIGS),

@@ -18,6 +18,8 @@ import java.util.Optional;
  *     acknowledged or archived
  * @param dead the records in the log that have failed and have not been redriven, as far as known
  * @param deadFrom the offset from which every dead record is known; empty if none is
+ * @param incomplete the dead letters since the last reset that lack part of their record, or were
+ *     omitted to end a cycle. Stored only together with {@code deadFrom}
  */
 public record ShareSummary(
     long start,
@@ -29,7 +31,8 @@ public record ShareSummary(
     long failed,
     long deleted,
     @Tag(0) int dead,
-    @Tag(1) Optional<Long> deadFrom) {
+    @Tag(1) Optional<Long> deadFrom,
+    @Tag(2) long incomplete) {
 
   /** Creates a summary without knowledge of dead records. */
   public ShareSummary(
@@ -41,10 +44,21 @@ public record ShareSummary(
       Optional<Long> nextDueMs,
       long failed,
       long deleted) {
-    this(start, end, pending, delayed, archiving, nextDueMs, failed, deleted, 0, Optional.empty());
+    this(
+        start,
+        end,
+        pending,
+        delayed,
+        archiving,
+        nextDueMs,
+        failed,
+        deleted,
+        0,
+        Optional.empty(),
+        0);
   }
 
-  public ShareSummary withDead(int count, long from) {
+  public ShareSummary withDead(int count, long from, long incomplete) {
     return new ShareSummary(
         start,
         end,
@@ -55,7 +69,8 @@ public record ShareSummary(
         failed,
         deleted,
         count,
-        Optional.of(from));
+        Optional.of(from),
+        incomplete);
   }
 
   /** Returns the state of a share-partition that starts at {@code offset}. */
@@ -75,7 +90,8 @@ public record ShareSummary(
         failed,
         deleted,
         dead,
-        deadFrom.map(it -> Math.min(it, logEnd)));
+        deadFrom.map(it -> Math.min(it, logEnd)),
+        incomplete);
   }
 
   /** Returns the number of offsets below {@code logEnd} that are pending or not scanned yet. */

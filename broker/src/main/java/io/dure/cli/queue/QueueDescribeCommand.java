@@ -153,6 +153,13 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               .formatted(
                   output.style(Style.WARN, "warning: "), Plural.count(total.deleted(), "record")));
     }
+    if (queue.incomplete() > 0) {
+      output.line(
+          "%s%s not fully copied, or omitted because the queue receives its own dead letters"
+              .formatted(
+                  output.style(Style.WARN, "warning: "),
+                  Plural.count(queue.incomplete(), "dead letter")));
+    }
     if (total.failed() > total.dead()) {
       output.line(
           Plural.count(total.failed(), "failure")

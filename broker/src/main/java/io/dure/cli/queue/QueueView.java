@@ -72,6 +72,14 @@ record QueueView(String state, List<Member> members, QueueReport report) {
         .orElseGet(() -> COLUMNS.stream().map(_ -> new Cell("-", Style.DIM)).toList());
   }
 
+  /** Returns the number of dead letters that lack part of their record, or were omitted. */
+  long incomplete() {
+    return report.partitions().stream()
+        .flatMap(it -> it.status().stream())
+        .mapToLong(it -> it.summary().incomplete())
+        .sum();
+  }
+
   /** Returns the time until the next delayed record of the partition is due. */
   Optional<Long> dueInMs(QueueReport.Partition partition) {
     return partition

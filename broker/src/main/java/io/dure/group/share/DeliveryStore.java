@@ -207,7 +207,7 @@ final class DeliveryStore {
     var summary =
         new ShareSummary(offset, offset, 0, 0, 0, Optional.empty(), old.failed(), old.deleted());
     if (old.failed() > 0 && FeatureLevel.RELEASE_0_2.isReached(context.image())) {
-      summary = summary.withDead(0, offset);
+      summary = summary.withDead(0, offset, 0);
     }
     store(
         key,

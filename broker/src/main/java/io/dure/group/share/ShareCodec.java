@@ -98,6 +98,10 @@ public final class ShareCodec {
     header
         .summary()
         .ifPresent(it -> it.deadFrom().ifPresent(from -> out.int32(it.dead()).int64(from)));
+    header
+        .summary()
+        .filter(it -> it.deadFrom().isPresent() && it.incomplete() > 0)
+        .ifPresent(it -> out.int64(it.incomplete()));
     return out;
   }
 
@@ -179,7 +183,10 @@ public final class ShareCodec {
     return new StateHeader(
         owner,
         sequence,
-        summary.map(it -> in.remaining() > 0 ? it.withDead(in.int32(), in.int64()) : it),
+        summary.map(it ->
+            in.remaining() > 0
+                ? it.withDead(in.int32(), in.int64(), in.remaining() > 0 ? in.int64() : 0)
+                : it),
         initialPartitions);
   }
 

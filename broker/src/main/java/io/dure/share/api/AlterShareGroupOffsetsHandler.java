@@ -15,6 +15,7 @@ import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
@@ -51,17 +52,26 @@ final class AlterShareGroupOffsetsHandler
     for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
       response.responses().add(resolve(topic, context, offsets));
     }
-    commands.submit(
+    commands.unlessCyclic(
         request.groupId(),
-        new ShareCommand.AlterOffsets(request.groupId(), offsets),
-        rejected -> rejected,
+        response.responses().stream()
+            .filter(it -> !it.topicId().equals(Uuid.ZERO_UUID))
+            .map(AlterShareGroupOffsetsResponseTopic::topicName)
+            .toList(),
         context.loop(),
-        change ->
-            reply.send(
-                switch (change) {
-                  case ShareResponse.Rejected rejected -> rejected(rejected.rejection());
-                  case ShareResponse.OffsetsChanged _ -> response;
-                }));
+        cycle -> reply.send(rejected(cycle)),
+        () ->
+            commands.submit(
+                request.groupId(),
+                new ShareCommand.AlterOffsets(request.groupId(), offsets),
+                rejected -> rejected,
+                context.loop(),
+                change ->
+                    reply.send(
+                        switch (change) {
+                          case ShareResponse.Rejected rejected -> rejected(rejected.rejection());
+                          case ShareResponse.OffsetsChanged _ -> response;
+                        })));
   }
 
   /** Returns the topic's part of the response, and adds its valid partitions to {@code offsets}. */

@@ -255,7 +255,8 @@ public final class QueueReports {
           stored.failed(),
           deleted,
           0,
-          stored.deadFrom().map(_ -> logStart));
+          stored.deadFrom().map(_ -> logStart),
+          stored.incomplete());
     }
 
     private void finish() {

@@ -1,5 +1,6 @@
 package io.dure.share.api;
 
+import io.dure.broker.coordinator.DeadLetterCycles;
 import io.dure.broker.group.GroupResponses;
 import io.dure.broker.group.GroupShards;
 import io.dure.broker.request.Access;
@@ -14,6 +15,7 @@ import io.dure.runtime.loop.Loop;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -89,6 +91,24 @@ final class ShareCommands {
                     reply,
                     GroupResponse.OfShare::response,
                     error -> rejected.apply(new ShareResponse.Rejected(withoutMessage(error))))));
+  }
+
+  /** Runs {@code proceed} unless the group would receive its own dead letters from the topics. */
+  void unlessCyclic(
+      String groupId,
+      List<String> topics,
+      Loop caller,
+      Consumer<ShareRejection> rejected,
+      Runnable proceed) {
+    DeadLetterCycles.ofTopics(
+        cluster,
+        caller,
+        groupId,
+        topics,
+        cycle ->
+            cycle
+                .map(text -> new ShareRejection(WireError.INVALID_REQUEST, text))
+                .ifPresentOrElse(rejected, proceed));
   }
 
   static ShareRejection withoutMessage(WireError error) {

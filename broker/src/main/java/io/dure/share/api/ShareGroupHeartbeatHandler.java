@@ -58,8 +58,20 @@ public final class ShareGroupHeartbeatHandler
             "/" + context.clientHost(),
             Optional.ofNullable(request.subscribedTopicNames())
                 .map(names -> List.copyOf(new TreeSet<>(names))));
-    commands.submit(
+    commands.unlessCyclic(
         request.groupId(),
+        heartbeat.topics().filter(_ -> request.memberEpoch() >= 0).orElse(List.of()),
+        context.loop(),
+        cycle -> reply.send(rejected(cycle)),
+        () -> submit(heartbeat, context, reply));
+  }
+
+  private void submit(
+      ShareCommand.Heartbeat heartbeat,
+      RequestContext context,
+      Reply<ShareGroupHeartbeatResponseData> reply) {
+    commands.submit(
+        heartbeat.groupId(),
         heartbeat,
         rejected -> rejected,
         context.loop(),
@@ -70,7 +82,7 @@ public final class ShareGroupHeartbeatHandler
               if (accepted.memberEpoch() != ShareCommand.Heartbeat.LEAVE) {
                 notifyOnDisconnect(heartbeat, context);
               }
-              reply.send(accepted(request.memberId(), accepted));
+              reply.send(accepted(heartbeat.memberId(), accepted));
             }
           }
         });

@@ -27,6 +27,7 @@ public final class SharePartition {
   private final Locks locks;
   private ShareSettings settings;
   private long failed;
+  private long incomplete;
 
   /** The offset from which every dead record is known; empty while none can be stored. */
   private Optional<Long> deadFrom;
@@ -46,6 +47,7 @@ public final class SharePartition {
     this.window = new Window(summary, records, settings.keyOrder(), seed);
     this.locks = new Locks(records);
     this.failed = summary.failed();
+    this.incomplete = summary.incomplete();
     this.deadFrom = summary.deadFrom();
     configure(settings);
     records.settle();
@@ -287,6 +289,11 @@ public final class SharePartition {
     }
   }
 
+  /** Counts dead letters that lack part of their record, or were omitted. */
+  public void countIncomplete(int letters) {
+    incomplete += letters;
+  }
+
   /** Makes completed offsets pending again, and returns how many were not pending before. */
   public int redrive(List<Long> offsets) {
     int reopened = 0;
@@ -347,7 +354,8 @@ public final class SharePartition {
         failed,
         window.deleted(),
         counts.dead,
-        deadFrom.map(it -> Math.max(it, window.logStart())));
+        deadFrom.map(it -> Math.max(it, window.logStart())),
+        incomplete);
   }
 
   public ShareStatus status(Moment now, Optional<String> problem) {

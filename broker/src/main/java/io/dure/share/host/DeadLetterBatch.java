@@ -3,11 +3,14 @@ package io.dure.share.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.broker.coordinator.CoordinatorCore;
+import io.dure.config.TopicKeys;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.LogRecord.Header;
+import io.dure.log.format.Recompression;
 import io.dure.log.format.RecordWalk;
+import io.dure.metadata.TopicImage;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -15,12 +18,14 @@ import io.dure.share.core.DeadLetter;
 import io.dure.share.host.BatchIterator.Batch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Builds one batch from as many dead letters as fit, and at least one. The headers of KIP-1191
- * follow the record's own headers, so the last header of each name is the broker's.
+ * follow the record's own headers, so the last header of each name is the broker's. A dead letter
+ * that exceeds the maximum batch size is alone in its batch, and compressed like its record.
  */
 final class DeadLetterBatch implements RecordWalk.Reader {
   /** The maximum size of the length fields of a record or a header. */
@@ -31,8 +36,19 @@ final class DeadLetterBatch implements RecordWalk.Reader {
   /** No further source batch is read once this many bytes have been read or decoded. */
   private static final int MAX_READ_BYTES = 4 << 20;
 
+  /** Limits the memory for a record that compression has made fit its topic. */
+  private static final int MAX_EXPANDED_BYTES = 16 << 20;
+
+  /** A record that has passed through a group's dead letters this often is in a cycle. */
+  private static final int MAX_ROUNDS = 2;
+
+  private static final int COMPRESSION_LEVEL = 3;
+  private static final String PREFIX = "__dlq.errors.";
+
   private final ShareKey key;
   private final String topic;
+  private final boolean holdsDeadLetters;
+  private final boolean copies;
   private final List<DeadLetter> letters;
   private final int maxBytes;
   private final long wallMs;
@@ -40,46 +56,81 @@ final class DeadLetterBatch implements RecordWalk.Reader {
   private long bytes = BatchFormat.HEADER_BYTES;
   private long readBytes;
   private int added;
+  private boolean isEmpty = true;
   private boolean isFull;
+  private int sourceBytes;
+  private int sourceCodec;
+  private int codec;
+  private int incomplete;
 
   /**
-   * @param topic the name of the source topic
+   * @param copies whether a dead letter contains its record
    * @param letters in ascending order
    * @param maxBytes the maximum batch size of the dead-letter topic
    */
-  DeadLetterBatch(ShareKey key, String topic, List<DeadLetter> letters, int maxBytes, long wallMs) {
+  DeadLetterBatch(
+      ShareKey key,
+      TopicImage source,
+      boolean copies,
+      List<DeadLetter> letters,
+      int maxBytes,
+      long wallMs) {
     this.key = key;
-    this.topic = topic;
+    this.topic = source.name();
+    this.holdsDeadLetters = TopicKeys.DEAD_LETTER_QUEUE.get(source.configs());
+    this.copies = copies;
     this.letters = letters;
     this.maxBytes = maxBytes;
     this.wallMs = wallMs;
   }
 
-  /** Returns the letters that are in the batch. */
+  /** Returns the letters that are in the batch, or are omitted to end a cycle. */
   List<DeadLetter> letters() {
     return letters.subList(0, added);
   }
 
-  ByteBuffer withoutRecords() {
-    while (hasNext()) {
-      add(Optional.empty(), Optional.empty(), headers(List.of()));
-    }
-    return builder.build();
+  /** Returns the number of letters that lack part of an existing record, or are omitted. */
+  int incomplete() {
+    return incomplete;
   }
 
-  /** Builds dead letters that contain copies of their records. */
-  ByteBuffer withRecords(LeaderLog log) {
+  /** Returns the batch, or empty if all of its letters are omitted. */
+  Optional<ByteBuffer> build(LeaderLog log) {
+    if (copies || holdsDeadLetters) {
+      read(log);
+    } else {
+      while (hasNext()) {
+        add(Optional.empty(), Optional.empty(), headers(List.of()));
+      }
+    }
+    return finish();
+  }
+
+  private void read(LeaderLog log) {
     var batches = new BatchIterator(log, Isolation.READ_UNCOMMITTED);
     addMissing(log.startOffset());
     while (hasNext() && readBytes < MAX_READ_BYTES) {
       Optional<Batch> batch = batches.seek(next().offset());
-      if (batch.isPresent()) {
-        readBytes += batch.get().slice().sizeBytes();
-        RecordWalk.walkBounded(batch.get().read(), next().offset(), this);
-      }
+      batch.ifPresent(it -> addFrom(it.read()));
       addMissing(batch.map(it -> it.slice().end()).orElse(Long.MAX_VALUE));
     }
-    return builder.build();
+  }
+
+  /** Adds the letters of the records in a batch of the source. */
+  void addFrom(ByteBuffer source) {
+    sourceBytes = source.remaining();
+    sourceCodec = BatchFormat.codec(source, source.position());
+    readBytes += sourceBytes;
+    RecordWalk.walkBounded(source, next().offset(), this);
+  }
+
+  Optional<ByteBuffer> finish() {
+    if (isEmpty) {
+      return Optional.empty();
+    }
+    return bytes > maxBytes && codec != 0
+        ? Recompression.of(builder.build(), new Recompression.Target(codec, COMPRESSION_LEVEL), 0)
+        : Optional.of(builder.build());
   }
 
   @Override
@@ -87,16 +138,30 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     readBytes += record.contentBytes();
     addMissing(record.offset());
     if (hasNext() && next().offset() == record.offset()) {
-      Optional<byte[]> recordKey = record.key().map(CoordinatorCore::bytes);
-      Optional<byte[]> value = record.value().map(CoordinatorCore::bytes);
-      List<Header> headers = headers(record.headers());
-      if (BatchFormat.HEADER_BYTES + sizeOf(recordKey, value, headers) > maxBytes) {
-        addWithoutCopy("The record exceeds max.message.bytes of the dead-letter topic.");
-      } else {
-        add(recordKey, value, headers);
-      }
+      addFor(record);
     }
     return hasNext();
+  }
+
+  private void addFor(LogRecord record) {
+    // These headers are kept even without a copy, so that a cycle of groups is recognized.
+    List<Header> groups =
+        record.headers().stream().filter(it -> it.key().equals(PREFIX + "group")).toList();
+    byte[] own = key.groupId().getBytes(UTF_8);
+    long rounds = groups.stream().filter(it -> Arrays.equals(own, it.value().orElse(null))).count();
+    long limit = Math.max(MAX_EXPANDED_BYTES, Math.max(maxBytes, sourceBytes));
+    if (holdsDeadLetters && rounds >= MAX_ROUNDS) {
+      incomplete++;
+      added++;
+    } else if (!copies) {
+      add(Optional.empty(), Optional.empty(), headers(groups));
+    } else if (record.contentBytes() <= limit) {
+      add(record.key(), record.value(), headers(record.headers()));
+    } else if (record.contentBytes() - sizeOf(record.value()) <= limit) {
+      addIncomplete(record.key(), record.headers(), "The value is too large to copy.");
+    } else {
+      addIncomplete(Optional.empty(), groups, "The record is too large to copy.");
+    }
   }
 
   @Override
@@ -104,7 +169,7 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     readBytes += MAX_READ_BYTES; // the attempt may have been expensive
     addMissing(from);
     while (hasNext() && next().offset() < to) {
-      addWithoutCopy("The record cannot be decoded.");
+      addIncomplete(Optional.empty(), List.of(), "The record cannot be decoded.");
     }
     return false;
   }
@@ -119,21 +184,32 @@ final class DeadLetterBatch implements RecordWalk.Reader {
 
   private void addMissing(long end) {
     while (hasNext() && next().offset() < end) {
-      addWithoutCopy("The record has been deleted from its topic.");
+      List<Header> headers = headers(List.of());
+      headers.add(header("copy.error", "The record has been deleted from its topic."));
+      add(Optional.empty(), Optional.empty(), headers);
     }
   }
 
-  private void addWithoutCopy(String reason) {
-    List<Header> headers = headers(List.of());
+  private void addIncomplete(Optional<ByteBuffer> recordKey, List<Header> own, String reason) {
+    List<Header> headers = headers(own);
     headers.add(header("copy.error", reason));
-    add(Optional.empty(), Optional.empty(), headers);
+    add(recordKey, Optional.empty(), headers);
+    incomplete += isFull ? 0 : 1;
   }
 
-  private void add(Optional<byte[]> recordKey, Optional<byte[]> value, List<Header> headers) {
-    bytes += sizeOf(recordKey, value, headers);
-    isFull = added > 0 && bytes > maxBytes;
+  private void add(
+      Optional<ByteBuffer> recordKey, Optional<ByteBuffer> value, List<Header> headers) {
+    long size = sizeOf(recordKey, value, headers);
+    isFull = !isEmpty && bytes + size > maxBytes;
     if (!isFull) {
-      builder.add(recordKey, value, headers, wallMs);
+      builder.add(
+          recordKey.map(CoordinatorCore::bytes),
+          value.map(CoordinatorCore::bytes),
+          headers,
+          wallMs);
+      bytes += size;
+      codec = sourceCodec;
+      isEmpty = false;
       added++;
     }
   }
@@ -159,18 +235,22 @@ final class DeadLetterBatch implements RecordWalk.Reader {
   }
 
   private static Header header(String name, String value) {
-    return new Header("__dlq.errors." + name, Optional.of(value.getBytes(UTF_8)));
+    return new Header(PREFIX + name, Optional.of(value.getBytes(UTF_8)));
   }
 
-  private static long sizeOf(Optional<byte[]> key, Optional<byte[]> value, List<Header> headers) {
+  private static long sizeOf(
+      Optional<ByteBuffer> key, Optional<ByteBuffer> value, List<Header> headers) {
     long size = FIELD_BYTES + sizeOf(key) + sizeOf(value);
     for (Header header : headers) {
-      size += HEADER_FIELD_BYTES + header.key().getBytes(UTF_8).length + sizeOf(header.value());
+      size +=
+          HEADER_FIELD_BYTES
+              + header.key().getBytes(UTF_8).length
+              + header.value().map(it -> it.length).orElse(0);
     }
     return size;
   }
 
-  private static long sizeOf(Optional<byte[]> field) {
-    return field.map(it -> it.length).orElse(0);
+  private static long sizeOf(Optional<ByteBuffer> field) {
+    return field.map(ByteBuffer::remaining).orElse(0);
   }
 }

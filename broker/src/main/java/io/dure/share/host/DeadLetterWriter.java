@@ -122,19 +122,24 @@ final class DeadLetterWriter {
     }
     int maxBytes = services.settingsOf(image, target.get()).get(TopicKeys.MAX_MESSAGE_BYTES);
     var batch =
-        new DeadLetterBatch(key, source.get().name(), letters, maxBytes, services.now().wallMs());
-    ByteBuffer bytes;
+        new DeadLetterBatch(
+            key, source.get(), settings.copiesRecord(), letters, maxBytes, services.now().wallMs());
+    Optional<ByteBuffer> bytes;
     try {
-      bytes = settings.copiesRecord() ? batch.withRecords(log.get()) : batch.withoutRecords();
+      bytes = batch.build(log.get());
     } catch (DiskException e) {
       fail("The records cannot be read: " + e.getMessage());
       return;
     }
-    author.allowance(bytes.remaining()).countProduce();
-    append(target.get(), bytes, batch.letters());
+    if (bytes.isEmpty()) {
+      archive(batch);
+      return;
+    }
+    author.allowance(bytes.get().remaining()).countProduce();
+    append(target.get(), bytes.get(), batch);
   }
 
-  private void append(TopicImage topic, ByteBuffer batch, List<DeadLetter> letters) {
+  private void append(TopicImage topic, ByteBuffer batch, DeadLetterBatch letters) {
     var partition =
         new PartitionId(topic.id(), key.partition().index() % topic.partitions().size());
     String name = topic.name() + "-" + partition.index();
@@ -194,6 +199,11 @@ final class DeadLetterWriter {
                 fail("Topic " + name + " cannot be created: " + result.errorMessage());
               }
             });
+  }
+
+  private void archive(DeadLetterBatch batch) {
+    core.countIncomplete(batch.incomplete());
+    archive(batch.letters());
   }
 
   private void archive(List<DeadLetter> letters) {

@@ -195,7 +195,7 @@ class QueueRequestsTest {
 
   @Test
   void deadRecordsDeletedWhileNotLoadedAreNotCounted() {
-    fixture.stored.put(fixture.partition(0), Optional.of(QueueFixture.STORED.withDead(2, 0)));
+    fixture.stored.put(fixture.partition(0), Optional.of(QueueFixture.STORED.withDead(2, 0, 0)));
     fixture.logStart = 5;
     describe("workers");
     assertThat(fixture.resumed).containsExactly(fixture.key(0));

@@ -73,7 +73,7 @@ class SharePartitionTest {
     queue.acknowledge("a", GAP, List.of(0L));
     queue.acknowledge("a", REJECT, List.of(1L));
     queue.core.release("a");
-    assertThat(queue.core.summary()).isEqualTo(ShareSummary.at(3).withDead(0, 0));
+    assertThat(queue.core.summary()).isEqualTo(ShareSummary.at(3).withDead(0, 0, 0));
   }
 
   @Test
