@@ -5,7 +5,6 @@ import static io.dure.it.ShareQueue.take;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
-import static org.apache.kafka.clients.consumer.AcknowledgeType.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -13,17 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.dure.cli.client.DureAdmin;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.ShareStatus;
-import io.dure.rpc.ShareSummary;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -62,13 +58,14 @@ class ShareResponsesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+  @CsvSource({"3, false", "3, true", "1, false", "1, true"})
   void poisonRecordFailsAlone(int brokers, boolean isKilled) throws Exception {
     try (var queue = new ShareQueue(cluster.bootstrap(), "poison-" + brokers + isKilled)) {
       Map<Integer, List<Integer>> replicas = new HashMap<>();
       for (int partition = 0; partition < 6; partition++) {
         replicas.put(partition, List.of(1 + partition % brokers));
       }
+      queue.configure("share.record.lock.duration.ms=60000");
       queue.create(new NewTopic(queue.name, replicas));
       try (var producer = queue.producer("linger.ms=1000")) {
         for (int i = 0; i < 240; i++) {
@@ -89,20 +86,26 @@ class ShareResponsesIT {
         }
       }
 
-      assertThat(summaries(queue).mapToLong(ShareSummary::failed).sum()).isEqualTo(1);
+      assertThat(statuses(queue).mapToLong(it -> it.summary().failed()).sum()).isEqualTo(1);
     }
   }
 
-  private static void failAllRecords(ShareQueue queue) {
-    var worker = queue.consumer();
-    Set<String> seen = new HashSet<>();
-    while (seen.size() < 240) {
-      for (var record : take(worker)) {
-        seen.add(record.value());
-        worker.acknowledge(record, RENEW);
-      }
-    }
-    worker.close();
+  /** A consumer that holds records fetches no more, so further ones take the rest. */
+  private void failAllRecords(ShareQueue queue) {
+    var workers = new ArrayList<>(List.of(queue.consumer()));
+    ShareQueue.until(
+        "locks on all records",
+        () -> {
+          if (!workers.getLast().poll(Duration.ofMillis(200)).isEmpty()) {
+            workers.add(queue.consumer());
+          }
+          return statuses(queue)
+                  .flatMap(it -> it.holders().stream())
+                  .mapToInt(ShareStatus.Holder::records)
+                  .sum()
+              == 240;
+        });
+    workers.reversed().forEach(KafkaShareConsumer::close);
   }
 
   private static void workUntilPoison(
@@ -150,15 +153,14 @@ class ShareResponsesIT {
     }
   }
 
-  private Stream<ShareSummary> summaries(ShareQueue queue) {
+  private Stream<ShareStatus> statuses(ShareQueue queue) {
     DureAdmin dure = DureAdmin.of(Map.of("bootstrap.servers", cluster.bootstrap()), 10_000);
     return assertDoesNotThrow(() -> dure.call(new DescribeQueue(queue.name))).partitions().stream()
-        .flatMap(it -> it.status().stream())
-        .map(ShareStatus::summary);
+        .flatMap(it -> it.status().stream());
   }
 
   private long completed(ShareQueue queue) {
-    return summaries(queue).mapToLong(ShareSummary::start).sum();
+    return statuses(queue).mapToLong(it -> it.summary().start()).sum();
   }
 
   @Test
