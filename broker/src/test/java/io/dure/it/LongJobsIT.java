@@ -88,7 +88,12 @@ class LongJobsIT {
       dure(cluster, "queue create patient --topic patient --delivery-limit 300");
       queue.send("job");
 
-      var deliveries = ShareQueue.process(queue.consumer(), 300, _ -> AcknowledgeType.RELEASE);
+      var worker = queue.consumer();
+      ShareQueue.process(worker, 280, _ -> AcknowledgeType.RELEASE);
+      cluster.broker(1).kill();
+      worker.close(Duration.ZERO);
+      cluster.broker(1).restart();
+      var deliveries = ShareQueue.process(queue.consumer(), 20, _ -> AcknowledgeType.RELEASE);
 
       assertThat(deliveries.getLast().count()).isEqualTo(300);
       assertThat(queue.awaitCompleted(1).failed()).isEqualTo(1);
