@@ -154,7 +154,7 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
 
   /**
    * Requests the age of the oldest waiting record. Loads the share-partition only if its summary
-   * has pending records that may be due.
+   * and the log do not tell.
    */
   @Id(44)
   record FindOldest(ShareKey key, ShareSummary summary)

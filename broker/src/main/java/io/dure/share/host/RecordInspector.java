@@ -139,10 +139,16 @@ final class RecordInspector implements RecordWalk.Reader {
         isFollowed || entry.blocksKey());
   }
 
-  /** Returns whether a stored summary shows that no pending record is due. */
-  static boolean suffices(ShareSummary stored, long wallMs) {
-    return stored.pending() == 0
-        || (stored.pending() == stored.delayed() && stored.nextDueMs().orElse(0L) > wallMs);
+  /** Returns whether any of the pending records of a summary may be due. */
+  static boolean isAnyDue(ShareSummary stored, long wallMs) {
+    return stored.pending() > stored.delayed()
+        || (stored.pending() > 0 && stored.nextDueMs().orElse(0L) <= wallMs);
+  }
+
+  /** Returns for how long a pending record has been due, if the log shows that it is. */
+  Optional<Long> waitingMs(long offset) {
+    return oldestWaitingMs(List.of(Entry.of(offset, Standing.SHELVED)), Long.MAX_VALUE)
+        .filter(it -> it > 0);
   }
 
   /**

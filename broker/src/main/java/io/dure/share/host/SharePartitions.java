@@ -19,6 +19,7 @@ import io.dure.rpc.ShareRequest.FindOldest;
 import io.dure.rpc.ShareRequest.ListRecords;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareRequest.Resume;
+import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -208,18 +209,24 @@ public final class SharePartitions implements Deliveries {
     post(
         key.partition(),
         all -> {
+          ShareSummary stored = request.summary();
+          Runnable load = () -> whenLoaded(key, ask, _ -> done.accept(Optional.empty()));
           Optional<LoadedPartition> loaded = all.find(key).flatMap(SharePartitionHost::loaded);
-          if (loaded.isPresent()) {
+          Optional<RecordInspector> inspector =
+              partitions
+                  .leaderLog(key.partition())
+                  .map(log -> new RecordInspector(all.services(), key, log));
+          boolean isAnyDue = RecordInspector.isAnyDue(stored, all.services().now().wallMs());
+          if (isAnyDue && stored.delayed() > 0) {
+            load.run(); // also keeps it loaded, which costs less than loading it again
+          } else if (loaded.isPresent()) {
             ask.accept(loaded.get());
-          } else if (RecordInspector.suffices(request.summary(), all.services().now().wallMs())) {
-            done.accept(
-                partitions
-                    .leaderLog(key.partition())
-                    .flatMap(log ->
-                        new RecordInspector(all.services(), key, log)
-                            .oldestWaitingMs(List.of(), request.summary().end())));
+          } else if (isAnyDue) {
+            inspector
+                .flatMap(it -> it.waitingMs(stored.start()))
+                .ifPresentOrElse(ms -> done.accept(Optional.of(ms)), load);
           } else {
-            whenLoaded(key, ask, _ -> done.accept(Optional.empty()));
+            done.accept(inspector.flatMap(it -> it.oldestWaitingMs(List.of(), stored.end())));
           }
         });
   }

@@ -153,6 +153,18 @@ class RecordRequestsTest {
   }
 
   @Test
+  void ageOfABacklogWithoutDelaysNeedsNoLoad() {
+    append("a", 0);
+    append("a", 0);
+    assertThat(apply(SKIP, 0, false)).isEqualTo("done");
+    node.loop.advance(IDLE_MS);
+    int requests = node.coordinatorRequests;
+
+    assertThat(ageSeconds(node.storedSummary(queue))).contains(120L);
+    assertThat(node.coordinatorRequests).isEqualTo(requests);
+  }
+
+  @Test
   void ageIsUnknownBehindManyUnscannedDelayedRecords() {
     node.append(queue, 2_000, i -> "k" + i, DAY_MS);
     append("a", 0);
