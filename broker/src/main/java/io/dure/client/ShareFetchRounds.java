@@ -140,7 +140,7 @@ public final class ShareFetchRounds extends SubscriptionState {
     try {
       return method.invoke(network, arguments);
     } catch (InvocationTargetException e) {
-      throw e.getCause();
+      throw e.getTargetException();
     }
   }
 }
