@@ -200,7 +200,6 @@ class ConsoleRoutesTest {
 
     Scene(Set<ResourcePermission> permissions) {
       FakeCluster cluster = console.cluster;
-      cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
       for (String request :
           List.of(
               "topics?partitions=1&topic=" + DELETED,
@@ -256,6 +255,9 @@ class ConsoleRoutesTest {
       if (sample.route().equals("GET findings")) {
         // The doctor connects to live brokers, and these do not exist.
         List.of(1, 2, 3).forEach(scene.console.cluster::fence);
+      }
+      if (sample.route().equals("POST group/remedy")) {
+        scene.console.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
       }
       return scene;
     }
