@@ -70,12 +70,15 @@ interface ShareConsumerTests {
       assertThat(deliveries.get(4).wallMs() - deliveries.get(3).wallMs()).isGreaterThan(390);
       assertThat(queue.awaitCompleted(3).failed()).isEqualTo(2);
       ConsumerRecord<String, String> letter = queue.awaitDeadLetter("poison");
+      var topics = queue.admin.describeTopics(List.of(queue.name)).allTopicNames().get();
+      String topicId = topics.get(queue.name).topicId().toString();
       assertThat(letter.key()).isEqualTo("key");
       assertThat(letter.headers())
           .extracting(it -> it.key() + "=" + new String(it.value(), StandardCharsets.UTF_8))
           .containsExactlyInAnyOrder(
               "trace=t1",
               "__dlq.errors.topic=retried",
+              "__dlq.errors.topic.id=" + topicId,
               "__dlq.errors.partition=0",
               "__dlq.errors.offset=0",
               "__dlq.errors.group=retried",
