@@ -46,6 +46,9 @@ final class Page {
 
   Runs shelf = Runs.EMPTY;
 
+  /** Whether {@link #unshelve} has replaced the arrays, whose capacity was reserved. */
+  private boolean isResized;
+
   /** The number of records in the arrays. */
   int size;
 
@@ -183,6 +186,7 @@ final class Page {
       }
     });
     size = total;
+    isResized = true;
     shelf = Runs.EMPTY;
   }
 
@@ -194,7 +198,7 @@ final class Page {
     if (counts.acquired == 0 && locks.length > 0) {
       locks = new Lock[0];
     }
-    if (counts.tracked() == size) {
+    if (counts.tracked() == size && !isResized) {
       return;
     }
     boolean shelves = counts.unscanned + counts.dead > shelf.size();
@@ -212,9 +216,10 @@ final class Page {
       start = end + 1;
     }
     size = kept;
-    if (shelves || size < offsets.length * 3 / 4) {
+    if (shelves || isResized || size < offsets.length * 3 / 4) {
       resize(size);
     }
+    isResized = false;
   }
 
   /** Takes over all records of the next page. */

@@ -5,11 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sizes that a host reserves in advance cover what the core then uses. */
 class SharePartitionMemoryTest {
+  @Test
+  void pageThatWasReadAgainKeepsNoSpareCapacity() {
+    var queue = new QueueFixture(QueueFixture.settings(5, 2_000, 0, false, false));
+    queue.produce("-".repeat(100));
+    queue.scan();
+    queue.core.giveBack();
+    queue.produce("-");
+    queue.scan();
+    assertThat(queue.core.sizeBytes()).isLessThan(4_000);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyNewRecordsAddMemoryAndNoMoreThanAnnounced(boolean keyOrder) {
