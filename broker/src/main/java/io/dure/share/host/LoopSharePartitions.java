@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -22,6 +23,8 @@ import java.util.function.LongConsumer;
  * others ({@link MemoryReclaim}).
  */
 final class LoopSharePartitions implements SharePartitionHost.Owner {
+  static final int MAX_RECLAIM_DELAY_MS = 400;
+
   private static final String WAITING =
       "The leader has no memory to load this partition for the group, so fetches wait. "
           + Budget.QUEUES.advice();
@@ -36,6 +39,9 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
 
   /** Whether {@link #onCrowded} was called since the last tick. */
   private boolean isCrowded;
+
+  /** Present while a {@link MemoryReclaim} is scheduled. */
+  private OptionalLong wantedSpareBytes = OptionalLong.empty();
 
   private boolean isTicking;
 
@@ -129,7 +135,18 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
     return awaitedBytes;
   }
 
+  /** Combines the requests of all loops. An attempt visits every host, so many make it rarer. */
   void reclaim(long spareBytes) {
+    if (wantedSpareBytes.isEmpty()) {
+      long delayMs = Math.min(MAX_RECLAIM_DELAY_MS, 10 + hosts.size() / 4);
+      services.loop().schedule(delayMs, this::runReclaim);
+    }
+    wantedSpareBytes = OptionalLong.of(Math.max(spareBytes, wantedSpareBytes.orElse(0)));
+  }
+
+  private void runReclaim() {
+    long spareBytes = wantedSpareBytes.orElseThrow();
+    wantedSpareBytes = OptionalLong.empty();
     new MemoryReclaim(services.memory(), hosts.values(), spareBytes, services.clock().nowMs())
         .run();
   }

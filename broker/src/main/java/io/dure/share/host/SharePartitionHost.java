@@ -273,7 +273,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   /** Returns whether it is loaded, but has delivered nothing and has nothing to do. */
   boolean isUnused() {
     return loaded()
-        .filter(it -> !it.turn().hasBegun() && it.isAtRest() && log().filter(it::hasWork).isEmpty())
+        .filter(it -> !it.turn().hasBegun() && log().filter(it::hasWork).isEmpty() && it.isAtRest())
         .isPresent();
   }
 

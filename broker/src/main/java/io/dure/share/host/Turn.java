@@ -8,7 +8,7 @@ final class Turn {
   private static final int LENGTH_MS = 5_000;
 
   /** A pause ends by itself unless it is requested again within this time. */
-  private static final int PAUSE_MS = 4 * SharePartitionHost.TICK_MS;
+  private static final int PAUSE_MS = 2 * LoopSharePartitions.MAX_RECLAIM_DELAY_MS;
 
   private long endMs = Long.MAX_VALUE;
   private long pausedSinceMs;
