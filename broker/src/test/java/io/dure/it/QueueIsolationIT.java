@@ -125,7 +125,7 @@ class QueueIsolationIT {
   void idleGroupsThatDoNotFitAtOnceReceiveANewRecord() throws Exception {
     ShareQueue jobs = queue("jobs");
     jobs.create(new NewTopic("jobs", 100, (short) 1));
-    List<String> groups = IntStream.range(0, 35).mapToObj(i -> "idle" + i).toList();
+    List<String> groups = IntStream.range(0, 100).mapToObj(i -> "idle" + i).toList();
     List<KafkaShareConsumer<String, String>> consumers = new ArrayList<>();
     for (String group : groups) {
       jobs.configure(

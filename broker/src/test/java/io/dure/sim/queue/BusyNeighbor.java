@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The slow worker of a second group, with key order. Its backlog lasts for the whole run, and it
+ * The slow worker of a second group, with key order. Its backlog usually outlasts the run, and it
  * takes each record before it accepts the previous one, so its share-partition is never idle. The
  * first group must complete its records nevertheless, however small the budget.
  */
@@ -42,6 +42,14 @@ final class BusyNeighbor {
   void start() {
     membership.start();
     run();
+  }
+
+  /** Lets the neighbor take the memory while the first group has no workers, if it has records. */
+  void runUntilDelivery() {
+    long before = deliveries;
+    for (int i = 0; i < 60 && deliveries == before; i++) {
+      world.scheduler().runForMs(FETCH_INTERVAL_MS);
+    }
   }
 
   private void run() {

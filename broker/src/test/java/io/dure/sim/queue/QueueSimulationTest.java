@@ -16,6 +16,9 @@ class QueueSimulationTest {
   /** A seed with key order and few workers. */
   private static final long SMALL_BUDGET_SEED = 2;
 
+  /** A seed with more records than the neighbor completes. */
+  private static final long BACKLOG_SEED = 4;
+
   private final QueueSimulation simulation = new QueueSimulation();
 
   @Test
@@ -38,7 +41,7 @@ class QueueSimulationTest {
   /** The budget holds one share-partition, and the neighbor always has a lock. */
   @Test
   void busyNeighborDoesNotStopTheGroup() {
-    assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 1, 9_000, true).run())
+    assertThatCode(() -> new QueueWorld(BACKLOG_SEED, Trace.DISCARD, 1, 9_000, true).run())
         .doesNotThrowAnyException();
   }
 

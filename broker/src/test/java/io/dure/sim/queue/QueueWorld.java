@@ -122,6 +122,9 @@ final class QueueWorld {
     operator.end();
 
     awaitDeadLettersWithoutWorkers(completion);
+    if (hasNeighbor) {
+      neighbor.runUntilDelivery();
+    }
     workers.forEach(worker -> worker.setMode(Worker.Mode.RELIABLE));
     for (PartitionId partition : sources) {
       operator.awaitNoLag(partition, TIMEOUT_MS);
