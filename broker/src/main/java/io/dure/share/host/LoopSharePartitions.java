@@ -8,12 +8,11 @@ import io.dure.rpc.ShareStatus;
 import io.dure.share.core.ShareError;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -32,7 +31,9 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
   private final ShareServices services;
   private final LongConsumer reclaimEverywhere;
   private final Map<ShareKey, SharePartitionHost> hosts = new LinkedHashMap<>();
-  private final SequencedSet<SharePartitionHost> waiting = new LinkedHashSet<>();
+
+  /** The hosts that wait for memory, in order, with the times at which they began to. */
+  private final Map<SharePartitionHost, Long> waiting = new LinkedHashMap<>();
 
   /** Whether a request has found no memory for its host since the last tick. */
   private boolean lacksHost;
@@ -113,8 +114,9 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
 
   @Override
   public void onWaiting(SharePartitionHost host) {
-    if (!(waiting.isEmpty() && host.tryLoad())) {
-      waiting.add(host);
+    long nowMs = services.clock().nowMs();
+    if (!(waiting.isEmpty() && nowMs <= services.memory().admitsUntilMs() && host.tryLoad())) {
+      waiting.putIfAbsent(host, nowMs);
       scheduleTick();
       services.memory().budget().countRejection(host.name());
     }
@@ -123,15 +125,20 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
   /** Loads waiting hosts in order, and returns the memory that unloading others could provide. */
   private long loadWaiting() {
     long awaitedBytes = 0;
-    for (SharePartitionHost host : List.copyOf(waiting)) {
+    long untilMs = services.memory().admitsUntilMs();
+    long oldestMs = Long.MAX_VALUE;
+    for (SharePartitionHost host : List.copyOf(waiting.keySet())) {
+      long sinceMs = Objects.requireNonNull(waiting.get(host));
       // An oversized one depends on the other budgets, so it must not block the queue.
       boolean isOversized = services.memory().isOversized(host.awaitedBytes());
-      if ((awaitedBytes == 0 || isOversized) && host.tryLoad()) {
+      if (((awaitedBytes == 0 && sinceMs <= untilMs) || isOversized) && host.tryLoad()) {
         waiting.remove(host);
       } else if (!isOversized) {
         awaitedBytes += host.awaitedBytes();
+        oldestMs = Math.min(oldestMs, sinceMs);
       }
     }
+    services.memory().setOldestWaitMs(services.loop(), oldestMs);
     return awaitedBytes;
   }
 
@@ -177,7 +184,7 @@ final class LoopSharePartitions implements SharePartitionHost.Owner {
   void describe(
       ShareKey key, boolean namesGroups, Consumer<Optional<DescribePartitions.Partition>> done) {
     boolean isWaiting =
-        find(key).map(waiting::contains).orElseGet(() -> !services.memory().hasRoomForHost());
+        find(key).map(waiting::containsKey).orElseGet(() -> !services.memory().hasRoomForHost());
     String holder = namesGroups ? services.memory().largestHolder() : "";
     Optional<String> loadProblem = isWaiting ? Optional.of(WAITING + holder) : Optional.empty();
     Consumer<Optional<ShareStatus>> respond =

@@ -22,6 +22,9 @@ final class QueueMemory {
   /** The size of a {@link SharePartitionHost} with one waiting fetch, whether loaded or not. */
   private static final int HOST_BYTES = 700;
 
+  /** The time by which a share-partition may overtake one that waits on another loop. */
+  private static final int OVERTAKING_MS = 1_000;
+
   private final MemoryBudget budget;
   private final MemoryBudget total;
 
@@ -29,6 +32,7 @@ final class QueueMemory {
   private final MemoryBudget hosts;
 
   private final Map<Loop, Long> awaitedBytes = new ConcurrentHashMap<>();
+  private final Map<Loop, Long> oldestWaitMs = new ConcurrentHashMap<>();
   private final Map<String, Long> groupBytes = new ConcurrentHashMap<>();
   private final Set<ShareKey> active = ConcurrentHashMap.newKeySet();
 
@@ -84,6 +88,18 @@ final class QueueMemory {
   /** Publishes what the share-partitions of a loop wait for, which other loops may hold. */
   void setAwaitedBytes(Loop loop, long bytes) {
     awaitedBytes.put(loop, bytes);
+  }
+
+  /** Publishes when the first waiting share-partition of a loop began to wait, if ever. */
+  void setOldestWaitMs(Loop loop, long sinceMs) {
+    oldestWaitMs.put(loop, sinceMs);
+  }
+
+  /** Returns the latest start of a wait that may end now, so that no loop keeps the memory. */
+  long admitsUntilMs() {
+    long oldestMs =
+        oldestWaitMs.values().stream().reduce(Long.MAX_VALUE - OVERTAKING_MS, Math::min);
+    return oldestMs + OVERTAKING_MS;
   }
 
   long awaitedBytes() {
