@@ -424,11 +424,13 @@ final class PendingRecords {
     if (size <= last.offsets.length && last.total() + count <= Page.MAX_RECORDS) {
       return 0;
     }
-    long capacity = Math.clamp(4L * size, 8, size + Page.MAX_RECORDS);
+    // Shelved records end the last page early, which leaves capacity unused.
+    int total = size + Math.min(last.shelf.size(), Page.MAX_RECORDS);
+    long capacity =
+        Math.clamp(4L * size + 8L * (total / Page.MAX_RECORDS), 8, total + Page.MAX_RECORDS);
     return Math.max(0, capacity - last.offsets.length)
             * Page.recordBytes(keyOrder || last.keys.length > 0)
-        + (long) ((size + Math.min(last.shelf.size(), Page.MAX_RECORDS)) / Page.MAX_RECORDS)
-            * Page.FIXED_BYTES;
+        + (long) (total / Page.MAX_RECORDS) * Page.FIXED_BYTES;
   }
 
   long sizeBytes(boolean keyOrder) {

@@ -22,6 +22,22 @@ class SharePartitionMemoryTest {
     assertThat(queue.core.sizeBytes()).isLessThan(4_000);
   }
 
+  @Test
+  void deadRecordsInTheLastPageDoNotInvalidateTheAnnouncedGrowth() {
+    for (int dead = 1; dead < 600; dead += 37) {
+      for (int count = 1; count < 1_100; count += 13) {
+        var queue = new QueueFixture(QueueFixture.settings(5, 2_000, 0, false, false));
+        queue.produce("-".repeat(dead + 59));
+        queue.acknowledge("a", Acknowledgement.Type.REJECT, queue.acquire("a", dead));
+        queue.store();
+        long reserved = queue.core.sizeBytes() + queue.core.growthBytes(count);
+        queue.produce("-".repeat(count));
+        queue.scan();
+        assertThat(queue.core.sizeBytes()).isLessThanOrEqualTo(reserved);
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyNewRecordsAddMemoryAndNoMoreThanAnnounced(boolean keyOrder) {
