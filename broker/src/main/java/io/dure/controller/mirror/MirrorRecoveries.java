@@ -58,11 +58,9 @@ final class MirrorRecoveries {
       Optional<CopyStop> remaining = Optional.empty();
       for (PartitionImage partition : image.topic(topic.id()).orElseThrow().partitions()) {
         MirroredPartition state = image.mirrors().partition(partition.id());
-        // Copying would not find a verified difference again.
         if (state
             .stop()
-            .filter(it ->
-                skipDeleted ? !isCuredBySkipping(it) : it.cause() == CopyStop.Cause.RECORDS_DIFFER)
+            .filter(it -> skipDeleted ? !isCuredBySkipping(it) : !isFoundAgain(it))
             .isPresent()) {
           remaining = state.stop();
         } else if (state.stop().isPresent()) {
@@ -78,10 +76,18 @@ final class MirrorRecoveries {
                   "A partition remains stopped, because "
                       + (skipDeleted
                           ? "deleted records are not the cause. "
-                          : "it differs from the source. ")
+                          : "it differs, or may differ, from the source. ")
                       + stop.remedy(mirror.name(), topic.name()))));
     }
     return new CommandResult.MirrorChanged(problems);
+  }
+
+  /**
+   * Copying finds neither a verified difference, nor missed tombstones after a longer retention.
+   */
+  private static boolean isFoundAgain(CopyStop stop) {
+    return stop.cause() != CopyStop.Cause.RECORDS_DIFFER
+        && stop.cause() != CopyStop.Cause.COMPACTION_MISSED;
   }
 
   /** After any other stop, skipping would continue a copy that differs from the source. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.controller.TestCluster;
+import io.dure.controller.api.Command;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.TopicImage;
@@ -105,6 +106,13 @@ class MirroredPartitionsTest {
     mirror.accept(mirror.recover(MirrorRecovery.RETRY, "a"));
     assertThat(mirror.state("a", 1).stop()).isEmpty();
     assertThat(mirror.state("a", 1).origin()).contains(3L);
+  }
+
+  @Test
+  void resumingDoesNotClearMissedCompaction() {
+    mirror.stop("a", 0, CopyStop.Cause.COMPACTION_MISSED);
+    cluster.execute(new Command.ChangeMirror(mirror.recover(MirrorRecovery.RETRY, "a")));
+    assertThat(mirror.state("a", 0).stop()).isPresent();
   }
 
   @Test
