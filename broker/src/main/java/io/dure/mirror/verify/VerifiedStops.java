@@ -25,7 +25,7 @@ public record VerifiedStops(
     Verification result,
     Consumer<Verification> done) {
   private static final int ATTEMPTS = 3;
-  private static final long TIMEOUT_MS = 2_000;
+  static final long TIMEOUT_MS = 2_000;
 
   public void save() {
     save(cluster.image().mirrors().partition(id), ATTEMPTS);

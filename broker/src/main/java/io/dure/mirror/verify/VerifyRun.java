@@ -2,7 +2,9 @@ package io.dure.mirror.verify;
 
 import io.dure.base.PartitionId;
 import io.dure.memory.Budget;
+import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.MirrorsImage;
 import io.dure.mirror.core.LogComparison;
@@ -12,6 +14,7 @@ import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.Verification;
 import io.dure.wire.WireRecords;
 import java.util.List;
@@ -139,9 +142,7 @@ final class VerifyRun {
           if (data.errorCode() != 0) {
             fail("The source has no offset %d, at which the copy ends.".formatted(local.end()));
           } else if (data.divergingEpoch().epoch() >= 0 || data.divergingEpoch().endOffset() >= 0) {
-            differ(
-                "The source has truncated its log near offset %d."
-                    .formatted(data.divergingEpoch().endOffset()));
+            confirmDivergence(local, data.divergingEpoch().endOffset());
           } else if (local.start() > sourceStart && !reader.topic().phase().isWritable()) {
             differ("The copy lacks offsets %d to %d.".formatted(sourceStart, local.start() - 1));
           } else {
@@ -149,6 +150,29 @@ final class VerifyRun {
           }
         },
         this::fail);
+  }
+
+  /** The copy can be ahead of this broker's metadata, from which its last epoch was taken. */
+  private void confirmDivergence(CopyPart local, long offset) {
+    // The controller rejects a state that is not the next, and responds with the current one.
+    var query = new MirrorChange.PartitionUpdate(id, -1, MirroredPartition.INITIAL);
+    services
+        .cluster()
+        .requests()
+        .requestController(
+            new MirrorRequest.UpdatePartitions(List.of(query)),
+            services.cluster().nowMs() + VerifiedStops.TIMEOUT_MS,
+            services.home(),
+            response -> {
+              if (response
+                  .filter(it ->
+                      it.states().getFirst().epochs().lastAt(local.end()) == local.lastEpoch())
+                  .isPresent()) {
+                differ("The source has truncated its log near offset %d.".formatted(offset));
+              } else {
+                fail("The controller has not confirmed the leader epoch at which the copy ends.");
+              }
+            });
   }
 
   private void compareNext(Range current) {

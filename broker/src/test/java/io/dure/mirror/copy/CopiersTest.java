@@ -10,8 +10,11 @@ import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.Verification;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,28 @@ class CopiersTest {
     Verification behind = node.verifyEmpty("b");
     assertThat(behind.state()).isEqualTo(Verification.State.FAILED);
     assertThat(behind.detail()).contains("no records to compare");
+  }
+
+  @Test
+  void divergenceFromAStaleEpochIsNoDifference() {
+    node.setPaused(true);
+    var diverged =
+        new FetchResponseData.PartitionData()
+            .setDivergingEpoch(new FetchResponseData.EpochEndOffset().setEpoch(1).setEndOffset(2));
+    node.link.on(
+        ApiKeys.FETCH,
+        sent -> {
+          var asked = ((FetchRequestData) sent.body()).topics().getFirst();
+          var topic =
+              new FetchResponseData.FetchableTopicResponse()
+                  .setTopic(asked.topic())
+                  .setTopicId(asked.topicId());
+          return new FetchResponseData()
+              .setResponses(List.of(topic.setPartitions(List.of(diverged))));
+        });
+    node.changeEpochUnnoticed("a");
+
+    assertThat(node.verifyEmpty("a").detail()).contains("has not confirmed");
   }
 
   @Test

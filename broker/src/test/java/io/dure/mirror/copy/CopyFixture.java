@@ -15,6 +15,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.memory.MemoryBudgets;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
@@ -111,6 +112,7 @@ final class CopyFixture implements MirrorLogs {
   Optional<Long> groupOffset = Optional.empty();
 
   boolean hasPendingOffset;
+  Optional<ClusterImage> staleImage = Optional.empty();
 
   /** The settings of all topics on the source. Those of the copies are always the initial ones. */
   final Map<String, String> settings =
@@ -197,7 +199,7 @@ final class CopyFixture implements MirrorLogs {
             Cluster.class,
             Map.of(
                 "self", _ -> new NodeId(1),
-                "image", _ -> controller.image.forClients(),
+                "image", _ -> staleImage.orElse(controller.image).forClients(),
                 "nowMs", _ -> loop.nowMs(),
                 "wallMs", _ -> 1_700_000_000_000L + loop.nowMs(),
                 "requests", _ -> requests));
@@ -244,6 +246,22 @@ final class CopyFixture implements MirrorLogs {
         .verify(new MirrorRequest.Verify(id(topic), MIRROR, 0, false), parts::add);
     settle();
     return parts.getFirst();
+  }
+
+  /** Records another epoch for the copy's last batch, of which this broker does not learn. */
+  void changeEpochUnnoticed(String topic) {
+    staleImage = Optional.of(controller.image);
+    var next = state(topic).with(new MirroredPartition.SourceEpochs(1, 0, 99));
+    int epoch = controller.image.partition(id(topic)).orElseThrow().epoch();
+    request(
+        new Object[] {
+          new MirrorRequest.UpdatePartitions(
+              List.of(new MirrorChange.PartitionUpdate(id(topic), epoch, next))),
+          null,
+          null,
+          (Consumer<Object>) _ -> {}
+        });
+    settle();
   }
 
   /** Implements the few methods of a large interface that the copiers use. */
