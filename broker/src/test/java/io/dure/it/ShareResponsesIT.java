@@ -69,7 +69,9 @@ class ShareResponsesIT {
       queue.create(new NewTopic(queue.name, replicas));
       try (var producer = queue.producer("linger.ms=1000")) {
         for (int i = 0; i < 240; i++) {
-          producer.send(new ProducerRecord<>(queue.name, i % 6, null, i == 2 ? POISON : "v" + i));
+          var _ =
+              producer.send(
+                  new ProducerRecord<>(queue.name, i % 6, null, i == 2 ? POISON : "v" + i));
         }
       }
       for (int delivery = 1; delivery <= 3; delivery++) {
@@ -171,7 +173,7 @@ class ShareResponsesIT {
       queue.create();
       try (var producer = queue.producer()) {
         for (int i = 0; i < backlog; i++) {
-          producer.send(new ProducerRecord<>(queue.name, "v" + i));
+          var _ = producer.send(new ProducerRecord<>(queue.name, "v" + i));
         }
       }
       var worker = queue.consumer();
@@ -216,7 +218,8 @@ class ShareResponsesIT {
         producer.initTransactions();
         producer.beginTransaction();
         for (int i = 0; i < values.size(); i++) {
-          producer.send(new ProducerRecord<>(queue.name, 0, 1_000L + i, "key", values.get(i)));
+          var _ =
+              producer.send(new ProducerRecord<>(queue.name, 0, 1_000L + i, "key", values.get(i)));
         }
         producer.commitTransaction();
       }

@@ -111,13 +111,13 @@ final class MirrorCheckCommand implements Callable<Integer> {
   private void showFindings(SourceReport report, long blocking) {
     output.blank();
     report.findings().forEach(it -> show(it, output));
-    String start = " To start, run %s mirror create NAME with the same options.";
     String blocked = Plural.count(blocking, "finding") + " would block the migration.";
     String ok =
         report.topics().isEmpty()
             ? output.style(Style.WARN, "No topic is selected. Check the patterns and permissions.")
             : output.style(Style.GOOD, "The source can be mirrored.")
-                + start.formatted(ProgramName.DURE);
+                + " To start, run %s mirror create NAME with the same options."
+                    .formatted(ProgramName.DURE);
     output.line(blocking == 0 ? ok : output.style(Style.BAD, blocked));
   }
 

@@ -360,14 +360,15 @@ class SourceCheckTest {
 
   private void logInAs(String user) {
     String jaas =
-        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"p\";";
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"p\";"
+            .formatted(user);
     source =
         new MirrorSource(
             source.bootstrap(),
             Map.of(
                 "security.protocol", "SASL_PLAINTEXT",
                 "sasl.mechanism", "PLAIN",
-                "sasl.jaas.config", jaas.formatted(user)));
+                "sasl.jaas.config", jaas));
   }
 
   @Test

@@ -243,7 +243,9 @@ class CopiersTest {
   @Test
   void offsetInAnOpenTransactionDoesNotHideThatAGroupNeedsDeletedRecords() {
     node.hasPendingOffset = true;
-    deletedRecordsThatAGroupNeedsStopThePartition();
+    node.groupOffset = Optional.of(4L);
+    node.whilePaused(this::overtake);
+    assertStopped(Cause.RECORDS_DELETED, 3);
   }
 
   @Test

@@ -1,13 +1,17 @@
 package io.dure.share.core;
 
+import static io.dure.share.core.Acknowledgement.Type.ACCEPT;
+import static io.dure.share.core.Acknowledgement.Type.REJECT;
+import static io.dure.share.core.Acknowledgement.Type.RELEASE;
+import static io.dure.share.core.Acknowledgement.Type.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.share.core.Acknowledgement.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,14 +63,14 @@ class ShelfPropertiesTest {
         step();
         assertThat(queue.core.summary().lag(queue.log.size())).isEqualTo(pending.size());
       }
-      acknowledgeHeld(_ -> Type.ACCEPT);
+      acknowledgeHeld(_ -> ACCEPT);
       // Whatever is due must be delivered while time hardly advances.
       for (int idle = 0; nextDue().isPresent(); idle++) {
         assertThat(idle).as("rounds without offset %s", nextDue()).isLessThan(2_000);
         queue.advance(1);
         acquire();
         idle = held.isEmpty() ? idle : 0;
-        acknowledgeHeld(_ -> Type.ACCEPT);
+        acknowledgeHeld(_ -> ACCEPT);
       }
       queue.failOver();
       assertThat(
@@ -92,7 +96,7 @@ class ShelfPropertiesTest {
       return queue.log.get((int) offset).key();
     }
 
-    private TreeSet<Long> sameKey(long offset) {
+    private SortedSet<Long> sameKey(long offset) {
       return byKey.computeIfAbsent(key(offset), _ -> new TreeSet<>());
     }
 
@@ -112,9 +116,8 @@ class ShelfPropertiesTest {
         case 0, 1, 2, 3 -> produce();
         case 4, 5, 6, 7, 8, 9 -> acquire();
         case 10, 11, 12 ->
-            acknowledgeHeld(_ ->
-                List.of(Type.ACCEPT, Type.ACCEPT, Type.RELEASE, Type.REJECT, Type.RENEW)
-                    .get(random.nextInt(5)));
+            acknowledgeHeld(
+                _ -> List.of(ACCEPT, ACCEPT, RELEASE, REJECT, RENEW).get(random.nextInt(5)));
         case 13, 14 -> queue.advance(random.nextInt(300));
         case 15 -> queue.store();
         case 16 -> remedy();
@@ -161,17 +164,17 @@ class ShelfPropertiesTest {
       }
     }
 
-    private void acknowledgeHeld(LongFunction<Type> types) {
+    private void acknowledgeHeld(LongFunction<Acknowledgement.Type> types) {
       for (long offset : new ArrayList<>(held)) {
-        Type type = types.apply(offset);
+        Acknowledgement.Type type = types.apply(offset);
         assertThat(queue.acknowledge("a", type, List.of(offset))).isEmpty();
-        if (type == Type.RELEASE) {
+        if (type == RELEASE) {
           held.remove(offset);
           pending.put(offset, queue.nowMs + RETRY_MS);
-        } else if (type != Type.RENEW) {
+        } else if (type != RENEW) {
           remove(offset);
         }
-        if (type == Type.REJECT) {
+        if (type == REJECT) {
           dead.add(offset);
         }
       }
