@@ -254,7 +254,9 @@ public final class GroupCommitLog {
     closing = Optional.of(log::closeWithoutFlush);
   }
 
-  /** Makes {@link #close} prepare the recovery of a log that is corrupt at {@code offset}. */
+  /**
+   * Makes {@link #close} prepare the recovery of a log that is corrupt from about {@code offset}.
+   */
   public void recoverFrom(long offset, String damage) {
     closing = Optional.of(() -> log.closeForRecovery(offset, damage));
   }

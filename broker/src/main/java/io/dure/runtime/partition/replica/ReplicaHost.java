@@ -445,7 +445,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
     work().dropEvents();
     owner.onDamaged(this, damage);
-    groupCommitLog.recoverFrom(log().history().end(), String.valueOf(damage.getMessage()));
+    groupCommitLog.recoverFrom(partition.highWatermark(), String.valueOf(damage.getMessage()));
     close(() -> owner.reopen(id));
   }
 
