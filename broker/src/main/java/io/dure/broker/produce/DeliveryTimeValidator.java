@@ -77,6 +77,12 @@ record DeliveryTimeValidator(OptionalLong retentionMs, boolean appendTime, boole
       return Optional.of(MALFORMED);
     }
     long dueMs = time.getAsLong();
+    // Ten digits are epoch seconds. Stored records with such a time are still read as milliseconds.
+    if (value.orElseThrow().length == 10 && dueMs >= 1_000_000_000) {
+      return Optional.of(
+          "The header %s is %d, which appears to be in seconds. Multiply it by 1000 to specify milliseconds since the epoch."
+              .formatted(DeliveryTime.HEADER, dueMs));
+    }
     if (dueMs <= nowMs) {
       return Optional.empty();
     }

@@ -121,4 +121,16 @@ class DeliveryTimeValidatorTest {
 
     assertThat(check(batch).orElseThrow().reason()).contains("cannot be decoded");
   }
+
+  @Test
+  void timeInSecondsIsRejectedButRemainsReadable() {
+    topic.put("retention.ms", "-1");
+
+    assertThat(check(NOW_MS, at("1798526947")).orElseThrow().reason())
+        .contains("1798526947", "Multiply it by 1000");
+    assertThat(DeliveryTime.parse("1798526947".getBytes(UTF_8))).hasValue(1_798_526_947);
+    for (String time : List.of("0", "999999999", "10000000000", "1970-01-21T00:00:00Z")) {
+      assertThat(check(NOW_MS, at(time))).as(time).isEmpty();
+    }
+  }
 }
