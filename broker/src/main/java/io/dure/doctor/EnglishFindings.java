@@ -327,8 +327,8 @@ final class EnglishFindings {
           new FindingText(
               "{count} {count:record was|records were} deleted before share group {group} completed"
                   + " {count:it|them}.",
-              "Increase the retention of the group's topics, set share.retention.bytes for them, or"
-                  + " add consumers so that the group keeps up.");
+              "Increase the retention of the group's topics, set or raise share.retention.bytes for"
+                  + " them, or add consumers so that the group keeps up.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "{client} exceeded its quota: its connections were throttled for a total of"

@@ -286,7 +286,7 @@ final class KoreanFindings {
       case QUEUE_RECORDS_DELETED ->
           new FindingText(
               "공유 그룹 {group}이(가) 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
-              "그룹이 읽는 토픽의 보존 기간을 늘리거나, share.retention.bytes를 설정하거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
+              "그룹이 읽는 토픽의 보존 기간을 늘리거나, share.retention.bytes를 설정 또는 상향하거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
       case CLIENT_THROTTLED ->
           new FindingText(
               "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"

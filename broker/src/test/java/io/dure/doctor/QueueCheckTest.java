@@ -33,5 +33,7 @@ class QueueCheckTest {
             "Share group a\\nb has a problem on partition jobs-0.",
             "5 records were deleted before share group a\\nb completed them.");
     assertThat(FindingTexts.ENGLISH.remedy(findings.getFirst())).isEqualTo("Create the topic.");
+    assertThat(FindingTexts.ENGLISH.remedy(findings.getLast()))
+        .contains("set or raise share.retention.bytes");
   }
 }

@@ -149,7 +149,7 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     }
     if (total.deleted() > 0) {
       output.line(
-          "%s%s deleted before completion; process records faster, increase retention, or set share.retention.bytes"
+          "%s%s deleted before completion; process records faster, increase retention, or set or raise share.retention.bytes"
               .formatted(
                   output.style(Style.WARN, "warning: "), Plural.count(total.deleted(), "record")));
     }
