@@ -7,11 +7,13 @@ import io.dure.text.PrintableText;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Converts a command failure into an error message. */
@@ -37,6 +39,13 @@ public final class FailureText {
           + " doctor to find the cause, or increase --timeout. A cluster is unavailable while a"
           + " majority of its brokers is offline, and after an unclean shutdown a bare majority"
           + " waits for up to unclean.restart.wait.ms.";
+    }
+    for (String limit : List.of("max.request.size", "buffer.memory")) {
+      if (cause instanceof RecordTooLargeException && message.contains(limit)) {
+        return ("%s%nTo raise this limit of the client, add %s=BYTES to a file with your connection"
+                + " settings, if any, and pass it with --command-config FILE.")
+            .formatted(message, limit);
+      }
     }
     Optional<String> advice = SecurityAdvice.of(cause, access);
     if (advice.isPresent()) {
