@@ -81,7 +81,7 @@ public final class GroupKeys {
       }
       Optional<String> rejection = key.get().rejection(config.getValue());
       if (rejection.isPresent()) {
-        return rejection;
+        return ShareGroupKeys.shortLock(config, brokers.share()).or(() -> rejection);
       }
     }
     return rejectionOfTimes(own, brokers).or(() -> ShareGroupKeys.conflict(own, brokers.share()));

@@ -51,13 +51,14 @@ public final class ShareGroupKeys {
           .in(own)
           .filter(value -> value < min || value > max)
           .map(value ->
-              "%s must be in the range %d to %d inclusive. To allow %d, restart the brokers with a different %s."
+              "%s To allow %d, restart the brokers with a different %s."
                   .formatted(
-                      setting.key(),
-                      min,
-                      max,
-                      value,
-                      (value < min ? brokers.min() : brokers.max()).key()));
+                      range(startup), value, (value < min ? brokers.min() : brokers.max()).key()));
+    }
+
+    private String range(Map<String, String> startup) {
+      return "%s must be in the range %d to %d inclusive."
+          .formatted(setting.key(), brokers.min().get(startup), brokers.max().get(startup));
     }
   }
 
@@ -181,6 +182,14 @@ public final class ShareGroupKeys {
   public static Optional<Limited> findClamped(
       Map<String, String> own, Map<String, String> startup) {
     return LIMITED.stream().filter(it -> it.rejection(own, startup).isPresent()).findFirst();
+  }
+
+  /** Returns the brokers' range for a lock below its type's minimum, which is usually lower. */
+  static Optional<String> shortLock(Map.Entry<String, String> config, Map<String, String> startup) {
+    return config.getKey().equals(LOCK_DURATION_MS.setting().key())
+            && config.getValue().matches("-\\d+|\\d{1,3}")
+        ? Optional.of(LOCK_DURATION_MS.range(startup))
+        : Optional.empty();
   }
 
   /** Returns why valid values conflict with each other or with the brokers' startup settings. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** The options of {@code dure queue create} that are stored as group settings. */
@@ -112,6 +113,19 @@ final class QueueSettingOptions {
       }
     }
     return changes;
+  }
+
+  /** Reports each duration other than 0 that has no unit, and therefore means milliseconds. */
+  void warnOfMissingUnits(Consumer<String> lines) {
+    BiConsumer<String, String> check =
+        (name, text) -> {
+          if (text.strip().matches("\\+?0*[1-9]\\d*")) {
+            lines.accept("warning: %s %s means milliseconds; add a unit".formatted(name, text));
+          }
+        };
+    retryDelay.ifPresent(it -> check.accept("--retry-delay", it));
+    maxRetryDelay.ifPresent(it -> check.accept("--max-retry-delay", it));
+    lock.ifPresent(it -> check.accept("--lock", it));
   }
 
   private static String offsetReset(String text) {

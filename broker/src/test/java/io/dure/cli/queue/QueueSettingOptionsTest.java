@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.admin.Position;
 import io.dure.cli.client.ShareGroups;
 import io.dure.config.GroupKeys;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class QueueSettingOptionsTest {
@@ -48,5 +52,33 @@ class QueueSettingOptionsTest {
     assertThatThrownBy(() -> changes("a b", Map.of())).hasMessageContaining("--dead-letter-topic");
     assertThatThrownBy(() -> changes("g", Map.of(), "--dead-letter-topic=orders"))
         .hasMessageContaining("starts with dlq.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "0", "30", "999", "14999"})
+  void shortLockIsRejectedWithTheBrokersRange(String lock) {
+    Map<String, String> settings = changes("g", Map.of(), "--lock=" + lock);
+
+    assertThat(GroupKeys.rejection(settings, GroupKeys.Brokers.DEFAULTS).orElseThrow())
+        .contains("range 15000 to 43200000");
+  }
+
+  private static List<String> warnings(String... args) {
+    List<String> lines = new ArrayList<>();
+    CommandLine.populateCommand(new QueueSettingOptions(), args).warnOfMissingUnits(lines::add);
+    return lines;
+  }
+
+  @Test
+  void durationWithoutUnitMeansMillisecondsAndCausesAWarning() {
+    assertThat(changes("g", Map.of(), "--retry-delay=30"))
+        .containsEntry("share.retry.delay.ms", "30");
+    assertThat(warnings("--retry-delay=30", "--max-retry-delay=60", "--lock=20000"))
+        .map(line -> line.substring(0, line.indexOf(';')))
+        .containsExactly(
+            "warning: --retry-delay 30 means milliseconds",
+            "warning: --max-retry-delay 60 means milliseconds",
+            "warning: --lock 20000 means milliseconds");
+    assertThat(warnings("--retry-delay=0", "--lock=30s", "--delivery-limit=4")).isEmpty();
   }
 }
