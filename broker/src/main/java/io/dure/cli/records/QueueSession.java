@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -52,9 +53,25 @@ record QueueSession(
     cluster.requireMajority();
     try (Admin admin = Admin.create(settings)) {
       List<TopicPartition> partitions = ShareGroups.partitions(admin, topics);
+      Optional<String> notice = creationNotice(admin);
       startNewTopics(admin, partitions);
+      notice.ifPresent(TerminalOutput.standardError()::line);
       QueueWorker.End end = range.toEnd ? new QueueEnd(admin, group, partitions) : _ -> false;
       return work(consumerSettings(settings), task, max, end);
+    }
+  }
+
+  /** Returns a notice if the queue is known not to exist, because its name may be mistyped. */
+  Optional<String> creationNotice(Admin admin) throws InterruptedException {
+    try {
+      return ShareGroups.find(admin, group).isPresent()
+          ? Optional.empty()
+          : Optional.of(
+              ("notice: created queue %s with the default settings, except for any from config set."
+                      + " To configure retries and dead letters, run: %s queue create %s%s")
+                  .formatted(group, DURE, cluster.selectionOptions(), CommandWords.last(group)));
+    } catch (ExecutionException unknown) {
+      return Optional.empty(); // A worker does not need the description.
     }
   }
 
