@@ -152,11 +152,7 @@ public final class RecordRemedies {
 
   /** Returns the first records that wait, beginning with the first that may be due. */
   public List<Entry> due(int max) {
-    return list(
-        Math.min(window.end(), records.firstDueOffset(window.wallMs())),
-        max,
-        it -> it.pending > 0,
-        it -> it.state().isWaiting());
+    return list(window.firstDueOffset(), max, it -> it.pending > 0, it -> it.state().isWaiting());
   }
 
   // Each remedy ends the record's lock, and returns false unless it is waiting or in flight.
@@ -180,7 +176,12 @@ public final class RecordRemedies {
 
   /** Archives a record as if it had been rejected. */
   public boolean discard(long offset) {
-    return change(offset, record -> core.archive(record, RecordState.DISCARDED));
+    return change(
+        offset,
+        record -> {
+          record.setFailures(record.failures() + (record.state() == RecordState.ACQUIRED ? 1 : 0));
+          core.archive(record, RecordState.DISCARDED);
+        });
   }
 
   private boolean change(long offset, Consumer<PendingRecord> action) {

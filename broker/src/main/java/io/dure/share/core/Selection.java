@@ -32,12 +32,19 @@ public final class Selection {
   private int rangeStart;
 
   /**
+   * @param from the offset at which the search for available records begins
    * @param completesBatch whether {@code maxRecords} may be exceeded up to the end of a batch
    * @param rangeRecords the size from which a range ends at the next batch boundary
    */
   Selection(
-      Window window, int deliveryLimit, int maxRecords, boolean completesBatch, int rangeRecords) {
+      Window window,
+      long from,
+      int deliveryLimit,
+      int maxRecords,
+      boolean completesBatch,
+      int rangeRecords) {
     this.window = window;
+    this.position = from;
     this.deliveryLimit = deliveryLimit;
     this.maxRecords = maxRecords;
     this.completesBatch = completesBatch;

@@ -27,6 +27,8 @@ public final class SharePartition {
   private final Locks locks;
   private ShareSettings settings;
   private long failed;
+  private long lapOffset;
+  private long lapEnd;
   private long incomplete;
 
   /** The offset from which every dead record is known; empty while none can be stored. */
@@ -126,7 +128,22 @@ public final class SharePartition {
       limit = Math.min(limit, Math.ceilDiv(keys, members));
     }
     boolean completesBatch = !isExact && !settings.keyOrder();
-    return new Selection(window, settings.deliveryLimit(), limit, completesBatch, rangeRecords);
+    return new Selection(
+        window, lapStart(), settings.deliveryLimit(), limit, completesBatch, rangeRecords);
+  }
+
+  /**
+   * Lower offsets go first, but records that keep becoming due would then starve the higher ones.
+   * While many are delayed, deliveries therefore go in laps through the scanned offsets.
+   */
+  private long lapStart() {
+    boolean hasDelays = window.delayedRecords() >= settings.maxLocks();
+    PendingRecord next = hasDelays ? records.nextAvailable(lapOffset) : null;
+    if (next == null || next.offset() >= lapEnd) {
+      lapOffset = 0;
+      lapEnd = window.end();
+    }
+    return lapOffset;
   }
 
   /** Locks the records of a selection that is not empty. */
@@ -136,6 +153,7 @@ public final class SharePartition {
       Check.that(!record.is(PendingRecord.Flag.HAS_PREDECESSOR), "a record overtakes its key");
       record.setLastDeliverySize(selection.records.size());
     }
+    lapOffset = selection.records.getLast().offset() + 1;
     return lock(memberId, selection.records, selection.isIsolating(), now);
   }
 
@@ -348,7 +366,7 @@ public final class SharePartition {
         window.start(),
         window.end(),
         counts.pending,
-        counts.delayed + records.shelvedUntilAfter(window.wallMs()),
+        window.delayedRecords(),
         counts.archiving,
         window.nextDueMs(),
         failed,
@@ -359,7 +377,7 @@ public final class SharePartition {
   }
 
   public ShareStatus status(Moment now, Optional<String> problem) {
-    return new ShareStatus(summary(), records.counts.blocked, locks.holders(now.nowMs()), problem);
+    return new ShareStatus(summary(), window.blockedRecords(), locks.holders(now.nowMs()), problem);
   }
 
   public int pendingRecords() {

@@ -99,6 +99,20 @@ public final class Window {
         + (keyOrder ? shelvedKeys.sizeBytes() : 0);
   }
 
+  int delayedRecords() {
+    int shelved = keyOrder ? shelvedKeys.delayed : records.shelvedUntilAfter(wallMs);
+    return records.counts.delayed + Math.min(shelved, records.counts.unscanned);
+  }
+
+  int blockedRecords() {
+    return records.counts.blocked + Math.min(shelvedKeys.blocked, records.counts.unscanned);
+  }
+
+  /** Returns the offset of the first record that is available or blocked or may be, or the end. */
+  long firstDueOffset() {
+    return Math.min(Math.min(end, shelvedKeys.firstBlocked), records.firstDueOffset(wallMs));
+  }
+
   // ---- time
 
   long wallMs() {
@@ -260,6 +274,9 @@ public final class Window {
     }
     // A record that follows a shelved one is read again together with it.
     records.wakeAt(record, follows == Answer.YES ? Long.MAX_VALUE : dueMs, true);
+    if (!isHeld && (follows == Answer.YES || dueMs > wallMs)) {
+      shelvedKeys.count(offset, follows == Answer.YES);
+    }
     if (follows == Answer.UNKNOWN && dueMs <= wallMs) {
       shelvedKeys.ask(hash, offset);
     } else if (key.isPresent()) {
@@ -409,6 +426,9 @@ public final class Window {
     for (long dueMs = next == null ? 0 : next.dueMs(); next != null; dueMs = Long.MAX_VALUE) {
       PendingRecord record = next;
       next = chains.successor(record);
+      if (record.offset() < scanned && record.state().isWaiting()) {
+        shelvedKeys.count(record.offset(), record.state() == RecordState.BLOCKED);
+      }
       shelve(record, dueMs);
     }
   }

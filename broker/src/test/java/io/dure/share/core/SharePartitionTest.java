@@ -180,6 +180,33 @@ class SharePartitionTest {
   }
 
   @Test
+  void recordsThatKeepBecomingDueDoNotStarveLaterOffsets() {
+    var queue = new QueueFixture(settings(5, 10, 0, false, false));
+    for (int i = 0; i < 100; i++) {
+      queue.log.add(new QueueFixture.Entry(Optional.empty(), queue.nowMs + 99 - i));
+    }
+    queue.advance(1);
+    assertThat(queue.acquire("a", 1)).containsExactly(98L);
+    queue.advance(1);
+    assertThat(queue.acquire("a", 1)).containsExactly(99L);
+    assertThat(queue.acquire("a", 1)).containsExactly(97L);
+  }
+
+  @Test
+  void retryDoesNotWaitForABacklog() {
+    var queue = new QueueFixture(settings(5, 1, 1_000, false, false));
+    queue.produce("---");
+    queue.acknowledge("a", RELEASE, queue.acquire("a", 1));
+    queue.advance(1);
+    queue.acknowledge("a", RELEASE, queue.acquire("a", 1));
+    queue.advance(999);
+    queue.produce("---");
+    assertThat(queue.acquire("a", 1)).containsExactly(2L);
+    queue.acknowledge("a", ACCEPT, List.of(2L));
+    assertThat(queue.acquire("a", 1)).containsExactly(0L);
+  }
+
+  @Test
   void delayedRecordsDoNotCountAgainstTheLockLimit() {
     var queue = new QueueFixture(settings(5, 2, 1_000, false, false));
     queue.produce("-----");

@@ -143,6 +143,10 @@ class ShelfTest {
     queue.produce("x".repeat(COUNT) + "y");
     queue.acknowledge("a", RELEASE, queue.acquire("a", 9));
     assertThat(queue.acquire("a", 9)).containsExactly((long) COUNT);
+    var status = queue.core.status(queue.now(), Optional.empty());
+    assertThat(status.summary().delayed()).isEqualTo(1);
+    assertThat(status.blocked()).isEqualTo(COUNT - 1);
+    assertThat(queue.core.remedies().due(1).getFirst().offset()).isEqualTo(1);
 
     assertThat(queue.core.remedies().skip(0)).isTrue();
     queue.advance(1_000);
