@@ -53,7 +53,9 @@ record DeadSetRules(QueueProfile profile, History history, FaultyCluster cluster
     Events events = history.of(id);
     for (Call redrive : events.redrives()) {
       long sinceNs = pendingSinceNs(events, redrive.startNs());
+      // A leader forgets deleted records, which return if the deletion was not committed.
       if (redrive.isConfirmed()
+          && history.deletedNs(id) > redrive.confirmedNs()
           && failuresNs(events).noneMatch(ns -> sinceNs < ns && ns < redrive.confirmedNs())) {
         throw violation("only a dead record is redriven", id, List.of(redrive, events));
       }
@@ -69,8 +71,8 @@ record DeadSetRules(QueueProfile profile, History history, FaultyCluster cluster
           case DEAD -> failuresNs(events).anyMatch(ns -> ns > sinceNs);
           case COMPLETED ->
               events.submitted(Acknowledgement.Type.ACCEPT).anyMatch(ns -> ns > sinceNs);
-          case DELETED -> mayBeDeleted;
-          case UNKNOWN, PENDING, REPLACED, UNREAD -> false;
+          case DELETED, UNKNOWN -> mayBeDeleted;
+          case PENDING, REPLACED, UNREAD -> false;
         };
     if (!isValid) {
       throw violation("the leader knows which records are dead", id, List.of(state, events));
