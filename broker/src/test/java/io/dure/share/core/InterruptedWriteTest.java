@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +44,22 @@ class InterruptedWriteTest {
         mayBeDone.clear();
         mayBeOpen.clear();
       }
+    }
+  }
+
+  @Test
+  void splitPageKeepsItsRecordsAfterEachWrite() {
+    var queue = new QueueFixture(QueueFixture.settings(5, 1_000, 0, false, false));
+    queue.produce("-");
+    queue.acknowledge("a", ACCEPT, queue.acquire("a", 1));
+    queue.store();
+    queue.produce("-".repeat(Page.MAX_RECORDS));
+    queue.acquire("a", Page.MAX_RECORDS);
+    queue.store();
+    queue.core.redrive(List.of(0L));
+    for (Runnable write : queue.takeWrites()) {
+      write.run();
+      assertThat(queue.load().pendingRecords()).isGreaterThanOrEqualTo(Page.MAX_RECORDS);
     }
   }
 
