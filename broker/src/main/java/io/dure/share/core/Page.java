@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Page {
   static final int MAX_RECORDS = 512;
 
-  /** Pages whose records are all shelved are merged up to this size. */
+  /** Pages whose records are mostly shelved are merged up to this size. */
   static final int MAX_SHELVED = 8_192;
 
   static final int FIXED_BYTES = 300;
@@ -115,6 +115,10 @@ final class Page {
   /** Returns the number of records, shelved or not. */
   int total() {
     return size + shelf.size();
+  }
+
+  boolean isMostlyShelved() {
+    return shelf.size() >= size;
   }
 
   /** Returns the first pending record from {@code offset} on that is not scanned, if any. */

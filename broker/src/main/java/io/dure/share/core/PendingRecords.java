@@ -399,7 +399,8 @@ final class PendingRecords {
     int total = first.total() + second.total();
     return first.total() == 0
         || total <= Page.MAX_RECORDS / 2
-        || (first.size + second.size == 0
+        || (first.isMostlyShelved()
+            && second.isMostlyShelved()
             && total <= Page.MAX_SHELVED
             && first.total() <= 2 * second.total());
   }

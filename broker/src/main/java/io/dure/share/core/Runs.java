@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.zip.Deflater;
 import java.util.zip.InflaterInputStream;
 
@@ -19,6 +20,7 @@ final class Runs {
 
   private static final int PLAIN = 0;
   private static final int DEFLATED = 1;
+  private static final int BITMAP = 2;
   private static final int MAX_PLAIN_BYTES = 256;
   private static final int MAX_RUN_BYTES = 32;
 
@@ -107,6 +109,10 @@ final class Runs {
     if (bytes.length == 0) {
       return;
     }
+    if (bytes[0] == BITMAP) {
+      forEachOfBitmap(visitor);
+      return;
+    }
     var in = new FieldReader(plain());
     for (long previousEnd = 0; in.remaining() > 0; ) {
       long start = previousEnd + in.varlong();
@@ -118,6 +124,31 @@ final class Runs {
       visitor.run(start, length, code, RecordCode.hasTime(code) ? in.varlong() : 0);
       previousEnd = start + length;
     }
+  }
+
+  private void forEachOfBitmap(Visitor visitor) {
+    var in = new FieldReader(ByteBuffer.wrap(bytes, 1, bytes.length - 1));
+    long base = in.varlong();
+    int code = in.varint();
+    BitSet bits = BitSet.valueOf(in.slice(in.remaining()));
+    for (int from = bits.nextSetBit(0); from >= 0; ) {
+      int to = bits.nextClearBit(from);
+      visitor.run(base + from, to - from, code, 0);
+      from = bits.nextSetBit(to);
+    }
+  }
+
+  /** Returns the form with one bit for each offset, for records that all have this code. */
+  private byte[] toBitmap(int code) {
+    var bits = new BitSet();
+    forEach(
+        (start, length, _, _) -> bits.set((int) (start - first), (int) (start - first) + length));
+    return new FieldWriter()
+        .int8(BITMAP)
+        .varlong(first)
+        .varint(code)
+        .raw(bits.toByteArray())
+        .toArray();
   }
 
   private ByteBuffer plain() {
@@ -139,11 +170,13 @@ final class Runs {
     private int length;
     private int code;
     private long dueMs;
+    private boolean hasOneCode = true;
 
     @Override
     public void run(long nextFirst, int nextLength, int nextCode, long nextDueMs) {
       if (nextFirst != first + length || nextCode != code || nextDueMs != dueMs) {
         flush();
+        hasOneCode &= length == 0 || nextCode == code;
         first = nextFirst;
         length = 0;
         code = nextCode;
@@ -165,7 +198,13 @@ final class Runs {
     Runs build() {
       flush();
       if (runs.size > 0) {
-        runs.bytes = out.sizeBytes() > MAX_PLAIN_BYTES ? deflate(out.toArray()) : out.toArray();
+        runs.bytes = out.toArray();
+      }
+      if (runs.bytes.length > MAX_PLAIN_BYTES) {
+        byte[] deflated = deflate(runs.bytes);
+        boolean isDense = (runs.end - runs.first) / Byte.SIZE + MAX_RUN_BYTES < deflated.length;
+        runs.bytes =
+            isDense && hasOneCode && !RecordCode.hasTime(code) ? runs.toBitmap(code) : deflated;
       }
       return runs;
     }

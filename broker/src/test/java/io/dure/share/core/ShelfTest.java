@@ -51,6 +51,30 @@ class ShelfTest {
   }
 
   @Test
+  void recordsWithRandomTimesTakeAboutABitEachWhileTheyAreCompleted() {
+    var random = new SplittableRandom(1);
+    var queue = new QueueFixture(settings(5, COUNT, 0, false, false));
+    queue.maxTracked = COUNT / 10;
+    random
+        .longs(COUNT, 1, DAY_MS)
+        .forEach(it -> queue.log.add(new Entry(Optional.empty(), queue.nowMs + it)));
+    queue.scan();
+    assertThat(storedBytes(queue)).isLessThan(COUNT / 20);
+
+    queue.maxTracked = Integer.MAX_VALUE;
+    queue.advance(DAY_MS / 2);
+    queue.acknowledge("a", ACCEPT, queue.acquire("a", COUNT));
+    int pending = queue.core.pendingRecords();
+    queue.core.giveBack();
+
+    assertThat(storedBytes(queue)).isLessThan(COUNT / 6);
+    assertThat(queue.load().remedies().pending(0, COUNT))
+        .hasSize(pending)
+        .hasSizeBetween(COUNT / 3, 2 * COUNT / 3)
+        .allMatch(it -> queue.log.get((int) it.offset()).dueMs() > queue.nowMs);
+  }
+
+  @Test
   void shelvedRecordsAreDeliveredWhenTheyAreDue() {
     QueueFixture queue = delayed(false, _ -> "x");
     queue.scan();
