@@ -52,7 +52,7 @@ public final class Window {
   private long nextRewindMs;
 
   /** The scan shelves the delayed records that are due at or after this time. */
-  private long cutoffMs = Long.MAX_VALUE;
+  private long cutoffMs;
 
   private long nextShelvingMs;
 
@@ -73,6 +73,8 @@ public final class Window {
     this.keyOrder = keyOrder;
     this.end = summary.end();
     this.deleted = summary.deleted();
+    // Reading many delayed records ahead of their time would hold up the due ones.
+    this.cutoffMs = summary.delayed() >= MAX_DELAYED && !keyOrder ? 0 : Long.MAX_VALUE;
   }
 
   /** Returns the offset of the first pending record, or the end. */

@@ -75,6 +75,25 @@ class ShelfTest {
   }
 
   @Test
+  void failoverReadsNoPageOfManyRandomTimesBeforeItIsDue() {
+    var queue = new QueueFixture(settings(5, 500, 0, false, false));
+    long dueMs = queue.nowMs + DAY_MS;
+    new SplittableRandom(1)
+        .longs(2L * COUNT, dueMs + 1, dueMs + DAY_MS)
+        .forEach(it -> queue.log.add(new Entry(Optional.empty(), it)));
+    queue.log.set(COUNT, new Entry(Optional.empty(), dueMs));
+    queue.scan();
+    queue.failOver();
+    queue.reads = 0;
+    queue.produce("-");
+
+    queue.acknowledge("a", ACCEPT, queue.acquire("a", 9));
+    assertThat(queue.reads).isEqualTo(1);
+    queue.advance(DAY_MS);
+    assertThat(queue.acquire("a", 9)).containsExactly((long) COUNT);
+  }
+
+  @Test
   void shelvedRecordsAreDeliveredWhenTheyAreDue() {
     QueueFixture queue = delayed(false, _ -> "x");
     queue.scan();
