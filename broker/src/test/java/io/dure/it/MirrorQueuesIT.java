@@ -70,7 +70,7 @@ class MirrorQueuesIT {
 
       assertThat(target.ok("mirror failover old --yes")).contains("queue reset");
       assertThat(target.ok("mirror status old"))
-          .contains("[OFFSETS_NOT_COPIED]", "queue create --start earliest");
+          .contains("[OFFSETS_NOT_COPIED]", "queue create -b", "--start earliest");
       target.ok("queue create orders --topic orders --start earliest");
       assertThat(ShareQueue.accept(after.consumer(), 2)).hasToString("[a#1, b#1]");
     }
