@@ -32,6 +32,10 @@ final class ElectionCases {
     } finally {
       c.kafka().kill(2);
       c.kafka().kill(3);
+      Await.until(
+          "Kafka has fenced the killed brokers",
+          Side.TIMEOUT,
+          () -> c.source().admin().describeCluster().nodes().get().size() == 1);
     }
   }
 

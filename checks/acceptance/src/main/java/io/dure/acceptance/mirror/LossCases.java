@@ -6,10 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewTopic;
 
 /** Cases in which the source loses records. The copy must stop, and keep what it has. */
 final class LossCases {
@@ -138,8 +136,7 @@ final class LossCases {
   /** Another cluster, with a longer topic of the same name, takes over the source's address. */
   static void otherCluster(Clusters c) throws Exception {
     String topic = "replaced";
-    // Kafka may still place replicas on the brokers that an earlier case has killed.
-    c.source().create(new NewTopic(topic, Map.of(0, List.of(1))));
+    c.source().create(topic);
     c.source().write(topic, "old-0", "old-1");
     Mirror mirror = c.mirror(topic);
     c.awaitCopied(topic);
