@@ -15,12 +15,15 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -77,13 +80,18 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
     return frame.putInt(request.remaining()).put(request.duplicate()).flip();
   }
 
-  /** Decodes a response frame without its length. The version must not use tagged fields. */
+  /** Decodes a response frame without its length. */
   public static ApiMessage decode(ByteBuffer frame, ApiMessage request, int version)
       throws NotKafkaException {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     ApiMessage response = api.messageType.newResponse();
     try {
-      response.read(new ByteBufferAccessor(body(frame)), (short) version);
+      var in = new ByteBufferAccessor(frame.duplicate());
+      if (new ResponseHeaderData(in, api.responseHeaderVersion((short) version)).correlationId()
+          != CORRELATION_ID) {
+        throw new NotKafkaException(NOT_KAFKA);
+      }
+      response.read(in, (short) version);
       return response;
     } catch (RuntimeException e) {
       throw new NotKafkaException("the " + api.name + " response is malformed");
@@ -138,6 +146,13 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
         Objects.requireNonNullElse(response.clusterId(), ""),
         response.brokers().stream().map(it -> new Node(it.nodeId(), it.host(), it.port())).toList(),
         Optional.of(response.controllerId()).filter(id -> id >= 0));
+  }
+
+  /** Returns all registered brokers, including fenced ones. Requires Dure or Kafka 4.0. */
+  public List<Node> registeredBrokers() throws IOException {
+    var request = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+    return ((DescribeClusterResponseData) send(2, request))
+        .brokers().stream().map(it -> new Node(it.brokerId(), it.host(), it.port())).toList();
   }
 
   /**

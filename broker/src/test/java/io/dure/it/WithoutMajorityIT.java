@@ -21,8 +21,12 @@ class WithoutMajorityIT {
   void killTwoOfThree(@TempDir Path directory) throws Exception {
     cluster = ClusterFork.start(3, directory);
     dure("topic", "create", "orders", "-p", "6");
-    cluster.broker(2).kill();
+    // The first broker is fenced, so Metadata responses no longer list it.
     cluster.broker(3).kill();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> dure("status").out().contains("broker 3 is offline"));
+    cluster.broker(2).kill();
     await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> dure("status").out().contains("controller none"));
@@ -42,7 +46,12 @@ class WithoutMajorityIT {
     DureProcess.Result result = dure("status");
 
     assertThat(result.out())
-        .contains("controller none", "no controller", "broker 2 is offline", "broker 3 is offline");
+        .contains(
+            "controller none",
+            "no controller",
+            "2 of 3 brokers are offline: 2, 3",
+            "broker 2 is offline",
+            "broker 3 is offline");
     assertThat(result.status()).isEqualTo(1);
   }
 
@@ -73,7 +82,10 @@ class WithoutMajorityIT {
 
       assertThat(result.status()).as(String.join(" ", command)).isEqualTo(1);
       assertThat(result.errors())
-          .contains("no response from 2 of 3 brokers: 2 at " + cluster.address(2));
+          .contains(
+              "2 of 3 brokers are offline: 2, 3",
+              "Writes need a majority",
+              "2 at " + cluster.address(2));
     }
   }
 }

@@ -71,6 +71,9 @@ public final class ClusterOptions {
 
   private UnresponsiveBrokers unresponsive = UnresponsiveBrokers.NONE;
 
+  /** The bootstrap address that responded when the client was created, until it is probed again. */
+  private Optional<String> answering = Optional.empty();
+
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
@@ -244,6 +247,13 @@ public final class ClusterOptions {
     return unresponsive;
   }
 
+  /** Explains a timeout if the majority is lost, even if that happened during the command. */
+  public synchronized Optional<String> lostMajority() {
+    answering.ifPresent(it -> unresponsive = UnresponsiveBrokers.probe(it, sockets(), false));
+    answering = Optional.empty();
+    return unresponsive.isEmpty() ? Optional.empty() : Optional.of(unresponsive.describe());
+  }
+
   /** Like {@link #admin}, but for operations that require a majority of the brokers. */
   public Admin majorityAdmin() {
     Map<String, Object> settings = client();
@@ -266,10 +276,10 @@ public final class ClusterOptions {
    * client would retry until its timeout.
    */
   public Map<String, Object> client() {
-    Optional<String> answering = reachableAddress();
+    answering = reachableAddress();
     unresponsive =
         answering
-            .map(address -> UnresponsiveBrokers.probe(address, sockets()))
+            .map(address -> UnresponsiveBrokers.probe(address, sockets(), true))
             .orElse(UnresponsiveBrokers.NONE);
     var settings = new HashMap<String, Object>();
     settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, "dure-cli");

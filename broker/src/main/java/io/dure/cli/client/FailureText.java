@@ -32,6 +32,10 @@ public final class FailureText {
     }
     message = PrintableText.escape(message);
     if (cause instanceof TimeoutException) {
+      Optional<String> lostMajority = access.get().cluster().lostMajority();
+      if (lostMajority.isPresent()) {
+        return lostMajority.get();
+      }
       return message
           + System.lineSeparator()
           + "The brokers did not respond in time. Run "

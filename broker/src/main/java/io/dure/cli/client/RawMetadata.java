@@ -37,6 +37,17 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
     }
   }
 
+  /** Returns the brokers including the fenced ones, if the broker at the address can list them. */
+  List<Member> registered(InetSocketAddress address, ClientSockets sockets) {
+    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+      return connection.registeredBrokers().stream()
+          .map(it -> new Member(it.id(), address(it)))
+          .toList();
+    } catch (IOException e) {
+      return brokers;
+    }
+  }
+
   /**
    * Returns the mechanisms enabled on a listener, or an empty list if it does not use SASL.
    *

@@ -199,7 +199,7 @@ public final class StatusCommand implements Callable<Integer> {
     return rows;
   }
 
-  private static void printProblems(ClusterView view, TerminalOutput terminalOutput) {
+  private void printProblems(ClusterView view, TerminalOutput terminalOutput) {
     List<ClusterView.Broker> offline =
         view.brokers().stream().filter(each -> !each.live()).toList();
     Set<Integer> offlineIds =
@@ -210,12 +210,14 @@ public final class StatusCommand implements Callable<Integer> {
                 !offlineIds.containsAll(p.outOfSync()) || p.leader().isEmpty() || p.isReassigning())
             .toList();
     terminalOutput.blank();
+    if (!cluster.unresponsive().isEmpty()) {
+      terminalOutput.line("  " + terminalOutput.style(Style.BAD, cluster.unresponsive().summary()));
+    }
     if (view.controller().isEmpty()) {
       terminalOutput.line(
           "  "
               + terminalOutput.style(Style.BAD, "no controller")
-              + ": metadata cannot change and most writes are rejected until a majority of the"
-              + " brokers is running; "
+              + ": writes and elections need a majority of the brokers; "
               + DURE
               + " doctor has details");
     } else if (troubled.isEmpty() && offline.isEmpty()) {

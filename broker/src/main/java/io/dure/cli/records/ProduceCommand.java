@@ -279,7 +279,10 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     } catch (TimeoutException e) {
       // A producer that cannot obtain a producer ID neither sends records nor times out.
       tally.rejected(
-          sent.number(), " within %d ms: too few brokers are reachable".formatted(deliveryMs));
+          sent.number(),
+          " within %d ms: %s"
+              .formatted(
+                  deliveryMs, cluster.lostMajority().orElse("too few brokers are reachable")));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);
