@@ -1,6 +1,6 @@
 package io.dure.schema;
 
-import static io.dure.schema.SchemaDecoder.PREFIX_BYTES;
+import static io.dure.schema.SchemaId.SHORT_PREFIX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -43,7 +43,7 @@ final class AvroRecordSchema implements RecordSchema {
 
   @Override
   public void decode(byte[] data, JsonOutput output) throws IOException, DecodingException {
-    var input = new ByteArrayInputStream(data, PREFIX_BYTES, data.length - PREFIX_BYTES);
+    var input = new ByteArrayInputStream(data, SHORT_PREFIX, data.length - SHORT_PREFIX);
     if (root.getType() == Schema.Type.BYTES) {
       // Serializers write a top-level byte array without a length.
       writeBytes(root, input.readAllBytes(), output.next());

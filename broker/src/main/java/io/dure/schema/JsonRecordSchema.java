@@ -1,6 +1,6 @@
 package io.dure.schema;
 
-import static io.dure.schema.SchemaDecoder.PREFIX_BYTES;
+import static io.dure.schema.SchemaId.SHORT_PREFIX;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -15,7 +15,7 @@ final class JsonRecordSchema implements RecordSchema {
   @Override
   public void decode(byte[] data, JsonOutput output) throws IOException, DecodingException {
     try (JsonParser parser =
-        JsonOutput.FACTORY.createParser(data, PREFIX_BYTES, data.length - PREFIX_BYTES)) {
+        JsonOutput.FACTORY.createParser(data, SHORT_PREFIX, data.length - SHORT_PREFIX)) {
       do {
         JsonToken token = parser.nextToken();
         if (token == null) {

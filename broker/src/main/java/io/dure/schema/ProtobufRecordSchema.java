@@ -1,6 +1,6 @@
 package io.dure.schema;
 
-import static io.dure.schema.SchemaDecoder.PREFIX_BYTES;
+import static io.dure.schema.SchemaId.SHORT_PREFIX;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -29,10 +29,10 @@ final class ProtobufRecordSchema implements RecordSchema {
 
   @Override
   public void decode(byte[] data, JsonOutput output) throws IOException, DecodingException {
-    var input = CodedInputStream.newInstance(data, PREFIX_BYTES, data.length - PREFIX_BYTES);
+    var input = CodedInputStream.newInstance(data, SHORT_PREFIX, data.length - SHORT_PREFIX);
     try {
       Descriptor type = messageType(input);
-      int start = PREFIX_BYTES + input.getTotalBytesRead();
+      int start = SHORT_PREFIX + input.getTotalBytesRead();
       estimateHeapBytes(type, input, 0, Math.min(MAX_HEAP_BYTES, output.maxHeapBytes));
       new ProtobufJson(output)
           .message(

@@ -1,11 +1,12 @@
 package io.dure.schema;
 
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -47,17 +48,16 @@ public final class RegistryDecoder implements SchemaDecoder {
   }
 
   @Override
-  public Result decode(byte @Nullable [] data) {
-    return decode(data, Long.MAX_VALUE);
-  }
-
-  @Override
-  public Result decode(byte @Nullable [] data, long maxHeapBytes) {
-    OptionalInt schemaId = SchemaDecoder.schemaId(data);
+  public Result decode(
+      RecordPart part, byte @Nullable [] data, HeaderLookup headers, long maxHeapBytes) {
+    Optional<SchemaId> schemaId = SchemaId.of(part, data, headers);
     if (data == null || schemaId.isEmpty()) {
       return new Plain();
     }
-    int id = schemaId.getAsInt();
+    int id = schemaId.get().number();
+    if (schemaId.get().prefixBytes() != SchemaId.SHORT_PREFIX) {
+      return new Undecodable(id, "Apicurio's formats are not supported");
+    }
     try {
       Optional<SchemaCache.Entry> cached = cache.get(id);
       SchemaCache.Entry entry = cached.isPresent() ? cached.get() : fetchInTurn(id);

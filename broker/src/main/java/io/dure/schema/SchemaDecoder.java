@@ -2,20 +2,17 @@ package io.dure.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
-import java.util.OptionalInt;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes keys and values in the schema registry wire format: a zero byte, a schema ID of four
- * bytes, and the data. {@code RegistryDecoder} is the implementation. Thread-safe.
+ * Decodes keys and values that carry a {@link SchemaId}. {@code RegistryDecoder} is the
+ * implementation. Thread-safe.
  */
 public interface SchemaDecoder {
-  /** The length of the zero byte and the schema ID. */
-  int PREFIX_BYTES = 5;
-
   /** The decoder to use if no registry is configured. It treats all data as plain. */
-  SchemaDecoder NONE = _ -> new Plain();
+  SchemaDecoder NONE = (_, _, _, _) -> new Plain();
 
   /** The result of decoding a key or a value. */
   sealed interface Result {
@@ -44,7 +41,7 @@ public interface SchemaDecoder {
   }
 
   /**
-   * The data starts with a schema ID but could not be decoded.
+   * The data has a schema ID but could not be decoded.
    *
    * @param reason a message for the user, without credentials; it may contain untrusted text
    */
@@ -53,20 +50,17 @@ public interface SchemaDecoder {
   /**
    * Decodes a key or a value. Never throws for malformed data or an unavailable registry. Blocks
    * while it fetches a schema, so it must not be called on an event loop.
+   *
+   * @param maxHeapBytes data whose text would need more memory than this is rejected
    */
-  Result decode(byte @Nullable [] data);
+  Result decode(RecordPart part, byte @Nullable [] data, HeaderLookup headers, long maxHeapBytes);
 
-  /** Like {@link #decode(byte[])}, but rejects data whose text would need more memory than this. */
-  default Result decode(byte @Nullable [] data, long maxHeapBytes) {
-    return decode(data);
+  default Result decode(RecordPart part, byte @Nullable [] data, HeaderLookup headers) {
+    return decode(part, data, headers, Long.MAX_VALUE);
   }
 
-  /** Returns the schema ID at the start of the data, if it has one. IDs are positive. */
-  static OptionalInt schemaId(byte @Nullable [] data) {
-    if (data == null || data.length < PREFIX_BYTES || data[0] != 0) {
-      return OptionalInt.empty();
-    }
-    int id = ByteBuffer.wrap(data).getInt(1);
-    return id > 0 ? OptionalInt.of(id) : OptionalInt.empty();
+  /** Decodes the value of a record without headers. */
+  default Result decode(byte @Nullable [] value) {
+    return decode(RecordPart.VALUE, value, HeaderLookup.NONE);
   }
 }

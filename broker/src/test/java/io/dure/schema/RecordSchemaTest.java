@@ -9,6 +9,8 @@ import com.google.protobuf.BytesValue;
 import io.dure.schema.SchemaDecoder.Decoded;
 import io.dure.schema.SchemaDecoder.Plain;
 import io.dure.schema.SchemaDecoder.Undecodable;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -123,7 +125,8 @@ class RecordSchemaTest {
 
     for (byte[] each : List.of(text, messages)) {
       assertThat(decoder.decode(each)).isInstanceOf(SchemaDecoder.Decoded.class);
-      assertThat(decoder.decode(each, 100_000)).isInstanceOf(SchemaDecoder.Undecodable.class);
+      assertThat(decoder.decode(RecordPart.VALUE, each, HeaderLookup.NONE, 100_000))
+          .isInstanceOf(SchemaDecoder.Undecodable.class);
     }
   }
 

@@ -3,6 +3,9 @@ package io.dure.console.records;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.memory.MemoryBudget;
 import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaId;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -42,30 +45,44 @@ final class DecodingThreads {
 
   /** Returns whether a registry is configured and the key or the value has a schema ID. */
   boolean appliesTo(Entry entry) {
-    return !decoder.equals(SchemaDecoder.NONE) && (hasId(entry.key()) || hasId(entry.value()));
+    HeaderLookup headers = headers(entry);
+    return !decoder.equals(SchemaDecoder.NONE)
+        && (entry.key().flatMap(key -> SchemaId.of(RecordPart.KEY, key, headers)).isPresent()
+            || entry
+                .value()
+                .flatMap(value -> SchemaId.of(RecordPart.VALUE, value, headers))
+                .isPresent());
   }
 
-  private static boolean hasId(Optional<ByteBuffer> field) {
-    if (field.isEmpty() || field.get().remaining() < SchemaDecoder.PREFIX_BYTES) {
-      return false;
-    }
-    var prefix = new byte[SchemaDecoder.PREFIX_BYTES];
-    field.get().get(field.get().position(), prefix);
-    return SchemaDecoder.schemaId(prefix).isPresent();
+  private static HeaderLookup headers(Entry entry) {
+    return name -> {
+      for (LocalRecordReader.Header header : entry.headers().reversed()) {
+        if (header.key().equals(name)) {
+          return RecordMatcher.bytes(header.value());
+        }
+      }
+      return null;
+    };
   }
 
   /** Decodes a record. May block, so it must be called from a step of {@link #run}. */
   DecodedRecord decode(Entry entry) {
-    return DecodedRecord.of(entry, decode(entry.key()), decode(entry.value()));
+    HeaderLookup headers = headers(entry);
+    return DecodedRecord.of(
+        entry,
+        decode(RecordPart.KEY, entry.key(), headers),
+        decode(RecordPart.VALUE, entry.value(), headers));
   }
 
-  private SchemaDecoder.Result decode(Optional<ByteBuffer> field) {
+  private SchemaDecoder.Result decode(
+      RecordPart part, Optional<ByteBuffer> field, HeaderLookup headers) {
     byte[] bytes = RecordMatcher.bytes(field);
-    int id = SchemaDecoder.schemaId(bytes).orElse(0);
-    return bytes != null && id > 0 && bytes.length > MAX_DECODED_BYTES
+    Optional<SchemaId> id = SchemaId.of(part, bytes, headers);
+    return bytes != null && id.isPresent() && bytes.length > MAX_DECODED_BYTES
         ? new SchemaDecoder.Undecodable(
-            id, "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
-        : decoder.decode(bytes, slots.slotBytes());
+            id.get().number(),
+            "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
+        : decoder.decode(part, bytes, headers, slots.slotBytes());
   }
 
   /**

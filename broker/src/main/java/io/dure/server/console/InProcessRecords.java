@@ -5,9 +5,9 @@ import io.dure.console.records.NodeRecords;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaId;
 import io.dure.server.config.Config;
 import java.util.Map;
-import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +30,10 @@ public record InProcessRecords(LocalRecordReader reader, SchemaDecoder decoder)
     } catch (IllegalArgumentException e) {
       String reason = "the broker's schema.registry settings are invalid: " + e.getMessage();
       log.warn("the console cannot decode records: {}", reason);
-      return data -> {
-        OptionalInt id = SchemaDecoder.schemaId(data);
-        return id.isPresent()
-            ? new SchemaDecoder.Undecodable(id.getAsInt(), reason)
-            : new SchemaDecoder.Plain();
-      };
+      return (part, data, headers, _) ->
+          SchemaId.of(part, data, headers)
+              .<SchemaDecoder.Result>map(id -> new SchemaDecoder.Undecodable(id.number(), reason))
+              .orElseGet(SchemaDecoder.Plain::new);
     }
   }
 }

@@ -15,6 +15,8 @@ import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage;
 import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaId;
+import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.server.console.InProcessRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,10 +44,14 @@ class RecordDecodingTest {
   private final FakeNode node = new FakeNode();
   private final TreeMap<Long, Entry> log = new TreeMap<>();
   private final CompletableFuture<Boolean> registryResponds = new CompletableFuture<>();
-  private final RecordSearch search = new RecordSearch(new InProcessRecords(node, this::decode));
+  private final RecordSearch search =
+      new RecordSearch(new InProcessRecords(node, (_, data, _, _) -> decode(data)));
 
   private SchemaDecoder.Result decode(byte @Nullable [] data) {
-    int id = SchemaDecoder.schemaId(data).orElse(0);
+    int id =
+        SchemaId.of(SchemaId.RecordPart.VALUE, data, HeaderLookup.NONE)
+            .map(SchemaId::number)
+            .orElse(0);
     if (data == null || id == 0) {
       return new SchemaDecoder.Plain();
     }

@@ -12,6 +12,8 @@ import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.PartitionPage;
 import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaId;
+import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.server.console.InProcessRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -89,7 +91,11 @@ class RecordSearchMemoryTest {
           }
 
           @Override
-          public Result decode(byte @Nullable [] data, long maxHeapBytes) {
+          public Result decode(
+              SchemaId.RecordPart part,
+              byte @Nullable [] data,
+              HeaderLookup headers,
+              long maxHeapBytes) {
             return new Undecodable(7, "reserved: " + (maxHeapBytes <= node.budget.usedBytes()));
           }
         };

@@ -1,0 +1,95 @@
+package io.dure.schema;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schema ID that a key or a value carries. Finding it needs no registry.
+ *
+ * @param number positive
+ * @param prefixBytes the number of bytes before the data; 0 if the ID is in a header
+ */
+public record SchemaId(Kind kind, int number, int prefixBytes) {
+  /** The length of a zero byte and an ID of four bytes. */
+  static final int SHORT_PREFIX = 1 + Integer.BYTES;
+
+  /** The length of a zero byte and an ID of eight bytes. */
+  static final int LONG_PREFIX = 1 + Long.BYTES;
+
+  /** The sequence that an ID belongs to. Apicurio numbers contents and versions separately. */
+  public enum Kind {
+    /** The ID in Confluent's API, which is Apicurio's content ID. */
+    CONTENT,
+    /** Apicurio's ID of one version of an artifact. */
+    GLOBAL
+  }
+
+  /** The part of a record that is decoded or encoded. */
+  public enum RecordPart {
+    KEY("key"),
+    VALUE("value");
+
+    /** The name in JSON fields, options and messages. */
+    public final String label;
+
+    final String globalIdHeader;
+    final String contentIdHeader;
+
+    RecordPart(String label) {
+      this.label = label;
+      globalIdHeader = header("globalId");
+      contentIdHeader = header("contentId");
+    }
+
+    /** Returns the name of one of Apicurio's headers. */
+    String header(String suffix) {
+      return "apicurio." + label + "." + suffix;
+    }
+  }
+
+  /** The headers of a record. */
+  @FunctionalInterface
+  public interface HeaderLookup {
+    HeaderLookup NONE = _ -> null;
+
+    /** Returns the value of the last header with this name, or null. */
+    byte @Nullable [] last(String name);
+  }
+
+  public static Optional<SchemaId> of(
+      RecordPart part, byte @Nullable [] data, HeaderLookup headers) {
+    return data == null ? Optional.empty() : of(part, ByteBuffer.wrap(data), headers);
+  }
+
+  /** Finds the ID in Apicurio's headers, or after a zero byte at the buffer's position. */
+  public static Optional<SchemaId> of(RecordPart part, ByteBuffer data, HeaderLookup headers) {
+    Optional<SchemaId> inHeader =
+        inHeader(Kind.GLOBAL, headers.last(part.globalIdHeader))
+            .or(() -> inHeader(Kind.CONTENT, headers.last(part.contentIdHeader)));
+    int at = data.position();
+    if (inHeader.isPresent() || data.remaining() < SHORT_PREFIX || data.get(at) != 0) {
+      return inHeader;
+    }
+    return data.getInt(at + 1) == 0 && data.remaining() >= LONG_PREFIX
+        ? valid(Kind.GLOBAL, data.getLong(at + 1), LONG_PREFIX)
+        : valid(Kind.CONTENT, data.getInt(at + 1), SHORT_PREFIX);
+  }
+
+  /** Returns whether data of this length is just as likely a 64-bit number without a schema. */
+  public boolean mayBeNumber(int dataBytes) {
+    return prefixBytes == SHORT_PREFIX && dataBytes == Long.BYTES;
+  }
+
+  private static Optional<SchemaId> inHeader(Kind kind, byte @Nullable [] value) {
+    return value == null || value.length != Long.BYTES
+        ? Optional.empty()
+        : valid(kind, ByteBuffer.wrap(value).getLong(), 0);
+  }
+
+  private static Optional<SchemaId> valid(Kind kind, long number, int prefixBytes) {
+    return number > 0 && number <= Integer.MAX_VALUE
+        ? Optional.of(new SchemaId(kind, (int) number, prefixBytes))
+        : Optional.empty();
+  }
+}
