@@ -1,9 +1,9 @@
 package io.dure.schema;
 
-import static io.dure.schema.SchemaId.SHORT_PREFIX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,8 +16,12 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.NameValidator;
@@ -26,7 +30,7 @@ import org.apache.avro.io.Decoder;
 import org.apache.avro.io.DecoderFactory;
 
 /**
- * Decodes Avro records. It drives Avro's binary decoder directly, because the generic reader
+ * Converts Avro records. It drives Avro's binary decoder directly, because the generic reader
  * allocates whatever length the data declares and recurses without a limit.
  */
 final class AvroRecordSchema implements RecordSchema {
@@ -42,15 +46,47 @@ final class AvroRecordSchema implements RecordSchema {
   }
 
   @Override
-  public void decode(byte[] data, JsonOutput output) throws IOException, DecodingException {
-    var input = new ByteArrayInputStream(data, SHORT_PREFIX, data.length - SHORT_PREFIX);
+  public void decode(Payload payload, JsonOutput output) throws IOException, DecodingException {
+    if (hasJsonEncoding(payload)) {
+      JsonRecordSchema.copy(payload, output);
+    } else {
+      read(payload, output, _ -> {});
+    }
+  }
+
+  private static boolean hasJsonEncoding(Payload payload) {
+    return payload.header(payload.part().header("encoding")).equals("JSON");
+  }
+
+  @Override
+  public byte[] encode(JsonNode json, Payload template, boolean replaces)
+      throws IOException, DecodingException {
+    if (hasJsonEncoding(template)) {
+      throw new DecodingException("Avro's JSON encoding cannot be written");
+    }
+    Set<Schema> alternatives = Collections.newSetFromMap(new IdentityHashMap<>());
+    if (replaces) {
+      read(template, new JsonOutput(template.length(), Long.MAX_VALUE), alternatives::add);
+    }
+    var input = new JsonInput(json);
+    return template.replaceFrom(
+        template.start(),
+        root.getType() == Schema.Type.BYTES
+            ? AvroWriter.bytes(root, input)
+            : new AvroWriter(alternatives).encode(root, input));
+  }
+
+  private void read(Payload payload, JsonOutput output, Consumer<Schema> alternatives)
+      throws IOException, DecodingException {
+    var input = new ByteArrayInputStream(payload.data(), payload.start(), payload.length());
     if (root.getType() == Schema.Type.BYTES) {
       // Serializers write a top-level byte array without a length.
       writeBytes(root, input.readAllBytes(), output.next());
       return;
     }
     try {
-      new Reader(input, DecoderFactory.get().directBinaryDecoder(input, null), output).value(root);
+      new Reader(input, DecoderFactory.get().directBinaryDecoder(input, null), output, alternatives)
+          .value(root);
     } catch (EOFException truncated) {
       throw new DecodingException("the data ends before the last field of the schema");
     }
@@ -59,7 +95,11 @@ final class AvroRecordSchema implements RecordSchema {
     }
   }
 
-  private record Reader(ByteArrayInputStream input, Decoder decoder, JsonOutput output) {
+  private record Reader(
+      ByteArrayInputStream input,
+      Decoder decoder,
+      JsonOutput output,
+      Consumer<Schema> alternatives) {
     void value(Schema schema) throws IOException, DecodingException {
       JsonGenerator json = output.next();
       switch (schema.getType()) {
@@ -86,7 +126,11 @@ final class AvroRecordSchema implements RecordSchema {
           }
           json.writeEndObject();
         }
-        case UNION -> value(select(schema.getTypes(), decoder.readIndex()));
+        case UNION -> {
+          Schema alternative = select(schema.getTypes(), decoder.readIndex());
+          alternatives.accept(alternative);
+          value(alternative);
+        }
         case ENUM -> json.writeString(select(schema.getEnumSymbols(), decoder.readEnum()));
         case STRING -> json.writeString(string());
         case BYTES -> writeBytes(schema, bytes(decoder.readLong()), json);
@@ -133,8 +177,9 @@ final class AvroRecordSchema implements RecordSchema {
       throws IOException {
     if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
         && bytes.length > 0
-        && bytes.length <= MAX_DECIMAL_BYTES) {
-      json.writeNumber(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+        && bytes.length <= MAX_DECIMAL_BYTES
+        && decimal.getScale() <= JsonInput.MAX_DIGITS) {
+      json.writeNumber(new BigDecimal(new BigInteger(bytes), decimal.getScale()).toPlainString());
     } else {
       json.writeBinary(bytes);
     }
@@ -151,12 +196,15 @@ final class AvroRecordSchema implements RecordSchema {
     }
   }
 
+  static ChronoUnit unit(String type) {
+    return type.endsWith("-millis")
+        ? ChronoUnit.MILLIS
+        : type.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
+  }
+
   /** Returns the value of a logical date or time type, or empty if it is not one or is invalid. */
   private static Optional<Object> time(String type, long value) {
-    ChronoUnit unit =
-        type.endsWith("-millis")
-            ? ChronoUnit.MILLIS
-            : type.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
+    ChronoUnit unit = unit(type);
     try {
       if (type.equals("date")) {
         return Optional.of(LocalDate.ofEpochDay(value));

@@ -1,9 +1,18 @@
 package io.dure.schema;
 
-/** Thrown if a schema or a record cannot be read. The message is shown to the user. */
-final class DecodingException extends Exception {
+/** Thrown if a schema or a record cannot be converted. The message is shown to the user. */
+sealed class DecodingException extends Exception {
   private static final long serialVersionUID = 1L;
   private static final int MAX_DETAIL_CHARS = 200;
+
+  /** The registry has no schema with the ID, so the data may only resemble a schema ID. */
+  static final class NotRegistered extends DecodingException {
+    private static final long serialVersionUID = 1L;
+
+    NotRegistered(String reason) {
+      super(reason);
+    }
+  }
 
   DecodingException(String reason) {
     // Expected for every malformed record, so no stack trace is recorded.

@@ -74,12 +74,12 @@ final class ProtobufFiles {
     }
   }
 
-  private static FileDescriptorProto.Builder parse(String base64) throws DecodingException {
+  /** Parses a descriptor in Base64, or the text of a registry that does not convert it. */
+  private static FileDescriptorProto.Builder parse(String schema) {
     try {
-      return FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64)).toBuilder();
+      return FileDescriptorProto.parseFrom(Base64.getDecoder().decode(schema)).toBuilder();
     } catch (IllegalArgumentException | InvalidProtocolBufferException notADescriptor) {
-      throw new DecodingException(
-          "the registry did not return a Protobuf descriptor; it must support format=serialized");
+      return ProtobufText.parse(schema);
     }
   }
 

@@ -1,18 +1,26 @@
 package io.dure.schema;
 
-import static io.dure.schema.SchemaId.SHORT_PREFIX;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import io.dure.schema.SchemaId.RecordPart;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Decodes Protobuf records, in which a path to the message type follows the schema ID. */
+/** Converts Protobuf records, which also identify one of the message types of their schema. */
 final class ProtobufRecordSchema implements RecordSchema {
   /** The limit of the estimated heap size of a parsed message. */
   private static final long MAX_HEAP_BYTES = 32L << 20;
@@ -27,21 +35,122 @@ final class ProtobufRecordSchema implements RecordSchema {
     this.file = file;
   }
 
+  /** A message type, and the position at which the message starts. */
+  private record Body(Descriptor type, int start) {}
+
   @Override
-  public void decode(byte[] data, JsonOutput output) throws IOException, DecodingException {
-    var input = CodedInputStream.newInstance(data, SHORT_PREFIX, data.length - SHORT_PREFIX);
+  public void decode(Payload payload, JsonOutput output) throws IOException, DecodingException {
+    new ProtobufJson(output).message(parse(payload, output.maxHeapBytes));
+  }
+
+  private Message parse(Payload payload, long maxHeapBytes) throws IOException, DecodingException {
     try {
-      Descriptor type = messageType(input);
-      int start = SHORT_PREFIX + input.getTotalBytesRead();
-      estimateHeapBytes(type, input, 0, Math.min(MAX_HEAP_BYTES, output.maxHeapBytes));
-      new ProtobufJson(output)
-          .message(
-              DynamicMessage.newBuilder(type)
-                  .mergeFrom(data, start, data.length - start)
-                  .buildPartial());
+      Body body = body(payload);
+      int length = payload.data().length - body.start();
+      var input = CodedInputStream.newInstance(payload.data(), body.start(), length);
+      estimateHeapBytes(body.type(), input, 0, Math.min(MAX_HEAP_BYTES, maxHeapBytes));
+      return DynamicMessage.newBuilder(body.type())
+          .mergeFrom(payload.data(), body.start(), length)
+          .buildPartial();
     } catch (InvalidProtocolBufferException malformed) {
       throw new DecodingException("the data is truncated or is not a valid Protobuf message");
     }
+  }
+
+  @Override
+  public byte[] encode(JsonNode json, Payload template, boolean replaces)
+      throws IOException, DecodingException {
+    if (replaces) {
+      requireDeclared(parse(template, MAX_HEAP_BYTES));
+    }
+    Body body = body(template);
+    return template.replaceFrom(
+        body.start(), ProtobufBuilder.build(body.type(), new JsonInput(json)).toByteArray());
+  }
+
+  private static void requireDeclared(Object value) throws DecodingException {
+    if (value instanceof Message message && !message.getUnknownFields().isEmpty()) {
+      throw new DecodingException(
+          "the original has the fields %s, which %s does not declare and which would be lost"
+              .formatted(
+                  message.getUnknownFields().asMap().keySet(),
+                  message.getDescriptorForType().getName()));
+    }
+    for (Object child :
+        switch (value) {
+          case Message message -> message.getAllFields().values();
+          case List<?> list -> list;
+          default -> List.of();
+        }) {
+      requireDeclared(child);
+    }
+  }
+
+  @Override
+  public byte[] selector(String message) throws IOException, DecodingException {
+    Descriptor type =
+        message.isEmpty()
+            ? select(file.getMessageTypes(), 0)
+            : named(message)
+                .orElseThrow(() -> new DecodingException("it has no message " + message));
+    var path = new ArrayList<Integer>();
+    for (; type != null; type = type.getContainingType()) {
+      path.addFirst(type.getIndex());
+    }
+    if (!path.equals(List.of(0))) {
+      path.addFirst(path.size());
+    }
+    var bytes = new ByteArrayOutputStream();
+    var output = CodedOutputStream.newInstance(bytes);
+    for (int number : path) {
+      output.writeSInt32NoTag(number);
+    }
+    output.flush();
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Finds the message type. Confluent's serializers write its path after the schema ID. Apicurio's
+   * write its name there, as a message with one string, or into headers.
+   */
+  private Body body(Payload payload) throws IOException, DecodingException {
+    byte[] data = payload.data();
+    int at = payload.start();
+    int length = at > 0 && payload.length() > 3 && data[at + 1] == 0x0a ? data[at + 2] : 0;
+    if (length > 0 && data[at] == length + 2 && length + 3 <= payload.length()) {
+      Optional<Descriptor> type = named(new String(data, at + 3, length, UTF_8));
+      if (type.isPresent()) {
+        return new Body(type.get(), at + 3 + length);
+      }
+    }
+    if (at == SchemaId.SHORT_PREFIX) {
+      var input = CodedInputStream.newInstance(data, at, payload.length());
+      return new Body(messageType(input), at + input.getTotalBytesRead());
+    }
+    String javaClass = payload.header(payload.part().header("msgType"));
+    // The key and the value use one header for the name, and the value's comes last.
+    boolean shadowed =
+        payload.part() == RecordPart.KEY
+            && javaClass.equals(payload.header(RecordPart.VALUE.header("msgType")));
+    Optional<Descriptor> type =
+        named(javaClass.replaceFirst(".*[.$]", ""))
+            .or(() -> named(shadowed ? "" : payload.header("apicurio.protobuf.type")));
+    if (type.isEmpty() && file.getMessageTypes().size() != 1) {
+      throw new DecodingException("the record does not name a message type of the schema");
+    }
+    return new Body(type.orElse(file.getMessageTypes().getFirst()), at);
+  }
+
+  /** Returns the outermost type with this simple or qualified name. */
+  private Optional<Descriptor> named(String name) {
+    var types = new ArrayDeque<>(file.getMessageTypes());
+    for (Descriptor type = types.poll(); type != null; type = types.poll()) {
+      if (("." + type.getFullName()).endsWith("." + name)) {
+        return Optional.of(type);
+      }
+      types.addAll(type.getNestedTypes());
+    }
+    return Optional.empty();
   }
 
   /** Reads the length of the path and its indexes. An empty path selects the first message. */

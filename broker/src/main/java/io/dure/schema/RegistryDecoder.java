@@ -54,26 +54,41 @@ public final class RegistryDecoder implements SchemaDecoder {
     if (data == null || schemaId.isEmpty()) {
       return new Plain();
     }
-    int id = schemaId.get().number();
-    if (schemaId.get().prefixBytes() != SchemaId.SHORT_PREFIX) {
-      return new Undecodable(id, "Apicurio's formats are not supported");
-    }
+    SchemaId id = schemaId.get();
+    boolean mayBeNumber = id.mayBeNumber(data.length);
+    SchemaCache.Entry entry;
     try {
-      Optional<SchemaCache.Entry> cached = cache.get(id);
-      SchemaCache.Entry entry = cached.isPresent() ? cached.get() : fetchInTurn(id);
-      var output = new JsonOutput(data.length, maxHeapBytes);
-      entry.schema().decode(data, output);
-      return new Decoded(id, entry.format(), output.finish());
+      entry = entry(id);
     } catch (DecodingException e) {
-      return new Undecodable(id, e.reason());
+      return mayBeNumber && e instanceof DecodingException.NotRegistered
+          ? new Plain()
+          : new Undecodable(id.number(), e.reason());
+    }
+    String reason;
+    try {
+      var output = new JsonOutput(data.length, maxHeapBytes);
+      entry.schema().decode(new Payload(part, data, id.prefixBytes(), headers), output);
+      return new Decoded(id.number(), entry.format(), output.finish());
+    } catch (DecodingException e) {
+      reason = e.reason();
     } catch (IOException | RuntimeException malformed) {
       // The libraries report some malformed data with unchecked exceptions.
-      return new Undecodable(
-          id, DecodingException.of("the data does not match the schema", malformed).reason());
+      reason = DecodingException.of("the data does not match the schema", malformed).reason();
     }
+    return mayBeNumber ? new Plain() : new Undecodable(id.number(), reason);
   }
 
-  private SchemaCache.Entry fetchInTurn(int id) throws DecodingException {
+  /** Returns the schema ID of the latest version of a subject. */
+  int latest(String subject) throws IOException, DecodingException {
+    return SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.latest(subject));
+  }
+
+  SchemaCache.Entry entry(SchemaId id) throws DecodingException {
+    Optional<SchemaCache.Entry> cached = cache.get(id);
+    return cached.isPresent() ? cached.get() : fetchInTurn(id);
+  }
+
+  private SchemaCache.Entry fetchInTurn(SchemaId id) throws DecodingException {
     try {
       if (!fetching.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new DecodingException("the schema registry did not respond in time");
@@ -90,21 +105,25 @@ public final class RegistryDecoder implements SchemaDecoder {
     }
   }
 
-  private SchemaCache.Entry fetch(int id) throws DecodingException {
+  private SchemaCache.Entry fetch(SchemaId id) throws DecodingException {
     try {
-      SchemaSource source = SchemaFetch.fetch(endpoints, id, timeout);
+      SchemaSource source = SchemaFetch.fetch(endpoints, timeout, fetch -> fetch.schema(id));
       var entry = new SchemaCache.Entry(source.format(), source.parse(), source.chars());
       cache.put(id, entry);
       return entry;
     } catch (DecodingException e) {
-      cache.putFailure(id, e.reason() + hint);
-      throw new DecodingException(e.reason() + hint);
+      var failure =
+          e instanceof DecodingException.NotRegistered
+              ? e
+              : new DecodingException(e.reason() + hint);
+      cache.putFailure(id, failure);
+      throw failure;
     } catch (IOException unavailable) {
-      String reason = unavailable.getMessage() + hint;
+      var failure = new DecodingException(unavailable.getMessage() + hint);
       if (!Thread.currentThread().isInterrupted()) {
-        cache.putOutage(reason);
+        cache.putOutage(failure);
       }
-      throw new DecodingException(reason);
+      throw failure;
     }
   }
 }

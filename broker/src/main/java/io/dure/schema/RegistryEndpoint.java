@@ -24,12 +24,18 @@ final class RegistryEndpoint {
   /**
    * An HTTP response.
    *
-   * @param body empty unless the status is 200; one byte longer than the limit if it exceeds it
+   * @param body one byte longer than the limit if it exceeds it
    */
   record Response(int status, byte[] body) {}
 
   /** The URL without credentials and without a trailing slash. */
   private final String base;
+
+  /** The URL of Confluent's API. */
+  final String confluentApi;
+
+  /** The URL of Apicurio's own API, if the URL has the path of one of Apicurio's APIs. */
+  final Optional<String> apicurioApi;
 
   private final Optional<String> authorization;
   private final Optional<ClientTls> tls;
@@ -42,6 +48,12 @@ final class RegistryEndpoint {
             + "://"
             + uri.getRawAuthority().substring(uri.getRawAuthority().lastIndexOf('@') + 1)
             + uri.getRawPath().replaceFirst("/+$", "");
+    confluentApi =
+        base.replaceFirst("/apis/registry/v2$", "/apis/ccompat/v6")
+            .replaceFirst("/apis/registry/v3$", "/apis/ccompat/v7");
+    apicurioApi =
+        Optional.of(confluentApi.replaceFirst("/apis/ccompat/v\\d$", "/apis/registry/v2"))
+            .filter(api -> api.endsWith("/apis/registry/v2"));
     authorization =
         Optional.ofNullable(uri.getUserInfo())
             .or(settings::userInfo)
@@ -73,8 +85,8 @@ final class RegistryEndpoint {
    *
    * @throws IOException with a message for the user if there is no response in time
    */
-  Response get(String path, long timeoutMs) throws IOException {
-    var request = new FutureTask<>(() -> send(path));
+  Response get(String url, long timeoutMs) throws IOException {
+    var request = new FutureTask<>(() -> send(url));
     Thread.ofVirtual().name("schema-registry").start(request);
     try {
       return request.get(timeoutMs, TimeUnit.MILLISECONDS);
@@ -95,8 +107,8 @@ final class RegistryEndpoint {
     }
   }
 
-  private Response send(String path) throws IOException {
-    var connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
+  private Response send(String url) throws IOException {
+    var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     try {
       if (connection instanceof HttpsURLConnection https && tls.isPresent()) {
         https.setSSLSocketFactory(tls.get().factory().sslContext().getSocketFactory());
@@ -106,14 +118,15 @@ final class RegistryEndpoint {
       }
       connection.setInstanceFollowRedirects(false);
       connection.setRequestProperty(
-          "Accept", "application/vnd.schemaregistry.v1+json, application/json");
+          "Accept", "application/vnd.schemaregistry.v1+json, application/json, */*;q=0.1");
       authorization.ifPresent(value -> connection.setRequestProperty("Authorization", value));
       int status = connection.getResponseCode();
-      if (status != HttpURLConnection.HTTP_OK) {
-        return new Response(status, new byte[0]);
-      }
-      try (InputStream body = connection.getInputStream()) {
-        return new Response(status, body.readNBytes(MAX_RESPONSE_BYTES + 1));
+      try (InputStream body =
+          status == HttpURLConnection.HTTP_OK
+              ? connection.getInputStream()
+              : connection.getErrorStream()) {
+        return new Response(
+            status, body == null ? new byte[0] : body.readNBytes(MAX_RESPONSE_BYTES + 1));
       }
     } finally {
       connection.disconnect();

@@ -23,11 +23,11 @@ final class SchemaCache {
   /** A parsed schema with its format and the size of its source. */
   record Entry(String format, RecordSchema schema, long chars) {}
 
-  private record Failure(String reason, long atNs) {}
+  private record Failure(DecodingException cause, long atNs) {}
 
   private final LongSupplier clockNs;
-  private final SequencedMap<Integer, Entry> schemas = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<Integer, Failure> failures = new LinkedHashMap<>();
+  private final SequencedMap<SchemaId, Entry> schemas = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<SchemaId, Failure> failures = new LinkedHashMap<>();
   private Optional<Failure> outage = Optional.empty();
   private long chars;
 
@@ -40,7 +40,7 @@ final class SchemaCache {
    *
    * @throws DecodingException if a recent failure rules out another request
    */
-  synchronized Optional<Entry> get(int id) throws DecodingException {
+  synchronized Optional<Entry> get(SchemaId id) throws DecodingException {
     Entry entry = schemas.get(id);
     if (entry != null) {
       return Optional.of(entry);
@@ -49,15 +49,16 @@ final class SchemaCache {
     outage = outage.filter(failure -> !isExpired(failure));
     Optional<Failure> recent = Optional.ofNullable(failures.get(id)).or(() -> outage);
     if (recent.isPresent()) {
-      throw new DecodingException(recent.get().reason());
+      throw recent.get().cause();
     }
     if (failures.size() >= MAX_FAILURES) {
-      throw new DecodingException("the schema was not requested because too many lookups failed");
+      throw new DecodingException.NotRegistered(
+          "the schema was not requested because too many lookups failed");
     }
     return Optional.empty();
   }
 
-  synchronized void put(int id, Entry entry) {
+  synchronized void put(SchemaId id, Entry entry) {
     schemas.put(id, entry);
     chars += entry.chars();
     while (schemas.size() > MAX_SCHEMAS || chars > MAX_CHARS) {
@@ -65,13 +66,13 @@ final class SchemaCache {
     }
   }
 
-  synchronized void putFailure(int id, String reason) {
-    failures.put(id, new Failure(reason, clockNs.getAsLong()));
+  synchronized void putFailure(SchemaId id, DecodingException cause) {
+    failures.put(id, new Failure(cause, clockNs.getAsLong()));
   }
 
   /** Records a failure that applies to all schemas that are not cached. */
-  synchronized void putOutage(String reason) {
-    outage = Optional.of(new Failure(reason, clockNs.getAsLong()));
+  synchronized void putOutage(DecodingException cause) {
+    outage = Optional.of(new Failure(cause, clockNs.getAsLong()));
   }
 
   private boolean isExpired(Failure failure) {

@@ -3,7 +3,7 @@ package io.dure.schema;
 import java.util.SequencedMap;
 
 /**
- * A schema as the registry returns it. Protobuf schemas are file descriptors in Base64.
+ * A schema as the registry returns it. Protobuf schemas are text, or descriptors in Base64.
  *
  * @param format the registry's schema type
  * @param references the direct and indirect references by name, each after its own references
@@ -22,13 +22,13 @@ record SchemaSource(String format, String text, SequencedMap<String, String> ref
       return switch (format) {
         case AVRO -> new AvroRecordSchema(this);
         case PROTOBUF -> new ProtobufRecordSchema(ProtobufFiles.link(this));
-        case JSON -> new JsonRecordSchema();
+        case JSON -> new JsonRecordSchema(this);
         default -> throw new DecodingException("the schema is not Avro, Protobuf or JSON Schema");
       };
     } catch (RuntimeException invalid) {
       throw DecodingException.of("the schema is invalid", invalid);
     } catch (StackOverflowError tooDeep) {
-      // Avro's parser follows chains of named types recursively and has no limit.
+      // The parsers are recursive and have no limit.
       throw new DecodingException("the schema is nested too deeply");
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Decodes Avro, Protobuf and JSON Schema records to JSON text, with schemas from an external schema
- * registry. The library of a format is loaded when the first record of that format is decoded.
+ * Converts Avro, Protobuf and JSON Schema records to and from JSON, with schemas from an external
+ * schema registry. The library of a format is loaded when the first record of that format is
+ * converted.
  */
 @NullMarked
 package io.dure.schema;

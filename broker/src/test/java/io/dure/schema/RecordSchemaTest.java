@@ -165,8 +165,8 @@ class RecordSchemaTest {
     assertThat(reason(data("AVRO", "{", hex(""))))
         .startsWith("the schema is invalid")
         .doesNotContain("Exception");
-    assertThat(reason(data("PROTOBUF", "syntax = \"proto3\";", hex("00"))))
-        .contains("format=serialized");
+    assertThat(reason(data("PROTOBUF", "message {", hex("00"))))
+        .startsWith("the schema is invalid: Syntax error");
     assertThat(reason(data("XML", "<a/>", hex("")))).contains("not Avro, Protobuf or JSON Schema");
   }
 

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,18 +56,19 @@ class RegistryDecoderTest {
 
   @Test
   void cacheLimitsFailuresAndEvictsTheLeastRecentlyUsedSchema() throws DecodingException {
+    var json = new SchemaSource("JSON", "{}", new TreeMap<>());
     var cache = new SchemaCache(() -> nowNs);
     for (int id = 0; id <= SchemaCache.MAX_SCHEMAS; id++) {
-      cache.put(id, new SchemaCache.Entry("JSON", new JsonRecordSchema(), 2));
-      assertThat(cache.get(0)).isPresent();
+      cache.put(id(id), new SchemaCache.Entry("JSON", json.parse(), 2));
+      assertThat(cache.get(id(0))).isPresent();
     }
-    assertThat(cache.get(1)).isEmpty();
+    assertThat(cache.get(id(1))).isEmpty();
 
     for (int i = 0; i < SchemaCache.MAX_FAILURES; i++) {
-      cache.putFailure(1_000 + i, "missing");
+      cache.putFailure(id(1_000 + i), new DecodingException("missing"));
     }
-    assertThatThrownBy(() -> cache.get(1)).hasMessageContaining("too many lookups failed");
-    assertThat(cache.get(0)).isPresent();
+    assertThatThrownBy(() -> cache.get(id(1))).hasMessageContaining("too many lookups failed");
+    assertThat(cache.get(id(0))).isPresent();
   }
 
   @Test
@@ -169,6 +171,10 @@ class RegistryDecoderTest {
 
   private static RegistrySettings settings(String urls, Optional<String> userInfo) {
     return new RegistrySettings(urls, userInfo, Optional.empty(), List.of());
+  }
+
+  private static SchemaId id(int number) {
+    return new SchemaId(SchemaId.Kind.CONTENT, number, SchemaId.SHORT_PREFIX);
   }
 
   /** Returns the Avro integer 1 with the given schema ID. */
