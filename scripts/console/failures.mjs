@@ -114,7 +114,7 @@ async function logins(browser) {
   check('cluster-wide views are not offered', (await page.locator('#nav a').allTextContents()).length === 3);
   await page.getByRole('link', {name: 'orders'}).click();
   await until('the user can read the topic', 5_000, () => page.getByText('No records have been written to this topic yet.').isVisible());
-  check('writing and deleting are not offered', !await page.getByText('Write a record').isVisible() && !await page.getByRole('button', {name: 'Delete topic'}).isVisible());
+  check('writing and deleting are not offered', !await page.getByRole('button', {name: 'Write a record'}).isVisible() && !await page.locator('.menu').isVisible());
   await page.screenshot({path: 'reader.png'});
   const denied = await page.request.post(base + '/api/messages', {form: {topic: 'orders', value: '1'}, headers: {'X-Dure-Console': '1'}});
   check('a denied write reports the missing permission', denied.status() === 403 && (await denied.text()).includes('./dure acl add ann write topic orders'));
@@ -218,7 +218,7 @@ async function messages(page, base) {
   check('a narrow window has no horizontal overflow', await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
   await page.setViewportSize({width: 1360, height: 860});
 
-  await page.getByLabel('Partition').first().selectOption('3');
+  await page.locator('.reader-form').getByLabel('Partition').selectOption('3');
   await page.getByLabel('From').selectOption('offset');
   await page.getByLabel('Offset').fill('1');
   await page.keyboard.press('Enter');
@@ -320,7 +320,7 @@ try {
 
   await page.getByRole('link', {name: 'orders'}).click();
   await until('an empty topic shows a message', 10_000, () => page.getByText('No records have been written to this topic yet.').isVisible());
-  await page.locator('summary', {hasText: 'Write'}).click();
+  await page.getByRole('button', {name: 'Write a record'}).click();
   await page.locator('form textarea').fill('{"amount": 7}');
   await page.locator('details form select').selectOption('0'); // a record without a key goes to a random partition, and later checks depend on offsets
   await page.locator('details form button.main').click();

@@ -56,9 +56,10 @@ export default async function (context) {
     lists: (what, ...keys) => context.until(what, async () => await page.locator('.records.old').count() === 0
       && (await rows.evaluateAll((all) => all.map((row) => row.dataset.key))).sort().join() === keys.join()),
     sees: (what, text) => context.until(what, () => page.getByText(text).first().isVisible())};
-  await Promise.all([['rec-orders', 2], ['rec-copy', 1], ['rec-many', 2]].map(([topic, partitions]) => test.api.create(topic, partitions)));
+  await Promise.all([['rec-orders', 2], ['rec-copy', 1], ['rec-many', 2], ['rec-json', 1]].map(([topic, partitions]) => test.api.create(topic, partitions)));
   await filters(test);
   await limit(test);
+  await trees(test);
   await exporting(test);
   await writing(test);
   await schemas(test, await starting);
@@ -67,9 +68,9 @@ export default async function (context) {
 
 async function search(page, values) {
   for (const label of ['Search', 'Exact key', 'Header', 'JSON field']) {
-    await page.locator('.reader-form').getByLabel(label).evaluate((input, value) => { input.value = value; }, values[label] ?? '');
+    await page.locator('.reader-form').getByLabel(label, {exact: true}).evaluate((input, value) => { input.value = value; }, values[label] ?? '');
   }
-  await page.getByRole('button', {name: 'Read', exact: true}).click();
+  await page.getByRole('button', {name: 'Search', exact: true}).click();
 }
 
 async function filters({page, broker, api, rows, lists, sees, check, capture}) {
@@ -80,6 +81,7 @@ async function filters({page, broker, api, rows, lists, sees, check, capture}) {
   const list = broker.url + '/#/topics/rec-orders';
   await page.goto(list);
   await sees('without a registry, a record shows its schema ID', 'schema 7');
+  await page.getByRole('button', {name: 'More filters'}).click();
   await sees('times name their zone', `Until (${await page.evaluate('Intl.DateTimeFormat().resolvedOptions().timeZone')})`);
   await search(page, {'Exact key': 'cust-100'});
   await lists('an exact key is found in all partitions', '0:0', '1:0');
@@ -109,7 +111,7 @@ async function filters({page, broker, api, rows, lists, sees, check, capture}) {
   await page.goto(list);
   await lists('all records are listed', '0:0', '1:0', '1:1', '1:2');
   await page.getByLabel('From').selectOption('time');
-  await page.getByRole('button', {name: 'Read', exact: true}).click();
+  await page.getByRole('button', {name: 'Search', exact: true}).click();
   check('an empty time is not submitted', page.url() === list);
   await page.getByLabel(/^Time/).fill('2001-01-01T00:00');
   await page.getByLabel('Until').fill('2002-01-01T00:00');
@@ -137,8 +139,52 @@ async function limit({page, broker, api, rows, check, until}) {
   await until('live records are added beyond the limit', async () => await rows.count() === 7);
 }
 
+async function trees({page, broker, api, rows, lists, sees, check, until, capture}) {
+  const order = (id, tier) => `{"id":${id},"total":1.10,"pad":"${'x'.repeat(2000)}","a.b":{"tier":"${tier}"},"user":{"note":"<b>\\"]}\\ub450"}}`;
+  for (const value of [order('9007199254740993', 'gold'), order('9007199254740992', 'silver'), '['.repeat(50_000) + ']'.repeat(50_000), JSON.stringify(Array(50_000).fill(0))]) {
+    await api.write('rec-json', 0, 'k', value, [['source', 'web']]);
+  }
+  await page.goto(broker.url + '/#/topics/rec-json');
+  await sees('the topic is summarized', /^4 records · \d+ KB · 1 partition · retention 7d$/);
+  await lists('the records are listed', '0:0', '0:1', '0:2', '0:3');
+  await page.setViewportSize({width: 390, height: 844});
+  check('a record is on the first screen of a phone', (await rows.first().boundingBox()).y < 700);
+  await page.setViewportSize({width: 1360, height: 860});
+  check('headers are folded', !await rows.first().getByText('source').isVisible());
+  await rows.first().getByRole('button', {name: '1 header'}).click();
+  await sees('a button unfolds them', 'source web');
+
+  const items = page.getByRole('treeitem');
+  const line = (text) => page.locator('.json .line', {hasText: text}).last();
+  await rows.first().getByRole('link').click();
+  await page.getByText('Show more').click();
+  check('a long array is shown in parts', await items.count() === 201);
+  await page.getByRole('button', {name: 'Next record'}).click();
+  await until('deep nesting is folded', async () => await items.count() === 10);
+  await page.keyboard.press('Escape');
+  await rows.last().getByRole('link').click();
+  await sees('all digits are preserved', '"id": 9007199254740993');
+  check('decimals and text are preserved', await line('"total": 1.10').isVisible() && await line('"note": "<b>\\"]}두"').isVisible());
+  await items.first().focus();
+  for (const key of ['End', 'ArrowLeft', 'ArrowLeft']) await page.keyboard.press(key);
+  check('the arrow keys fold a branch', await page.locator(':focus').getAttribute('aria-expanded') === 'false' && page.url().endsWith('open=0%3A0'));
+  for (const key of ['ArrowUp', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+  await capture('tree');
+  await page.keyboard.press('Escape');
+  await until('the dialog closes', () => !page.url().includes('open='));
+  await page.reload();
+  await until('the URL keeps a column, which shows a field beyond the excerpt', async () => String(await page.locator('td.chosen').allTextContents()) === '–,–,"silver","gold"');
+  await capture('columns');
+  await rows.last().getByRole('link').click();
+  await line('"id"').hover();
+  await line('"id"').getByRole('button', {name: 'Filter'}).click();
+  await lists('a value of the tree becomes a filter', '0:0');
+  await page.locator('.chips button').click();
+  await lists('its chip removes the filter', '0:0', '0:1', '0:2', '0:3');
+}
+
 async function exported(page, format) {
-  await page.getByRole('button', {name: 'Export'}).click();
+  await page.getByRole('button', {name: 'Export', exact: true}).click();
   await page.getByLabel('Format').selectOption(format);
   const saving = page.waitForEvent('download');
   await page.locator('dialog').getByRole('button', {name: 'Export'}).click();
@@ -155,7 +201,7 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture})
   check('JSON lines contain complete values and headers', line.value === long && line.headers[0].valueBase64 === '/wA=' && line.headers[1].value === null && line.headers[2].value.length === 70_000);
   const csv = await exported(page, 'csv');
   check('CSV contains complete values and no formula', csv.includes(`,"'@export","text","'=1+1;'=2${long.slice(7)}","text",`));
-  await page.getByRole('button', {name: 'Export'}).click();
+  await page.getByRole('button', {name: 'Export', exact: true}).click();
   await sees('the export shows its command', 'dure consume rec-orders --key @export -e -o json');
   await capture('export');
   await page.keyboard.press('Escape');
@@ -173,7 +219,7 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture})
 
 async function writing({page, broker, api, sees, check, capture}) {
   await page.goto(broker.url + '/#/topics/rec-copy');
-  await page.getByText('Write a record').click();
+  await page.getByRole('button', {name: 'Write a record'}).click();
   const form = page.locator('.record-writer');
   await form.getByLabel('Key').fill('cust-1');
   await form.locator('textarea').fill('half written');

@@ -7,6 +7,10 @@ export default async function ({page, broker, check, until, capture}) {
   };
   const dialog = page.locator('dialog');
   const click = (name) => page.getByRole('button', {name, exact: true}).last().click();
+  const act = async (name) => {
+    await page.locator('.menu summary').click();
+    await click(name);
+  };
   const shows = (what, text) => until(what, () => page.getByText(text).first().isVisible());
   const showsCommand = async (line) => check('the dialog shows ' + line, (await dialog.locator('.command code').textContent()).endsWith('dure ' + line));
   const column = async (label) => String(await page.locator(`td[data-label="${label}"]`).allTextContents());
@@ -49,6 +53,8 @@ export default async function ({page, broker, check, until, capture}) {
   await capture('edit');
   await submit('Save');
   await until('an override is listed first, with its meaning and default', async () => /retention.ms\s+The maximum time.*\s36h\s+7d/s.test(await overrides.innerText()));
+  check('the focus stays on the setting', await page.locator(':focus').getAttribute('aria-label') === 'Edit retention.ms');
+  await shows('the summary shows the new retention', 'retention 36h');
   check('settings without effect are listed separately', await page.locator('details code', {hasText: 'flush.ms'}).count() === 1 && await page.locator('section code', {hasText: 'flush.ms'}).count() === 0);
   await capture('settings');
   await click('Edit retention.ms');
@@ -59,7 +65,7 @@ export default async function ({page, broker, check, until, capture}) {
 
   await page.locator('.tabs').getByRole('link', {name: 'Partitions'}).click();
   await until('the partitions are listed', async () => await column('End offset') === '5,5');
-  await click('Delete records');
+  await act('Delete records');
   await shows('the preview counts all records', 'deleted: 10 of 10.');
   await dialog.getByLabel('Records to delete').selectOption('time');
   await shows('no record is older than an hour', 'deleted: 0 of 10.');
@@ -76,7 +82,7 @@ export default async function ({page, broker, check, until, capture}) {
   await submit('Delete records');
   await until('records are deleted up to the offset', async () => await column('Start offset') === '0,3');
 
-  await click('Add partitions');
+  await act('Add partitions');
   await showsCommand('topic add-partitions topics-b --to 3');
   await submit('Add partitions');
   await until('a partition is added', async () => await column('End offset') === '5,5,0');
@@ -93,7 +99,7 @@ export default async function ({page, broker, check, until, capture}) {
 
   await page.locator('.tabs').getByRole('link', {name: 'Records'}).click();
   await shows('the remaining records are shown', 'record 9');
-  await click('Delete records');
+  await act('Delete records');
   await dialog.getByLabel('Type the topic name').fill('topics-b');
   await submit('Delete records');
   await shows('all records are deleted', /All records in this topic have been deleted/);
@@ -104,9 +110,9 @@ export default async function ({page, broker, check, until, capture}) {
   await page.getByLabel('Filter').fill('topics-a');
   await until('the map is filtered', async () => await page.locator('.broker .tile').count() === 1);
   await page.locator('.broker .tile').click();
-  await click('Delete records');
+  await act('Delete records');
   await dialog.getByRole('button', {name: 'Cancel'}).click();
-  await click('Delete topic');
+  await act('Delete topic');
   await showsCommand('topic delete topics-a');
   await dialog.getByLabel('Type the topic name').fill('topics-a');
   await submit('Delete topic');

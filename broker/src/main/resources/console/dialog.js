@@ -122,7 +122,13 @@ export function actionDialog({
     error,
     h('div', {class: 'row'}, confirm, h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))),
   );
-  const dialog = h('dialog', {class: 'action', 'aria-label': title, onclose: () => dialog.remove()}, form);
+  const opener = document.activeElement.id;
+  const onclose = () => {
+    dialog.remove();
+    // A refresh may have replaced the button that opened the dialog.
+    if (opener) document.getElementById(opener)?.focus();
+  };
+  const dialog = h('dialog', {class: 'action', 'aria-label': title, onclose}, form);
   document.body.append(dialog);
   refresh();
   dialog.showModal();

@@ -2,6 +2,7 @@
 
 import {h} from '../dom.js';
 import {t} from '../words.js';
+import {jsonOf, tokensOf} from './json.js';
 
 /** Text contains no control characters other than tabs, line breaks and ANSI color escapes. */
 const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
@@ -54,6 +55,7 @@ export function contentOf(raw, part = false) {
 
 /** The number of characters of a row that are visible at any width. A match must be within them. */
 const SEEN_AT_ONCE = 60;
+const ROW_CHARS = 400;
 
 const soughtIn = find =>
   new RegExp(
@@ -86,7 +88,9 @@ export function brief(raw, size, from, find) {
     {},
     schema === undefined ? null : schemaTag(schema),
     from + begin > 0 ? '… ' : '',
-    marked(text.slice(begin), find),
+    from === 0 && /^\s*(\{\s*"|\[\s*["{[\d])/.test(text)
+      ? colored(text, find, ROW_CHARS, begin)
+      : marked(text.slice(begin), find),
     rest,
   );
 }
@@ -98,6 +102,15 @@ export function briefOf(record, name, find) {
   if (field !== name) excerpt.prepend(schemaTag(record[name + 'Schema']));
   if (record[name + 'SchemaError']) excerpt.title = t('rec_schemaerror', {why: record[name + 'SchemaError']});
   return excerpt;
+}
+
+export const headerOf = ({value, valueSize}, find) => (valueSize < 0 ? '–' : brief(bytesOf(value), valueSize, 0, find));
+
+/** Returns the value of a record as JSON text, null if it is not JSON, or undefined if the record has only a part of it. */
+export function jsonValueOf(record) {
+  const field = record.valueDecoded === undefined ? 'value' : 'valueDecoded';
+  const raw = bytesOf(record[field] ?? '');
+  return raw.length < record[field + 'Size'] ? undefined : jsonOf(contentOf(raw).text ?? '');
 }
 
 export const binary = () => h('span', {class: 'tag quiet'}, t('binary'));
@@ -115,27 +128,14 @@ export function marked(text, find) {
   return [...parts, text.slice(end)];
 }
 
-/** Pretty-prints JSON, or returns null if the text is not JSON. Numbers are preserved exactly, regardless of length. */
-export function pretty(text) {
-  if (!/^\s*[{[]/.test(text)) return null;
-  try {
-    JSON.parse(text);
-  } catch {
-    return null;
-  }
-  const out = [];
-  let depth = 0;
-  let before = '';
-  for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g)) {
-    const closes = token === '}' || token === ']';
-    if (closes) depth--;
-    const empty = closes && (before === '{' || before === '[');
-    if (!empty && (closes || ['{', '[', ','].includes(before))) out.push('\n' + '  '.repeat(depth));
-    out.push(token === ':' ? ': ' : token.includes('\\u') ? JSON.stringify(JSON.parse(token)) : token);
-    if (token === '{' || token === '[') depth++;
-    before = token;
-  }
-  return out.join('');
+export const hasMatch = (text, find) => Boolean(find.trim()) && soughtIn(find).test(text);
+
+/** Renders at most `most` characters of JSON in color, from index `begin`. */
+export function colored(json, find, most, begin = 0) {
+  const parts = tokensOf(json.slice(0, begin + most), begin).map(([kind, text]) =>
+    kind ? h('span', {class: 'json-' + kind}, marked(text, find)) : text,
+  );
+  return json.length > begin + most ? [parts, '…'] : parts;
 }
 
 export function hex(raw) {

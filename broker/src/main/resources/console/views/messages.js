@@ -1,16 +1,16 @@
 // The records view: the records of all partitions of a topic, from the end or a chosen position, with search and live tailing.
 // The view state is stored in the URL, so that a reload, the Back button and a shared link show the same records.
 
-import {h, fill, renew, arrange, isSelected, count, bytes, moment} from '../dom.js';
+import {h, fill, renew, isSelected, count} from '../dom.js';
 import {getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
-import {bytesOf, brief, briefOf, mark, marked} from './content.js';
 import {recordDialog} from './record.js';
 import {exportDialog} from './record-export.js';
 import {copy, linkTo} from './record-io.js';
-import {consumeCommand, isSearch, parametersOf, queryForm, queryOf, routeOf, zoned} from './record-query.js';
+import {consumeCommand, isSearch, parametersOf, queryOf, routeOf} from './record-query.js';
+import {queryForm} from './record-form.js';
+import {recordTable} from './record-table.js';
 import './record-words.js';
-import {writer} from './writer.js';
 
 const LIVE_EVERY_MS = 1000;
 const MISSING_EVERY_MS = 2000;
@@ -35,26 +35,9 @@ export function messages(topic, values) {
   const exporter = h('button', {onclick: exportListed}, t('rec_export'));
   const tools = h('div', {class: 'row tools'}, copied, h('button', {onclick: copyLink}, t('rec_link')), exporter);
   const notes = h('div', {class: 'notes'});
-  const rows = h('tbody');
-  const columns = [['time'], ['partition', 'num'], ['offset', 'num'], ['key'], ['value'], ['size', 'num']];
-  const table = h(
-    'table',
-    {class: 'records'},
-    h(
-      'thead',
-      {},
-      h(
-        'tr',
-        {},
-        columns.map(([word, kind]) => h('th', {scope: 'col', class: kind}, word === 'time' ? zoned(t(word)) : t(word))),
-      ),
-    ),
-    rows,
-  );
+  const rows = recordTable(topic, () => wanted);
+  const table = rows.element;
   const below = h('div', {class: 'row below'});
-  const write = writer(topic, () => {
-    if (!wanted.live) read();
-  });
 
   function addressOf(query) {
     return routeOf(topic, query);
@@ -88,7 +71,6 @@ export function messages(topic, values) {
   function partitionsAre(n) {
     if (n === partitions) return;
     partitions = n;
-    write.partitions(n);
     form.partitions(n);
   }
 
@@ -136,6 +118,11 @@ export function messages(topic, values) {
     return readOn();
   }
 
+  /** Shows a change. Live mode finds new records itself, but not deletions. */
+  function reread(evenIfLive) {
+    if (evenIfLive || !wanted.live) read();
+  }
+
   /** Requests pages until the desired number of additional records is found or no records remain. */
   async function readOn() {
     const now = shown;
@@ -174,7 +161,7 @@ export function messages(topic, values) {
     if (over()) return;
     now.reading = false;
     now.asked = Date.now();
-    if (!now.answer) arrange(rows, []);
+    if (!now.answer) rows.show([]);
     tell();
   }
 
@@ -229,8 +216,7 @@ export function messages(topic, values) {
     partitionsAre(answer.partitions);
     for (const record of answer.records) {
       const key = record.partition + ':' + record.offset;
-      if (!shown.records.has(key))
-        shown.records.set(key, {...record, id: key, row: row(record, key, !first && wanted.live)});
+      if (!shown.records.has(key)) shown.records.set(key, {...record, id: key, fresh: !first && wanted.live});
     }
     list();
   }
@@ -248,70 +234,8 @@ export function messages(topic, values) {
       }
     }
     shown.listed = sorted.slice(0, shown.enough);
-    arrange(
-      rows,
-      shown.listed.map(record => record.row),
-    );
+    rows.show(shown.listed);
     table.classList.remove('old');
-  }
-
-  function row(record, key, fresh) {
-    const address = () => addressOf({...wanted, open: key});
-    const excerpt = (name, absent) =>
-      record[name + 'Size'] < 0 ? h('span', {class: 'soft'}, absent) : briefOf(record, name, wanted.find);
-    const headers = record.headers.map(header =>
-      h(
-        'span',
-        {class: 'header'},
-        h('b', {}, marked(header.key, wanted.find)),
-        ' ',
-        header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, wanted.find),
-      ),
-    );
-    const [day, clock] = record.time < 0 ? ['', '–'] : moment(record.time).split(' ');
-    return h(
-      'tr',
-      {
-        'data-key': key,
-        class: ['open', fresh && 'fresh', record.readCommitted !== 'yes' && 'unseen'].filter(Boolean).join(' '),
-        onclick: event => {
-          if (!event.target.closest('a') && document.getSelection().isCollapsed) location.hash = address();
-        },
-      },
-      h('td', {class: 'when'}, h('span', {class: 'soft'}, day), ' ', clock),
-      h('td', {class: 'num', 'data-word': t('partition')}, String(record.partition)),
-      h(
-        'td',
-        {class: 'num', 'data-word': t('offset')},
-        h(
-          'a',
-          {
-            href: address(),
-            onclick: event => {
-              event.currentTarget.href = address();
-            },
-          },
-          String(record.offset),
-        ),
-      ),
-      h('td', {class: 'key'}, excerpt('key', t('nokey'))),
-      h(
-        'td',
-        {class: 'what'},
-        h('div', {class: 'excerpt'}, mark(record), excerpt('value', t('tombstone'))),
-        headers.length
-          ? h(
-              'div',
-              {class: 'headers'},
-              headers,
-              record.headerCount > headers.length
-                ? h('span', {class: 'soft'}, t('moreheaders', {n: record.headerCount - headers.length}))
-                : null,
-            )
-          : null,
-      ),
-      h('td', {class: 'num soft'}, bytes(Math.max(0, record.keySize) + Math.max(0, record.valueSize))),
-    );
   }
 
   function tell() {
@@ -397,14 +321,14 @@ export function messages(topic, values) {
       topic,
       partition: p,
       offset: o,
-      find: wanted.find,
+      current: () => wanted,
       beside: step => {
-        const row = shown.records.get(wanted.open)?.row;
-        const key = (step < 0 ? row?.previousElementSibling : row?.nextElementSibling)?.dataset.key;
+        const at = shown.listed.findIndex(({id}) => id === wanted.open);
+        const key = at >= 0 && shown.listed[at + step]?.id;
         return key && (() => location.replace(addressOf({...wanted, open: key})));
       },
       resent: target => {
-        if (target === topic && !wanted.live) read();
+        if (target === topic) reread();
       },
       closed: () => {
         if (mine !== dialog) return;
@@ -423,14 +347,15 @@ export function messages(topic, values) {
   return {
     element: h(
       'section',
-      {class: 'card stack'},
+      {class: 'card stack reader'},
       form.element,
-      write.element,
       h('div', {class: 'row results'}, said, tools),
       notes,
       h('div', {class: 'wide'}, table),
       below,
     ),
+
+    reread,
 
     /** Handles a URL change within the same topic. */
     turn(to) {
@@ -438,18 +363,18 @@ export function messages(topic, values) {
       copied.textContent = '';
       wanted = queryOf(to);
       form.show(wanted);
-      const reading = settings => addressOf({...settings, open: '', live: ''});
+      const reading = settings => addressOf({...settings, open: '', live: '', columns: ''});
       // Pausing keeps the current rows. Records written during the pause are fetched on resume.
       if (reading(before) !== reading(wanted) || !shown.answer) read();
       else if (wanted.live && !before.live) stop();
       else tell();
-      fromList = wanted.open !== '' && (fromList || before.open === '');
+      if (shown.answer) rows.show(shown.listed);
+      // Going back would also undo a column that was chosen in the dialog.
+      fromList = wanted.open !== '' && before.columns === wanted.columns && (fromList || before.open === '');
       if (before.open !== wanted.open) openNamed();
     },
 
-    /** @param may the operations that are allowed on the topic */
-    beat(now, changed, may) {
-      write.writable(may.write);
+    beat(now, changed) {
       // A copy can be written to any topic, so the permission on this one does not decide.
       writable = Boolean(now.pulse?.write);
       dialog?.writable(writable);
@@ -468,7 +393,6 @@ export function messages(topic, values) {
     },
 
     close() {
-      write.close();
       shown = nothing();
       wanted = {...wanted, open: ''};
       openNamed();

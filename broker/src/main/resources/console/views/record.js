@@ -2,20 +2,24 @@
 
 import {h, fill, count, bytes, moment} from '../dom.js';
 import {t} from '../words.js';
-import {binary, brief, bytesOf, contentOf, hex, hexLines, mark, marked, pretty, schemaTag} from './content.js';
+import {binary, bytesOf, contentOf, headerOf, hex, hexLines, mark, marked, schemaTag} from './content.js';
+import {hasMembers, jsonOf} from './json.js';
+import {jsonTree} from './json-tree.js';
 import {copy, download, linkTo, recordLoader} from './record-io.js';
-import {recordRoute, zoned} from './record-query.js';
+import {hasColumn, recordRoute, routeOf, withColumn, withValue, zoned} from './record-query.js';
 import {resendDialog} from './record-resend.js';
 
-/** Content beyond this size is shown only on request. */
+/** Text and hex beyond this size are shown only on request. */
 const SHOWN_BYTES = 64 << 10;
 
 /**
  * Opens the dialog. Returns {close, writable}; `writable(may)` offers or hides Send again.
+ * @param current returns the query of the list
  * @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists
  * @param resent called with the topic to which a copy was written
  */
-export function recordDialog({topic, partition, offset, find, beside, resent, closed}) {
+export function recordDialog({topic, partition, offset, current, beside, resent, closed}) {
+  const {find} = current();
   const name = `${topic}-${partition}`;
   const said = h('span', {class: 'goodtext', role: 'status'});
   const body = h('div', {class: 'stack'}, t('loading'));
@@ -109,8 +113,6 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
         'div',
         {class: 'row facts'},
         fact(zoned(t('time')), record.time < 0 ? '–' : moment(record.time)),
-        fact(t('partition'), record.partition),
-        fact(t('offset'), record.offset),
         fact(t('keysize'), record.keySize < 0 ? '–' : bytes(record.keySize)),
         fact(t('valuesize'), record.valueSize < 0 ? '–' : bytes(record.valueSize)),
         mark(record),
@@ -137,11 +139,7 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
                     'tr',
                     {},
                     h('th', {scope: 'row'}, marked(header.key, find)),
-                    h(
-                      'td',
-                      {class: 'value'},
-                      header.valueSize < 0 ? '–' : brief(bytesOf(header.value), header.valueSize, 0, find),
-                    ),
+                    h('td', {class: 'value'}, headerOf(header, find)),
                   ),
                 ),
               ),
@@ -149,6 +147,26 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
           )
         : null,
     );
+  }
+
+  /** Returns the buttons of a line in the tree of the key or the value. */
+  function lineActions(what, path, json) {
+    const copier = does(async () => {
+      await copy(json[0] === '"' ? JSON.parse(json) : json, dialog);
+      return t('copied');
+    });
+    const filter = () => location.assign(routeOf(topic, withValue(current(), path, json)));
+    const toggle = ({target}) => {
+      target.setAttribute('aria-pressed', !hasColumn(current(), path));
+      location.replace(routeOf(topic, withColumn(current(), path)));
+    };
+    return [
+      what === 'value' && [
+        !/^[{[]/.test(json) && h('button', {onclick: filter}, t('rec_filterby')),
+        h('button', {'aria-pressed': String(hasColumn(current(), path)), onclick: toggle}, t('rec_column')),
+      ],
+      h('button', {onclick: copier}, t('copy')),
+    ];
   }
 
   /** Renders the key or the value with its actions. */
@@ -163,7 +181,8 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
     let how = '';
     /** Returns the field that is shown. Hex always shows the stored bytes. */
     const shown = () => (how === 'hex' ? what : (decoded ?? what));
-    const text = h('pre', {class: 'value'});
+    const text = h('div', {class: 'content'});
+    const hint = h('p', {class: 'soft hint'}, t('rec_treehint'));
     const tags = h('span', {});
 
     async function whole(field) {
@@ -176,10 +195,10 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
     }
 
     function draw(most = SHOWN_BYTES) {
-      const readable = loaded[decoded ?? what].subarray(0, most);
+      const readable = loaded[decoded ?? what];
       const cut = readable.length < record[(decoded ?? what) + 'Size'];
       const content = contentOf(readable, cut);
-      const json = content.text === undefined || cut ? null : pretty(content.text);
+      const json = !cut && hasMembers(content.text?.trim() ?? '') && jsonOf(content.text);
       const as = how || (json ? 'json' : content.text === undefined ? 'hex' : 'text');
       const schema = record[what + 'Schema'] ?? content.schema;
       const some = loaded[shown()].subarray(0, most);
@@ -213,8 +232,11 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
         decoded ? h('span', {class: 'tag quiet'}, record[what + 'Format']) : null,
         content.number === undefined ? null : h('span', {class: 'soft'}, t('asnumber', {number: content.number})),
       );
-      fill(text, as === 'hex' ? hexLines(some) : marked(as === 'json' ? json : content.text, find));
-      rest.hidden = some.length === record[shown() + 'Size'];
+      const plain = () => (as === 'hex' ? hexLines(some) : marked(contentOf(some, true).text ?? '', find));
+      const actions = (path, member) => lineActions(what, path, member);
+      fill(text, as === 'json' ? jsonTree(json, t(what), find, actions) : h('pre', {class: 'value'}, plain()));
+      hint.hidden = as !== 'json' || what === 'key';
+      rest.hidden = as === 'json' || some.length === record[shown() + 'Size'];
       rest.textContent = t('showall', {size: bytes(record[shown() + 'Size'])});
     }
 
@@ -256,6 +278,7 @@ export function recordDialog({topic, partition, offset, find, beside, resent, cl
       ),
       error ? h('p', {class: 'warntext schema-error'}, t('rec_schemaerror', {why: error})) : null,
       size === 0 ? h('p', {class: 'soft'}, t('emptytext')) : text,
+      hint,
       rest,
     );
   }
@@ -287,6 +310,6 @@ const fact = (words, value) => h('div', {class: 'field'}, h('div', {class: 'soft
 /** Downloads the bytes as stored. */
 function save(raw, name) {
   const {text} = contentOf(raw);
-  const kind = text === undefined ? 'bin' : pretty(text) ? 'json' : 'txt';
+  const kind = text === undefined ? 'bin' : jsonOf(text) ? 'json' : 'txt';
   download([raw], `${name}.${kind}`);
 }

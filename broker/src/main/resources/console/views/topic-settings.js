@@ -53,7 +53,7 @@ const rank = ({name}) => (COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.
 const description = setting => (currentLanguage() === 'ko' && KOREAN_DESCRIPTIONS[setting.name]) || setting.description;
 
 /** Adds the unit to a value for which the broker has found no larger one. */
-function display(name, value) {
+export function display(name, value) {
   if (value === MAX_LONG || (value === '-1' && name.startsWith('retention.'))) return t('ts_nolimit');
   if (/^\d+$/.test(value) && name.endsWith('.ms')) return t('ms', {n: BigInt(value).toLocaleString()});
   if (/^\d+$/.test(value) && name.endsWith('.bytes')) return t('ts_bytes', {n: BigInt(value).toLocaleString()});
@@ -125,7 +125,11 @@ export function settingsOf(body, topic, _, page) {
         page.may().configure &&
           h(
             'button',
-            {'aria-label': t('ts_editone', {key: s.name}), onclick: () => edit(topic, s, page.done)},
+            {
+              id: 'edit-' + s.name,
+              'aria-label': t('ts_editone', {key: s.name}),
+              onclick: () => edit(topic, s, page.done),
+            },
             t('ts_edit'),
           ),
       ]),

@@ -9,8 +9,9 @@ import {deletedLink, openDeleted} from './deleted.js';
 import {messages} from './messages.js';
 import {readOnlyMark, readOnlyNote} from './mirrors.js';
 import {pager} from './pager.js';
-import {addPartitions, createTopic, deleteRecords, deleteTopic, moveReplicas} from './topic-actions.js';
+import {createTopic, moveReplicas} from './topic-actions.js';
 import {chartOf} from './topic-chart.js';
+import {topicHead} from './topic-head.js';
 import {settingsOf} from './topic-settings.js';
 import {producersOf} from './producers.js';
 
@@ -138,38 +139,16 @@ function one(main, {argument, values, state}) {
   let closed = false;
   const said = h('p', {role: 'status', class: 'goodtext note'});
   const mirrored = h('p', {class: 'warntext note', id: 'mirrored'});
-  const grow = h('button', {hidden: true, onclick: () => addPartitions(name, may.partitions, done)}, t('ta_grow'));
-  const truncate = h(
-    'button',
-    {class: 'danger', hidden: true, onclick: () => deleteRecords(name, may.partitions, done)},
-    t('ta_truncate'),
-  );
-  const erase = h('button', {class: 'danger', hidden: true, onclick: () => deleteTopic(name)}, t('remove'));
+  const head = topicHead(name, done, () => shown?.reread?.());
   const link = each => '#/topics/' + encodeURIComponent(name) + (each === 'messages' ? '' : '/' + each);
   const tabs = h('div', {class: 'tabs', role: 'navigation', 'aria-label': name});
   const body = h('div', {class: 'stack'});
-  main.append(
-    h(
-      'div',
-      {class: 'head'},
-      h('a', {href: '#/topics'}, t('topics')),
-      h('span', {class: 'soft'}, '/'),
-      h('h1', {}, name),
-      h('span', {class: 'grow'}),
-      h('div', {class: 'row'}, grow, truncate, erase),
-    ),
-    mirrored,
-    said,
-    tabs,
-    body,
-  );
+  main.append(...head.element, mirrored, said, tabs, body);
 
-  /** Reports a completed action, and opens the tab again, so that it shows the result. */
+  /** Reports a completed action, and updates the tab in place, which preserves the focus. */
   function done(words) {
     said.textContent = words;
-    shown?.close?.();
-    shown = null;
-    body.replaceChildren();
+    shown?.reread?.(true);
     refresh(state, true);
   }
 
@@ -189,8 +168,7 @@ function one(main, {argument, values, state}) {
     );
     const part = asked in PARTS ? asked : parts[0];
     fill(mirrored, may.mirror && readOnlyNote(may.mirror, state.pulse?.may?.cluster !== false));
-    grow.hidden = !may.alter;
-    truncate.hidden = erase.hidden = !may.delete;
+    head.permit(may);
     fill(
       tabs,
       parts.map(each => h('a', {href: link(each), 'aria-current': each === part ? 'page' : null}, t(each))),
@@ -201,6 +179,7 @@ function one(main, {argument, values, state}) {
 
   async function refresh(now, changed) {
     if (changed) await learn();
+    head.beat(now, changed);
     await shown?.beat(now, changed, may);
   }
 
@@ -214,6 +193,7 @@ function one(main, {argument, values, state}) {
     beat: refresh,
     close() {
       closed = true;
+      head.close();
       shown?.close?.();
     },
   };
@@ -278,7 +258,11 @@ function partitionTable(topic, page) {
         led.size === undefined ? '–' : bytes(led.size),
         String(p.epoch),
         page.may().reassign &&
-          h('button', {onclick: () => moveReplicas(topic.name, p, page.brokers(), page.done)}, t('ta_move')),
+          h(
+            'button',
+            {id: 'move-' + p.p, onclick: () => moveReplicas(topic.name, p, page.brokers(), page.done)},
+            t('ta_move'),
+          ),
       ];
     }),
   );

@@ -103,6 +103,7 @@ class ConsoleRoutesTest {
         sample("GET topics"),
         sample("GET topic" + OF_TOPIC),
         sample(RIGHTS),
+        sample("GET topic/summary" + OF_TOPIC),
         sample("GET topic/rates" + OF_TOPIC),
         sample("GET topic/truncate" + OF_PARTITION + "&to=latest"),
         sample("GET deleted"),

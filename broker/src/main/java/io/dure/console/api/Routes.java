@@ -76,6 +76,7 @@ final class Routes {
     var topicActions = new TopicActions(node, reader, statistics);
     get("topics", new TopicList(node, statistics, visibleGroups)::list);
     get("topic", topics::one);
+    get("topic/summary", query -> topics.summary(query, statistics));
     get("rights", topics::offered);
     get("topic/rates", new TopicRateApi(node, reader)::list);
     get("topic/producers", DESCRIBE, new ProducerApi(node)::list);

@@ -9,6 +9,7 @@ import io.dure.console.node.ClusterReader;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.node.TopicStatistics;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest.Replicas;
@@ -16,6 +17,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
+import io.dure.text.Units;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +25,8 @@ import java.util.Optional;
 record TopicApi(
     NodeView nodeView, ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
+  private static final List<String> RETENTION =
+      List.of("cleanup.policy", "retention.ms", "retention.bytes");
 
   static TopicImage topic(NodeView nodeView, Query query) {
     String name = query.required("topic");
@@ -53,6 +57,21 @@ record TopicApi(
             .put("partitions", topic.partitions().size())
             .end()
             .toString());
+  }
+
+  /** Returns the totals of a topic, and its retention if the user may see the settings. */
+  Response summary(Query query, TopicStatistics statistics) {
+    TopicImage topic = topic(nodeView, query);
+    TopicStatistics.Totals totals = statistics.of(topic);
+    var json = new JsonWriter().begin();
+    json.put("records", totals.records()).put("bytes", totals.bytes());
+    json.put("partitions", topic.partitions().size());
+    if (shows(AclOperation.DESCRIBE_CONFIGS, topic.name())) {
+      reader.settings(Scope.TOPIC, topic.name()).stream()
+          .filter(it -> RETENTION.contains(it.name()))
+          .forEach(it -> json.put(it.name(), Units.format(it.name(), it.value())));
+    }
+    return Response.json(json.end().toString());
   }
 
   private boolean shows(AclOperation operation, String topic) {

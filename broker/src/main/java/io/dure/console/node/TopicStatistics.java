@@ -49,7 +49,18 @@ public final class TopicStatistics {
 
   /** Returns the totals by topic. Topics created in the last seconds may be missing. */
   public Map<TopicId, Totals> current() {
-    return cache.get(this::measure);
+    return cache.get(() -> {
+      var now = new Written(nodeView.wallMs(), new HashMap<>());
+      Map<TopicId, Totals> totals = measure(nodeView.image().topics(), now);
+      previous = now;
+      return totals;
+    });
+  }
+
+  /** Measures one topic, without the cache. */
+  public Totals of(TopicImage topic) {
+    return measure(List.of(topic), new Written(nodeView.wallMs(), new HashMap<>()))
+        .getOrDefault(topic.id(), Totals.UNKNOWN);
   }
 
   /** Discards the cached result after a change. */
@@ -63,10 +74,8 @@ public final class TopicStatistics {
         .toList();
   }
 
-  private Map<TopicId, Totals> measure() {
-    Collection<TopicImage> topics = nodeView.image().topics();
+  private Map<TopicId, Totals> measure(Collection<TopicImage> topics, Written now) {
     List<TopicPartition> all = topics.stream().flatMap(it -> partitions(it).stream()).toList();
-    var now = new Written(nodeView.wallMs(), new HashMap<>());
     Map<TopicPartition, Long> ends = reader.offsets(all, ClusterReader.LATEST);
     // A leader that has not responded is not queried again.
     List<TopicPartition> available = all.stream().filter(ends::containsKey).toList();
@@ -84,7 +93,6 @@ public final class TopicStatistics {
               : OptionalLong.empty();
       totals.put(topic.id(), new Totals(records, sum(partitions, sizes), rate(topic.id(), now)));
     }
-    previous = now;
     return Map.copyOf(totals);
   }
 
