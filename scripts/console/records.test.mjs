@@ -62,6 +62,7 @@ export default async function (context) {
   await trees(test);
   await exporting(test);
   await writing(test);
+  await resending(test);
   await schemas(test, await starting);
   registry.close();
 }
@@ -237,6 +238,24 @@ async function writing({page, broker, api, sees, check, capture}) {
   check('the tombstone has its header', record.valueSize === -1 && atob(record.headers[0].value) === 'closed account');
   await capture('writer-ko');
   await page.locator('#language').selectOption('en');
+}
+
+async function resending({page, broker, api, sees, check, capture}) {
+  await page.goto(broker.url + '/#/topics/rec-many?key=k&limit=3');
+  await page.getByRole('button', {name: 'Send all again'}).click();
+  await sees('the search is completed before its results are counted', 'Writes copies of 7 records');
+  await page.getByLabel('Target topic').fill('rec-copy');
+  await sees('Send all again shows its command', /consume rec-many --key k -e -o json \| \S*dure produce rec-copy --input json/);
+  let requests = 0;
+  await page.route('**/api/record/resend', (route) => ++requests === 3 ? route.fulfill({status: 429, json: {error: 'quota exceeded'}}) : route.continue());
+  await page.keyboard.press('Enter');
+  await sees('a failure is reported', 'quota exceeded');
+  await sees('with the number of copies', 'Sent 2 of 7 to rec-copy.');
+  await capture('resend-all');
+  await page.keyboard.press('Enter');
+  await page.locator('dialog').waitFor({state: 'detached'});
+  const {records} = await api.get('records?topic=rec-copy&key=k&from=earliest');
+  check('a second attempt sends only the rest, in log order', records.map(({value}) => atob(value)).join() === 'v,v,v,live,v,v,live');
 }
 
 async function schemas(test, broker) {

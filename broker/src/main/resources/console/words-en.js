@@ -128,7 +128,7 @@ export const EN = {
   all: 'all',
   number: 'Limit',
   find: 'Search',
-  findhint: 'Words in the key, value or headers',
+  findhint: 'Search keys, values and headers',
   live: 'Live',
   pause: 'Pause',
   livenow: 'New records appear at the top. The latest {n} are kept.',

@@ -126,7 +126,7 @@ export const KO = {
   all: '전체',
   number: '최대 개수',
   find: '검색',
-  findhint: '키, 값, 헤더에서 찾을 단어',
+  findhint: '키, 값, 헤더 검색',
   live: '실시간',
   pause: '일시 정지',
   livenow: '새 레코드가 맨 위에 표시됩니다. 최근 {n}개를 유지합니다.',

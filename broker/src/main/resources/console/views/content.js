@@ -133,7 +133,7 @@ export const hasMatch = (text, find) => Boolean(find.trim()) && soughtIn(find).t
 /** Renders at most `most` characters of JSON in color, from index `begin`. */
 export function colored(json, find, most, begin = 0) {
   const parts = tokensOf(json.slice(0, begin + most), begin).map(([kind, text]) =>
-    kind ? h('span', {class: 'json-' + kind}, marked(text, find)) : text,
+    kind ? h('span', {class: 'json-' + kind}, marked(text, find.replaceAll('":', '" '))) : text,
   );
   return json.length > begin + most ? [parts, '…'] : parts;
 }

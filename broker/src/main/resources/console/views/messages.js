@@ -8,6 +8,7 @@ import {recordDialog} from './record.js';
 import {exportDialog} from './record-export.js';
 import {copy, linkTo} from './record-io.js';
 import {consumeCommand, isSearch, parametersOf, queryOf, routeOf} from './record-query.js';
+import {MAX_RESENT, resendAllDialog} from './record-resend-all.js';
 import {queryForm} from './record-form.js';
 import {recordTable} from './record-table.js';
 import './record-words.js';
@@ -32,8 +33,16 @@ export function messages(topic, values) {
   const form = queryForm(() => wanted, go);
   const said = h('div', {class: 'row said', role: 'status'});
   const copied = h('span', {class: 'soft', role: 'status'});
-  const exporter = h('button', {onclick: exportListed}, t('rec_export'));
-  const tools = h('div', {class: 'row tools'}, copied, h('button', {onclick: copyLink}, t('rec_link')), exporter);
+  const exporter = h('button', {onclick: () => exportDialog(results())}, t('rec_export'));
+  const resender = h('button', {hidden: true, onclick: resendAll}, t('rec_resendall'));
+  const tools = h(
+    'div',
+    {class: 'row tools'},
+    copied,
+    h('button', {onclick: copyLink}, t('rec_link')),
+    exporter,
+    resender,
+  );
   const notes = h('div', {class: 'notes'});
   const rows = recordTable(topic, () => wanted);
   const table = rows.element;
@@ -57,10 +66,23 @@ export function messages(topic, values) {
     }
   }
 
-  function exportListed() {
+  /** Returns the listed records, whether they are all results, and the command that prints all results. */
+  function results() {
     const complete =
       !hasMore() && !shown.cut && !shown.passed && !shown.decodeError && !GAPS.some(gap => shown.answer[gap].length);
-    exportDialog({topic, records: shown.listed, complete, command: consumeCommand(topic, wanted, partitions)});
+    return {topic, records: shown.listed, complete, command: consumeCommand(topic, wanted, partitions)};
+  }
+
+  /** Completes the search first, so that the user confirms the number of all results. */
+  async function resendAll() {
+    const now = shown;
+    if (hasMore() && now.listed.length <= MAX_RESENT) await readOn(MAX_RESENT + 1 - now.listed.length);
+    if (now !== shown) return;
+    const sent = (target, words) => {
+      copied.textContent = words;
+      if (target === topic) reread();
+    };
+    resendAllDialog({...results(), sent});
   }
 
   /** Returns whether more records remain to be read or listed. */
@@ -124,9 +146,9 @@ export function messages(topic, values) {
   }
 
   /** Requests pages until the desired number of additional records is found or no records remain. */
-  async function readOn() {
+  async function readOn(more = Number(wanted.limit)) {
     const now = shown;
-    now.enough = Math.min(now.enough, now.listed.length) + Number(wanted.limit);
+    now.enough = Math.min(now.enough, now.listed.length) + more;
     now.reading = !now.answer || now.rest !== '';
     if (now.answer) list();
     now.failure = null;
@@ -289,12 +311,13 @@ export function messages(topic, values) {
     );
     table.hidden = missing || !found;
     exporter.disabled = table.hidden;
+    resender.disabled = table.hidden || reading;
     fill(
       below,
       !reading && rest && !missing && !wanted.live
         ? h(
             'button',
-            {id: 'more', onclick: readOn},
+            {id: 'more', onclick: () => readOn()},
             t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer'),
           )
         : null,
@@ -378,6 +401,7 @@ export function messages(topic, values) {
       // A copy can be written to any topic, so the permission on this one does not decide.
       writable = Boolean(now.pulse?.write);
       dialog?.writable(writable);
+      resender.hidden = !writable || !isSearch(wanted) || Boolean(wanted.live);
       // Missing partitions may be available soon, because leaders are elected shortly after topic creation and brokers restart.
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
       const due = changed || (shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS);

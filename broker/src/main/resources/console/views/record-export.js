@@ -76,7 +76,7 @@ export function exportDialog({topic, records, complete, command}) {
 }
 
 /** Sorts by partition and offset, so that producing the file preserves the order of each key. */
-const inLogOrder = records => records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset);
+export const inLogOrder = records => records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset);
 
 const isWhole = (holder, field) => holder[field] === undefined || atob(holder[field]).length === holder[field + 'Size'];
 const hasWholeHeaders = record =>

@@ -1,0 +1,55 @@
+// The dialog that writes a copy of each search result to a topic, one at a time, which preserves the order of each key.
+
+import {h, count} from '../dom.js';
+import {actionDialog, commandLine} from '../dialog.js';
+import {post} from '../net.js';
+import {t, tn} from '../words.js';
+import {inLogOrder} from './record-export.js';
+
+export const MAX_RESENT = 1000;
+
+/**
+ * @param complete whether `records` are all results
+ * @param command the command line that prints all results
+ * @param sent called with the target topic and a message, also after a failure or if the dialog is closed early
+ */
+export function resendAllDialog({topic, records, complete, command, sent}) {
+  const committed = inLogOrder(records).filter(record => record.readCommitted === 'yes');
+  const target = h('input', {name: 'topic', required: true, autocomplete: 'off', spellcheck: 'false'});
+  const status = h('p', {class: 'soft', role: 'status'});
+  const warning = (shown, words) => shown && h('p', {class: 'warntext'}, words);
+  /** After a failure, submitting again continues with this record. */
+  let next = 0;
+
+  function load() {
+    if (records.length > MAX_RESENT) throw new Error(t('rec_resendmany', {n: count(MAX_RESENT)}));
+    return [
+      h('p', {}, tn('rec_resendcount', committed.length)),
+      warning(committed.length < records.length, t('rec_resendskipped', {n: count(records.length - committed.length)})),
+      warning(!complete, t('rec_resendpartial')),
+    ];
+  }
+
+  const {dialog} = actionDialog({
+    title: t('rec_resendall'),
+    fields: [h('label', {class: 'field'}, t('rec_target'), target), status],
+    preview: {values: () => ({}), load},
+    command: () => `${command} | ${commandLine('produce', target.value || 'TOPIC', '--input', 'json')}`,
+    async submit() {
+      const to = target.value;
+      try {
+        for (; next < committed.length && dialog.open; next++) {
+          const {partition: sourcePartition, offset: sourceOffset} = committed[next];
+          await post('record/resend', {topic: to, source: topic, sourcePartition, sourceOffset});
+          target.readOnly = true;
+          status.textContent = t('rec_resentall', {n: count(next + 1), all: count(committed.length), topic: to});
+        }
+      } finally {
+        if (next > 0) {
+          dialog.querySelector('button.main').textContent = t('rec_resendrest');
+          sent(to, status.textContent);
+        }
+      }
+    },
+  });
+}
