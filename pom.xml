@@ -35,6 +35,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <picocli.version>4.7.7</picocli.version>
+    <cel.version>0.15.0</cel.version>
     <re2j.version>1.8</re2j.version>
     <avro.version>1.12.2</avro.version>
     <protobuf.version>4.36.2</protobuf.version>

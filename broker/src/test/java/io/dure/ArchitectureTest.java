@@ -220,6 +220,7 @@ class ArchitectureTest {
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
     allowedDependencies.put("doctor", Set.of("base", "text", "model"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
+    allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
     allowedDependencies.put("client", Set.of("base", "text", "wire"));
     allowedDependencies.put("pki", Set.of("client"));
@@ -230,6 +231,7 @@ class ArchitectureTest {
         "console",
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
+            Set.of("search"),
             Set.of("schema", "config", "wire", "log.format", "broker.request", "broker.security")));
     allowedDependencies.put(
         "server",
@@ -254,6 +256,7 @@ class ArchitectureTest {
             "security",
             "doctor",
             "pki",
+            "search",
             "schema"));
     // Not part of DATA, because event loops share its counters.
     allowedDependencies.replaceAll(

@@ -1,6 +1,7 @@
 package io.dure.rpc;
 
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.rpc.PartitionPage.Range;
 import java.util.List;
 import java.util.Map;
@@ -91,11 +92,16 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
 
   /** Requests one record from its leader, without the first {@code skip} bytes of key and value. */
   @Id(205)
-  record OneRecord(TopicPartition partition, long offset, int skip)
+  record OneRecord(TopicPartition partition, long offset, int skip, @Tag(0) Optional<Types> types)
       implements ConsoleRequest<OneRecord.Response> {
     /** Empty if the partition has no record at the offset. */
     public record Response(Optional<Rendered> record) {}
   }
+
+  /**
+   * The names of the types as which keys and values are read; see {@link io.dure.text.DataType}.
+   */
+  record Types(Optional<String> key, Optional<String> value) {}
 
   /** Requests from a leader the backlog of records starting at these offsets. */
   @Id(206)
@@ -143,11 +149,16 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   record Search(Records page, Conditions conditions) implements ConsoleRequest<Search.Response> {
     /**
      * @param decodeError why some values were searched as stored instead of as decoded text
+     * @param fields for each field that was looked up, whether a record had it; empty if the leader
+     *     runs a release that ignores the tagged conditions
      */
-    public record Response(List<PartitionPage> parts, Optional<String> decodeError) {}
+    public record Response(
+        List<PartitionPage> parts,
+        Optional<String> decodeError,
+        @Tag(0) Optional<Map<String, Boolean>> fields) {}
 
     /**
-     * A record must meet all conditions; see {@link io.dure.text.RecordFilter}.
+     * A record must meet all conditions; see {@code RecordFilter}.
      *
      * @param untilMs the end of the time range (exclusive), which starts at {@link From.Time}
      */
@@ -156,9 +167,25 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
         Optional<String> key,
         List<String> headers,
         List<String> fields,
-        Optional<Long> untilMs) {
+        Optional<Long> untilMs,
+        @Tag(0) Optional<String> where,
+        @Tag(1) Optional<Types> types) {
       public static final Conditions NONE =
-          new Conditions(List.of(), Optional.empty(), List.of(), List.of(), Optional.empty());
+          new Conditions(
+              List.of(),
+              Optional.empty(),
+              List.of(),
+              List.of(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty());
+
+      /** Returns whether there is no expression, type, quoted value or operator other than "=". */
+      public boolean isKnownToEveryRelease() {
+        return where.isEmpty()
+            && types.isEmpty()
+            && fields.stream().allMatch(field -> field.matches("[^=!<>~]+=([^=~\"' ].*)?"));
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.dure.rpc;
 
+import io.dure.codec.Tag;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  *     read
  * @param whole false if part of the range could not be read
  * @param found the records in the order in which the partition was read
+ * @param skipped the records that a search could not examine, apart from the remaining range
  */
 public record PartitionPage(
     int partition,
@@ -19,7 +21,8 @@ public record PartitionPage(
     Range left,
     long reachedMs,
     boolean whole,
-    List<Found> found) {
+    List<Found> found,
+    @Tag(0) List<Skipped> skipped) {
   public static final long NO_TIMESTAMP = -1;
 
   /** The log start offset, and the offset after the last committed record. */
@@ -35,7 +38,16 @@ public record PartitionPage(
    */
   public record Found(long offset, long timestampMs, String json) {}
 
+  /**
+   * Records that could not be examined for one reason.
+   *
+   * @param foundBefore the number of matches before them, so that a page can be shortened
+   * @param reason the name of a {@code Verdict.Reason}, which every release must know
+   */
+  public record Skipped(int foundBefore, String reason, String detail, long count) {}
+
   public PartitionPage {
+    skipped = List.copyOf(skipped);
     found = List.copyOf(found);
   }
 

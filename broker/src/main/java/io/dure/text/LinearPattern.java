@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * A client-supplied regular expression in RE2 syntax. Matching time is linear in the length of the
- * text for any pattern, and the limits keep the pattern itself small. Only whole texts are matched.
+ * text for any pattern, and the limits keep the pattern itself small.
  */
 public final class LinearPattern {
   /** The maximum length of a compiled pattern, in steps. Nested repetitions multiply the length. */
@@ -84,8 +84,14 @@ public final class LinearPattern {
     return sizeBytes;
   }
 
+  /** Returns whether the whole text matches. */
   public boolean matches(String text) {
     return pattern.matches(text);
+  }
+
+  /** Returns whether a part of the text matches. */
+  public boolean occursIn(String text) {
+    return pattern.matcher(text).find();
   }
 
   @Override

@@ -8,8 +8,8 @@ import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.schema.SchemaDecoder;
-import io.dure.text.RecordFilter;
+import io.dure.search.RecordFilter;
+import io.dure.search.SearchedRecord.Decoding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +92,16 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
               + " nothing).")
   Optional<String> nullAs = Optional.empty();
 
+  @Option(
+      names = "--payload",
+      description = "Print only the payload of Kafka Connect's and Debezium's JSON envelopes.")
+  boolean payload;
+
+  @Option(
+      names = "--uncommitted",
+      description = "Also read the records of open and aborted transactions, as the console does.")
+  boolean uncommitted;
+
   private final CountDownLatch done = new CountDownLatch(1);
 
   @Override
@@ -106,7 +116,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   @Override
   public Integer call() throws ExecutionException, InterruptedException {
     range.validate();
-    RecordFilter filter = filters.filter();
+    RecordFilter filter = filters.filter(range.sinceMs(), range.untilMs());
     if (queue.isPresent()) {
       checkQueueOptions(filter);
       return new QueueSession(cluster, queue.get(), topics.stream().distinct().toList(), range)
@@ -123,8 +133,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
               + " because it would commit records that were not printed; remove --group");
     }
     ConsumeLoop.Printer printer = printer();
-    var selection =
-        new ConsumeSelection(filters.decoder(cluster.connection()), filter, range.sinceMs());
+    var selection = new ConsumeSelection(filters.decoding(cluster.connection()), filter);
     var bytes = new ByteArrayDeserializer();
     try (var consumer = new KafkaConsumer<>(settings(), bytes, bytes)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
@@ -132,6 +141,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     } catch (WakeupException stoppedBeforePrinting) {
       return 1;
     } finally {
+      selection.warn(true);
       done.countDown();
     }
   }
@@ -151,21 +161,26 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
           "--queue cannot be combined with a filter, because records that do not match would be"
               + " taken from the other workers; remove --queue to search the topic");
     }
+    if (uncommitted) {
+      throw new CommandException(
+          "--queue cannot be combined with --uncommitted; set the group's share.isolation.level");
+    }
     if (queue.filter(String::isBlank).isPresent() || exec.filter(String::isBlank).isPresent()) {
       throw new CommandException("--queue and --exec must not be empty");
     }
   }
 
   private QueueTask queueTask() {
-    SchemaDecoder decoder = filters.decoder(cluster.connection());
+    Decoding decoding = filters.decoding(cluster.connection());
     if (exec.isEmpty()) {
-      return new QueuePrint(decoder, printer());
+      return new QueuePrint(decoding, printer());
     }
     ConsumeFormat format = format(false);
     return new QueueExec(
         exec.get(),
-        decoder,
-        record -> cluster.json() ? RecordJson.of(record).getBytes(UTF_8) : format.format(record),
+        decoding,
+        record ->
+            cluster.json() ? RecordJson.of(record, payload).getBytes(UTF_8) : format.format(record),
         QueueSession::warn);
   }
 
@@ -180,8 +195,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     settings.put("auto.offset.reset", range.onlyNew ? "latest" : "earliest");
     settings.put("allow.auto.create.topics", false);
     settings.put("enable.auto.commit", false);
-    // Records of aborted transactions are not shown.
-    settings.put("isolation.level", "read_committed");
+    settings.put("isolation.level", uncommitted ? "read_uncommitted" : "read_committed");
     range.last.ifPresent(_ -> settings.put("fetch.max.wait.ms", TAIL_FETCH_WAIT_MS));
     group.ifPresent(name -> settings.put("group.id", name));
     return settings;
@@ -192,7 +206,8 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       Consumer<byte[], byte[]> consumer, ConsumeSelection selection, ConsumeLoop.Printer printer) {
     List<String> names = topics.stream().distinct().toList();
     List<TopicPartition> partitions = range.partitions(consumer, names);
-    Optional<ConsumeEnds> ends = range.ends(consumer, partitions).map(ConsumeEnds::new);
+    Optional<ConsumeEnds> ends =
+        range.ends(consumer, partitions, group.isPresent()).map(ConsumeEnds::new);
     long limit = max.orElse(Long.MAX_VALUE);
     if (range.last.isPresent()) {
       return new ConsumeTail(
@@ -213,7 +228,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     if (template.isPresent() && (keys || cluster.json())) {
       throw new CommandException("--format cannot be combined with --keys or -o json");
     }
-    return new ConsumeFormat(template.orElse(keys ? "%k\\t%v" : "%v"), terminal, nullAs);
+    return new ConsumeFormat(template.orElse(keys ? "%k\\t%v" : "%v"), terminal, nullAs, payload);
   }
 
   private ConsumeLoop.Printer printer() {
@@ -221,7 +236,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     ConsumeFormat format = format(StandardStreams.isOutputTerminal());
     return record -> {
       if (cluster.json()) {
-        output.line(RecordJson.of(record));
+        output.line(RecordJson.of(record, payload));
       } else {
         output.line(format.format(record));
       }

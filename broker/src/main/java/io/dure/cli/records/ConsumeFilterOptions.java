@@ -5,7 +5,9 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
-import io.dure.text.RecordFilter;
+import io.dure.search.RecordFilter;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.text.DataType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +29,8 @@ final class ConsumeFilterOptions {
       names = "--field",
       paramLabel = "PATH=VALUE",
       description =
-          "Print only records whose JSON value has this field, such as customer.id=42. May be"
-              + " repeated.")
+          "Print only records whose JSON value has this field, such as customer.id=42. Also with"
+              + " !=, <, <=, >, >=, and ~ or !~ for a regular expression. May be repeated.")
   List<String> fields = List.of();
 
   @Option(
@@ -36,6 +38,26 @@ final class ConsumeFilterOptions {
       paramLabel = "TEXT",
       description = "Print only records that contain all words of TEXT, in any case.")
   String text = "";
+
+  @Option(
+      names = "--where",
+      paramLabel = "EXPRESSION",
+      description =
+          "Print only records that meet this CEL expression on key, value, headers, partition,"
+              + " offset and timestamp, such as \"value.total > 100 || key == 'vip'\".")
+  Optional<String> where = Optional.empty();
+
+  @Option(
+      names = "--key-type",
+      paramLabel = "TYPE",
+      description = "Read keys and --key as " + DataType.NAMES + ", without a schema registry.")
+  Optional<String> keyType = Optional.empty();
+
+  @Option(
+      names = "--value-type",
+      paramLabel = "TYPE",
+      description = "Read values as " + DataType.NAMES + ", without a schema registry.")
+  Optional<String> valueType = Optional.empty();
 
   @Option(
       names = "--schema-registry",
@@ -48,9 +70,32 @@ final class ConsumeFilterOptions {
   @Option(names = "--raw", description = "Do not decode records with a schema registry.")
   boolean raw;
 
-  RecordFilter filter() {
+  RecordFilter filter(Optional<Long> sinceMs, Optional<Long> untilMs) {
     try {
-      return new RecordFilter(key, headers, fields, text);
+      return new RecordFilter(
+          new RecordFilter.Criteria(
+              RecordFilter.words(text),
+              key,
+              type(keyType),
+              headers,
+              fields,
+              where,
+              sinceMs,
+              untilMs));
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  Decoding decoding(Map<String, String> clientSettings) {
+    Optional<DataType> stored = raw ? Optional.of(DataType.STRING) : Optional.empty();
+    return new Decoding(
+        decoder(clientSettings), type(keyType).or(() -> stored), type(valueType).or(() -> stored));
+  }
+
+  private static Optional<DataType> type(Optional<String> name) {
+    try {
+      return name.map(DataType::named);
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
     }

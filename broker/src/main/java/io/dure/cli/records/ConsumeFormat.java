@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.terminal.CommandException;
 import io.dure.schema.SchemaDecoder;
+import io.dure.search.RecordData;
+import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.text.PrintableText;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
@@ -14,7 +16,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class ConsumeFormat {
 
   private final List<Function<ConsumedRecord, byte[]>> parts = new ArrayList<>();
   private final boolean terminal;
+  private final boolean payloads;
   private final byte[] nullText;
   private final byte[] tombstoneText;
 
@@ -33,8 +35,10 @@ final class ConsumeFormat {
    * Parses a template. A final line break is optional, because every record ends with one.
    *
    * @param nullAs the text for a null key or value, if the user has chosen one
+   * @param payloads whether an envelope of Kafka Connect is replaced by its payload
    */
-  ConsumeFormat(String template, boolean terminal, Optional<String> nullAs) {
+  ConsumeFormat(String template, boolean terminal, Optional<String> nullAs, boolean payloads) {
+    this.payloads = payloads;
     this.terminal = terminal;
     nullText = utf8(nullAs.orElse(terminal ? "<null>" : ""));
     tombstoneText = utf8(nullAs.orElse(terminal ? "<tombstone>" : ""));
@@ -59,8 +63,9 @@ final class ConsumeFormat {
 
   private Function<ConsumedRecord, byte[]> part(String token) {
     return switch (token) {
-      case "%k" -> record -> data(record.raw().key(), record.key(), nullText);
-      case "%v", "%s" -> record -> data(record.raw().value(), record.value(), tombstoneText);
+      case "%k" -> record -> data(record.raw().key(), record.content().key(), nullText);
+      case "%v", "%s" ->
+          record -> data(record.raw().value(), record.content().value(), tombstoneText);
       case "%h" -> this::headers;
       case "%t" -> record -> shown(utf8(record.raw().topic()));
       case "%p" -> record -> utf8(record.raw().partition());
@@ -94,33 +99,33 @@ final class ConsumeFormat {
     };
   }
 
-  private byte[] data(byte @Nullable [] raw, SchemaDecoder.Result result, byte[] ifNull) {
-    if (raw == null) {
+  private byte[] data(byte @Nullable [] raw, RecordData data, byte[] ifNull) {
+    byte[] text = data.text();
+    if (raw == null || text == null) {
       return ifNull;
     }
-    return shown(
-        switch (result) {
-          case SchemaDecoder.Plain _ -> raw;
-          case SchemaDecoder.Decoded decoded -> utf8(decoded.text());
-          // The data is included because a group commits the record once it is printed.
-          case SchemaDecoder.Undecodable(int id, String reason) ->
-              utf8(
-                  "<cannot decode with schema %s: %s; Base64: %s>"
-                      .formatted(
-                          id,
-                          PrintableText.escape(reason),
-                          Base64.getEncoder().encodeToString(raw)));
-        });
+    Optional<String> failure =
+        data.schema() instanceof SchemaDecoder.Undecodable(int id, String reason)
+            ? Optional.of(
+                "cannot decode with schema %d: %s".formatted(id, PrintableText.escape(reason)))
+            : data.typeError();
+    if (failure.isPresent()) {
+      // The data is included because a group commits the record once it is printed.
+      return utf8(
+          "<%s; Base64: %s>".formatted(failure.get(), Base64.getEncoder().encodeToString(raw)));
+    }
+    return shown(payloads ? data.payloadText().map(ConsumeFormat::utf8).orElse(text) : text);
   }
 
   private byte[] headers(ConsumedRecord record) {
     var text = new ByteArrayOutputStream();
     String separator = "";
-    for (Header header : record.raw().headers()) {
-      text.writeBytes(utf8(separator + header.key()));
-      if (header.value() != null) {
+    for (RecordHeader header : record.content().headers()) {
+      text.writeBytes(utf8(separator + header.name()));
+      byte[] value = header.text();
+      if (value != null) {
         text.write('=');
-        text.writeBytes(header.value());
+        text.writeBytes(value);
       }
       separator = ",";
     }

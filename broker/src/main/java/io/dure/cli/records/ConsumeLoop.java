@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
@@ -27,6 +28,9 @@ final class ConsumeLoop {
    */
   private static final long COMMIT_INTERVAL_NS = Duration.ofSeconds(3).toNanos();
 
+  /** A search without an end prints its warnings when it has caught up, or after this time. */
+  private static final long WARNING_DELAY_NS = Duration.ofSeconds(10).toNanos();
+
   /** The destination of the records. */
   interface Printer {
     /** Prints a record, and returns false if writing fails. */
@@ -38,6 +42,7 @@ final class ConsumeLoop {
   private final Printer printer;
   private final long max;
   private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
+  private final long startedNs = System.nanoTime();
   private boolean inGroup;
   private long count;
   private long committedNs = System.nanoTime();
@@ -80,7 +85,8 @@ final class ConsumeLoop {
   private boolean read(Optional<ConsumeEnds> ends) {
     while (count < max) {
       long countBefore = count;
-      for (ConsumerRecord<byte[], byte[]> raw : consumer.poll(POLL)) {
+      ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
+      for (ConsumerRecord<byte[], byte[]> raw : polled) {
         Optional<ConsumedRecord> record =
             ends.isEmpty() || ends.get().includes(raw) ? selection.select(raw) : Optional.empty();
         if (record.isEmpty()) {
@@ -98,6 +104,10 @@ final class ConsumeLoop {
       }
       if (ends.isPresent() && ends.get().pauseFinished(consumer)) {
         return true;
+      }
+      if (ends.isEmpty()
+          && (polled.isEmpty() || System.nanoTime() - startedNs > WARNING_DELAY_NS)) {
+        selection.warn(false);
       }
       boolean commitIsDue = inGroup && System.nanoTime() - committedNs > COMMIT_INTERVAL_NS;
       // While nothing is printed, there is no write that would detect a closed pipe.

@@ -47,8 +47,15 @@ final class ConsumeRangeOptions {
   @Option(
       names = "--until",
       paramLabel = "TIME",
-      description = "Exit at this time (exclusive), or at the current end if that is earlier.")
+      description = "Print only records with an earlier timestamp, and exit at the current end.")
   Optional<String> until = Optional.empty();
+
+  @Option(
+      names = "--stop-early",
+      description =
+          "Stop each partition at its first record at or after --until. This is faster, but misses"
+              + " records that arrived late.")
+  boolean stopEarly;
 
   @Option(
       names = {"-e", "--to-end"},
@@ -69,6 +76,9 @@ final class ConsumeRangeOptions {
     }
     if (onlyNew && (last.isPresent() || until.isPresent())) {
       throw new CommandException("--last and --until read existing records; remove --new");
+    }
+    if (stopEarly && until.isEmpty()) {
+      throw new CommandException("--stop-early requires --until");
     }
     if (last.isPresent() && last.get() < 1) {
       throw new CommandException("--last must be at least 1");
@@ -91,7 +101,7 @@ final class ConsumeRangeOptions {
     return since.map(text -> time("--since", text));
   }
 
-  private Optional<Long> untilMs() {
+  Optional<Long> untilMs() {
     return until.map(text -> time("--until", text));
   }
 
@@ -161,9 +171,14 @@ final class ConsumeRangeOptions {
     return Map.of(partition, offset.get());
   }
 
-  /** Returns the exclusive end offset of each partition, or empty to read until stopped. */
-  Optional<Map<TopicPartition, Long>> ends(Consumer<?, ?> consumer, List<TopicPartition> selected) {
-    return hasEnd() ? Optional.of(offsetsAt(consumer, selected, untilMs())) : Optional.empty();
+  /**
+   * Returns the exclusive end offset of each partition, or empty to read until stopped. A group
+   * always stops early, because it must not commit an offset beyond a record that it has skipped.
+   */
+  Optional<Map<TopicPartition, Long>> ends(
+      Consumer<?, ?> consumer, List<TopicPartition> selected, boolean inGroup) {
+    Optional<Long> stopMs = untilMs().filter(_ -> stopEarly || inGroup);
+    return hasEnd() ? Optional.of(offsetsAt(consumer, selected, stopMs)) : Optional.empty();
   }
 
   /** Returns the offset of the first record at or after the time, or otherwise the end offset. */

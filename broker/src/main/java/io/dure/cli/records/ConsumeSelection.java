@@ -1,65 +1,58 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.schema.SchemaDecoder;
-import io.dure.text.RecordFilter;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
+import io.dure.search.RecordFilter;
+import io.dure.search.SearchReport;
+import io.dure.search.SearchReport.Notice;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.Verdict;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Decodes the records that {@code dure consume} reads and selects the ones to print. */
 final class ConsumeSelection {
-  private static final int MAX_WARNINGS = 10;
-
-  private final SchemaDecoder decoder;
+  private final Decoding decoding;
   private final RecordFilter filter;
-  private final Optional<Long> sinceMs;
-  private final Set<Integer> reportedSchemas = new HashSet<>();
+  private final SearchReport report = new SearchReport();
+  private final Map<String, Notice> printedByCode = new HashMap<>();
 
-  ConsumeSelection(SchemaDecoder decoder, RecordFilter filter, Optional<Long> sinceMs) {
-    this.decoder = decoder;
+  ConsumeSelection(Decoding decoding, RecordFilter filter) {
+    this.decoding = decoding;
     this.filter = filter;
-    this.sinceMs = sinceMs;
   }
 
   /** Returns the decoded record, or empty if it is not selected. */
   Optional<ConsumedRecord> select(ConsumerRecord<byte[], byte[]> raw) {
-    // Producers set timestamps, so an older record can follow the first one in the range.
-    if (sinceMs.isPresent() && raw.timestamp() < sinceMs.get()) {
+    if (!filter.isInTimeRange(raw.timestamp())) {
       return Optional.empty();
     }
-    var record = ConsumedRecord.decode(raw, decoder);
-    if (filter.isEmpty() || matches(record)) {
-      return Optional.of(record);
+    var record = ConsumedRecord.decode(raw, decoding);
+    Verdict verdict = filter.examine(record.content());
+    if (verdict instanceof Verdict.Unexamined unexamined) {
+      report.add(unexamined, 1);
     }
-    warnIfUndecodable(record.key());
-    warnIfUndecodable(record.value());
-    return Optional.empty();
+    return verdict == Verdict.Decided.MATCH ? Optional.of(record) : Optional.empty();
   }
 
-  private boolean matches(ConsumedRecord record) {
-    List<RecordFilter.Header> headers =
-        Arrays.stream(record.raw().headers().toArray())
-            .map(header -> new RecordFilter.Header(header.key(), header.value()))
-            .toList();
-    return filter.matches(
-        record.key().searchable(record.raw().key()),
-        record.value().searchable(record.raw().value()),
-        headers);
+  /** Warns of what the search could not do: once while it runs, and with the totals at its end. */
+  void warn(boolean isFinished) {
+    for (Notice notice : report.notices(filter.fieldPresence())) {
+      Notice printed = printedByCode.putIfAbsent(notice.code(), notice);
+      if (printed == null || (isFinished && !printed.equals(notice))) {
+        TerminalOutput.standardError()
+            .line("warning: " + (isFinished ? "" : "so far, ") + notice.text() + options(notice));
+      }
+    }
   }
 
-  /** Without a warning, an unavailable registry would look like a search without matches. */
-  private void warnIfUndecodable(SchemaDecoder.Result result) {
-    if (result instanceof SchemaDecoder.Undecodable(int id, String reason)
-        && reportedSchemas.size() < MAX_WARNINGS
-        && reportedSchemas.add(id)) {
-      TerminalOutput.standardError()
-          .line(
-              "warning: the filter may miss records that cannot be decoded with schema %d: %s"
-                  .formatted(id, reason));
-    }
+  private static String options(Notice notice) {
+    return switch (notice.code()) {
+      case "no_registry" -> " (--schema-registry, --key-type, --value-type)";
+      case "undecodable", "binary", "wrong_type" -> " (--key-type, --value-type)";
+      case "not_json" -> " (--grep)";
+      default -> "";
+    };
   }
 }

@@ -1,7 +1,7 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.CommandException;
-import io.dure.schema.SchemaDecoder;
+import io.dure.search.RecordData;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -104,15 +104,16 @@ final class ConsumeTail {
   private static long size(ConsumedRecord record) {
     long size =
         ENTRY_OVERHEAD_BYTES
-            + size(record.raw().serializedKeySize(), record.key())
-            + size(record.raw().serializedValueSize(), record.value());
+            + size(record.raw().serializedKeySize(), record.content().key())
+            + size(record.raw().serializedValueSize(), record.content().value());
     for (Header header : record.raw().headers()) {
       size += ENTRY_OVERHEAD_BYTES + (header.value() == null ? 0 : header.value().length);
     }
     return size;
   }
 
-  private static long size(long rawBytes, SchemaDecoder.Result result) {
-    return rawBytes + (result instanceof SchemaDecoder.Decoded text ? text.json().length() : 0);
+  private static long size(long rawBytes, RecordData data) {
+    byte[] text = data.text();
+    return rawBytes + (text != null && data.isDecoded() ? 2L * text.length : 0);
   }
 }

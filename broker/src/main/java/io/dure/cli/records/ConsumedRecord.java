@@ -1,23 +1,23 @@
 package io.dure.cli.records;
 
-import io.dure.schema.SchemaDecoder;
-import io.dure.schema.SchemaId.HeaderLookup;
-import io.dure.schema.SchemaId.RecordPart;
+import io.dure.search.SearchedRecord;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.SearchedRecord.RecordHeader;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
-/** A record with the results of decoding its key and its value. */
-record ConsumedRecord(
-    ConsumerRecord<byte[], byte[]> raw, SchemaDecoder.Result key, SchemaDecoder.Result value) {
-  static ConsumedRecord decode(ConsumerRecord<byte[], byte[]> raw, SchemaDecoder decoder) {
-    HeaderLookup headers =
-        name -> {
-          Header header = raw.headers().lastHeader(name);
-          return header == null ? null : header.value();
-        };
+/** A record with its decoded key and value. */
+record ConsumedRecord(ConsumerRecord<byte[], byte[]> raw, SearchedRecord content) {
+  static ConsumedRecord decode(ConsumerRecord<byte[], byte[]> raw, Decoding decoding) {
+    List<RecordHeader> headers = new ArrayList<>();
+    for (Header header : raw.headers()) {
+      headers.add(new RecordHeader(header.key(), header.value()));
+    }
     return new ConsumedRecord(
         raw,
-        decoder.decode(RecordPart.KEY, raw.key(), headers),
-        decoder.decode(RecordPart.VALUE, raw.value(), headers));
+        decoding.decode(
+            raw.partition(), raw.offset(), raw.timestamp(), raw.key(), raw.value(), headers));
   }
 }

@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.terminal.CommandException;
 import io.dure.schema.SchemaDecoder;
+import io.dure.search.SearchedRecord.Decoding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 record QueueExec(
     String command,
-    SchemaDecoder decoder,
+    Decoding decoding,
     Function<ConsumedRecord, byte[]> input,
     Consumer<String> warnings)
     implements QueueTask {
@@ -44,11 +46,17 @@ record QueueExec(
   @Override
   public AcknowledgeType process(ConsumerRecord<byte[], byte[]> record)
       throws InterruptedException {
-    ConsumedRecord decoded = ConsumedRecord.decode(record, decoder);
-    if (decoded.value() instanceof SchemaDecoder.Undecodable(int id, String reason)) {
+    ConsumedRecord decoded = ConsumedRecord.decode(record, decoding);
+    if (decoded.content().value().schema()
+        instanceof SchemaDecoder.Undecodable(int id, String reason)) {
       warnings.accept(
           "released %s: cannot decode it with schema %d: %s; --raw passes records unchanged"
               .formatted(QueueTask.position(record), id, reason));
+      return AcknowledgeType.RELEASE;
+    }
+    Optional<String> typeError = decoded.content().value().typeError();
+    if (typeError.isPresent()) {
+      warnings.accept("released %s: %s".formatted(QueueTask.position(record), typeError.get()));
       return AcknowledgeType.RELEASE;
     }
     int status = run(record, input.apply(decoded));

@@ -1,13 +1,16 @@
 package io.dure.cli.records;
 
 import io.dure.schema.SchemaDecoder;
+import io.dure.search.RecordData;
+import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.text.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class RecordJson {
   private RecordJson() {}
 
-  static String of(ConsumedRecord consumed) {
+  /** With {@code payloads}, the payload of an envelope is added as {@code valuePayload}. */
+  static String of(ConsumedRecord consumed, boolean payloads) {
     ConsumerRecord<byte[], byte[]> record = consumed.raw();
     JsonWriter json =
         new JsonWriter()
@@ -27,20 +31,24 @@ final class RecordJson {
             .put("timestamp", record.timestamp());
     put(json, "key", record.key());
     put(json, "value", record.value());
-    Header[] headers = record.headers().toArray();
-    if (headers.length > 0) {
+    List<RecordHeader> headers = consumed.content().headers();
+    if (!headers.isEmpty()) {
       json.array(
           "headers",
           list -> {
-            for (Header header : headers) {
-              put(list.begin().put("key", header.key()), "value", header.value());
+            for (RecordHeader header : headers) {
+              put(list.begin().put("key", header.name()), "value", header.value());
+              byte[] text = header.text();
+              if (text != null && !Arrays.equals(text, header.value())) {
+                list.put("valueText", new String(text, StandardCharsets.UTF_8));
+              }
               list.end();
             }
           });
     }
     json.put("topic", record.topic());
-    putDecoded(json, "key", consumed.key());
-    putDecoded(json, "value", consumed.value());
+    putDecoded(json, "key", consumed.content().key(), payloads);
+    putDecoded(json, "value", consumed.content().value(), payloads);
     return json.end().toString();
   }
 
@@ -57,9 +65,19 @@ final class RecordJson {
     }
   }
 
-  private static void putDecoded(JsonWriter json, String name, SchemaDecoder.Result result) {
-    switch (result) {
-      case SchemaDecoder.Plain _ -> {}
+  private static void putDecoded(JsonWriter json, String name, RecordData data, boolean payloads) {
+    if (payloads) {
+      // A string, like the value, because the payload has not been checked for syntax errors.
+      json.put(name + "Payload", data.payload());
+    }
+    json.put(name + "TypeError", data.typeError());
+    byte[] text = data.text();
+    switch (data.schema()) {
+      case SchemaDecoder.Plain _ -> {
+        if (text != null && data.isDecoded()) {
+          json.put(name + "Text", new String(text, StandardCharsets.UTF_8));
+        }
+      }
       case SchemaDecoder.Decoded(int id, String format, String decoded) ->
           json.object(name + "Schema", schema -> schema.put("id", id).put("format", format))
               .raw(name + "Decoded", decoded);

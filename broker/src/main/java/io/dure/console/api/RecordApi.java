@@ -21,7 +21,13 @@ import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.PartitionPage;
 import io.dure.rpc.RecordContent;
+import io.dure.search.FieldPresence;
+import io.dure.search.SearchReport;
+import io.dure.search.SearchReport.Notice;
+import io.dure.search.Verdict.Reason;
+import io.dure.search.Verdict.Unexamined;
 import io.dure.text.JsonWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -71,19 +77,25 @@ record RecordApi(NodeView nodeView) {
       throw new Query.InvalidQueryException(
           "the parameter at accepts at most " + MAX_PARTITIONS + " partitions");
     }
+    FieldPresence presence = RecordParameters.presence(query);
     LeaderPages pages =
-        LeaderPages.fetch(nodeView, request, RecordParameters.conditions(query, request));
-    return Response.json(write(topic, request, pages));
+        LeaderPages.fetch(nodeView, request, RecordParameters.conditions(query, request), presence);
+    return Response.json(write(topic, request, pages, presence));
   }
 
-  private String write(TopicImage topic, Records request, LeaderPages pages) {
+  private String write(
+      TopicImage topic, Records request, LeaderPages pages, FieldPresence presence) {
     RecordPage page = RecordPage.of(pages.parts(), PageOrder.of(request.from()), request.limit());
     List<PartitionPage> parts = page.parts();
     List<Part> silent =
         request.parts().stream()
             .filter(part -> parts.stream().noneMatch(it -> it.partition() == part.partition()))
             .toList();
-    Stream<Part> rest = parts.stream().filter(part -> part.remaining() > 0).map(Part::rest);
+    List<Part> rest =
+        Stream.concat(
+                silent.stream(),
+                parts.stream().filter(part -> part.remaining() > 0).map(Part::rest))
+            .toList();
     Stream<Part> after = parts.stream().map(Part::after);
     long left = parts.stream().mapToLong(PartitionPage::remaining).sum();
     var json =
@@ -95,7 +107,7 @@ record RecordApi(NodeView nodeView) {
             .put("deleted", parts.stream().mapToLong(part -> part.ends().start()).sum())
             .put("looked", parts.stream().mapToLong(PartitionPage::size).sum() - left)
             .put("left", left)
-            .put("rest", RecordParameters.at(Stream.concat(silent.stream(), rest).toList()))
+            .put("rest", RecordParameters.at(rest, presence))
             .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
     json.put("reached", page.reachedMs(PageOrder.of(request.from())));
     json.put("startOffset", parts.stream().mapToLong(part -> part.ends().start()).min());
@@ -112,8 +124,34 @@ record RecordApi(NodeView nodeView) {
     json.put(
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
-    json.put("unsupported", List.of()); // a published field
+    json.put("unsupported", pages.unsupported());
+    // A missing field is known only at the end of a search, and following a topic has no end.
+    boolean follows =
+        request.parts().stream()
+            .flatMap(part -> part.left().stream())
+            .anyMatch(range -> range.to() == Part.OPEN);
+    List<Notice> notices =
+        notices(parts, pages, rest.isEmpty() && !follows ? presence.toMap() : Map.of());
+    json.put("unexamined", notices.stream().mapToLong(Notice::count).sum()).put("notices", notices);
     return json.raw("records", RecordJson.array(page.records())).end().toString();
+  }
+
+  private static List<Notice> notices(
+      List<PartitionPage> parts, LeaderPages pages, Map<String, Boolean> fieldPresence) {
+    var report = new SearchReport();
+    parts.stream()
+        .flatMap(part -> part.skipped().stream())
+        .forEach(each ->
+            report.add(new Unexamined(Reason.valueOf(each.reason()), each.detail()), each.count()));
+    List<Notice> notices = new ArrayList<>(report.notices(fieldPresence));
+    if (!pages.unsupported().isEmpty()) {
+      notices.add(
+          new Notice(
+              "unsupported",
+              0,
+              "a leader runs an earlier release that cannot run this search; use the command line until the upgrade is complete"));
+    }
+    return notices;
   }
 
   /**

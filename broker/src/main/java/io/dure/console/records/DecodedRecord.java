@@ -1,52 +1,49 @@
 package io.dure.console.records;
 
 import io.dure.console.records.LocalRecordReader.Entry;
-import io.dure.schema.SchemaDecoder.Decoded;
-import io.dure.schema.SchemaDecoder.Plain;
-import io.dure.schema.SchemaDecoder.Result;
-import io.dure.schema.SchemaDecoder.Undecodable;
+import io.dure.console.records.LocalRecordReader.Header;
+import io.dure.search.SearchedRecord;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.SearchedRecord.RecordHeader;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A stored record with the results of decoding its key and value.
- *
- * @param keyText the decoded key as UTF-8; empty if it was not decoded
- * @param valueText the decoded value as UTF-8; empty if it was not decoded
- */
-record DecodedRecord(
-    Entry entry,
-    Result key,
-    Result value,
-    Optional<ByteBuffer> keyText,
-    Optional<ByteBuffer> valueText) {
-  private static final Plain PLAIN = new Plain();
-
-  static DecodedRecord plain(Entry entry) {
-    return of(entry, PLAIN, PLAIN);
+/** A stored record with its decoded key and value. */
+record DecodedRecord(Entry entry, SearchedRecord content) {
+  /**
+   * @param isSearch whether all of a key or value is needed, even if it is too large to be decoded
+   */
+  static DecodedRecord of(int partition, Entry entry, Decoding decoding, boolean isSearch) {
+    int maxBytes = isSearch ? Integer.MAX_VALUE : DecodingThreads.MAX_DECODED_BYTES + 1;
+    return new DecodedRecord(
+        entry,
+        decoding.decode(
+            partition,
+            entry.offset(),
+            entry.timestampMs(),
+            bytes(entry.key(), maxBytes),
+            bytes(entry.value(), maxBytes),
+            headers(entry)));
   }
 
-  static DecodedRecord of(Entry entry, Result key, Result value) {
-    return new DecodedRecord(entry, key, value, text(key), text(value));
+  static List<RecordHeader> headers(Entry entry) {
+    List<RecordHeader> headers = new ArrayList<>();
+    for (Header header : entry.headers()) {
+      headers.add(new RecordHeader(header.key(), bytes(header.value(), Integer.MAX_VALUE)));
+    }
+    return headers;
   }
 
-  private static Optional<ByteBuffer> text(Result result) {
-    return result instanceof Decoded decoded
-        ? Optional.of(ByteBuffer.wrap(decoded.text().getBytes(StandardCharsets.UTF_8)))
-        : Optional.empty();
-  }
-
-  Optional<ByteBuffer> searchableKey() {
-    return keyText.isPresent() ? keyText : entry.key();
-  }
-
-  Optional<ByteBuffer> searchableValue() {
-    return valueText.isPresent() ? valueText : entry.value();
-  }
-
-  /** Returns why the value could not be decoded, if it has a schema ID. */
-  Optional<String> valueError() {
-    return value instanceof Undecodable failed ? Optional.of(failed.reason()) : Optional.empty();
+  /** Returns a copy of a field's bytes, or null for a null field. */
+  private static byte @Nullable [] bytes(Optional<ByteBuffer> field, int maxBytes) {
+    if (field.isEmpty()) {
+      return null;
+    }
+    var bytes = new byte[Math.min(field.get().remaining(), maxBytes)];
+    field.get().get(field.get().position(), bytes);
+    return bytes;
   }
 }

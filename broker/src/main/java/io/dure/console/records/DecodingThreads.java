@@ -2,11 +2,14 @@ package io.dure.console.records;
 
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.memory.MemoryBudget;
+import io.dure.rpc.ConsoleRequest.Types;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaId;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
-import java.nio.ByteBuffer;
+import io.dure.search.SearchedRecord;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.text.DataType;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -14,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +32,7 @@ final class DecodingThreads {
   private static final int MAX_THREADS = 2;
 
   /** A larger key or value might never be decoded within the time limit of a request. */
-  private static final int MAX_DECODED_BYTES = 2 << 20;
+  static final int MAX_DECODED_BYTES = 2 << 20;
 
   private final SchemaDecoder decoder;
   private final MemorySlots slots;
@@ -43,46 +47,34 @@ final class DecodingThreads {
     this.decoder = decoder;
   }
 
-  /** Returns whether a registry is configured and the key or the value has a schema ID. */
-  boolean appliesTo(Entry entry) {
-    HeaderLookup headers = headers(entry);
-    return !decoder.equals(SchemaDecoder.NONE)
-        && (entry.key().flatMap(key -> SchemaId.of(RecordPart.KEY, key, headers)).isPresent()
-            || entry
-                .value()
-                .flatMap(value -> SchemaId.of(RecordPart.VALUE, value, headers))
-                .isPresent());
+  /** Returns how a request decodes records. If it {@link #blocks}, use it in {@link #run}. */
+  Decoding decoding(Optional<Types> types) {
+    return new Decoding(
+        decoder.equals(SchemaDecoder.NONE) ? decoder : this::decode,
+        types.flatMap(Types::key).map(DataType::named),
+        types.flatMap(Types::value).map(DataType::named));
   }
 
-  private static HeaderLookup headers(Entry entry) {
-    return name -> {
-      for (LocalRecordReader.Header header : entry.headers().reversed()) {
-        if (header.key().equals(name)) {
-          return RecordMatcher.bytes(header.value());
-        }
-      }
-      return null;
-    };
-  }
-
-  /** Decodes a record. May block, so it must be called from a step of {@link #run}. */
-  DecodedRecord decode(Entry entry) {
-    HeaderLookup headers = headers(entry);
-    return DecodedRecord.of(
-        entry,
-        decode(RecordPart.KEY, entry.key(), headers),
-        decode(RecordPart.VALUE, entry.value(), headers));
+  /** Returns whether decoding the record may wait for the schema registry. */
+  static boolean blocks(Decoding decoding, Entry entry) {
+    if (decoding.decoder().equals(SchemaDecoder.NONE)) {
+      return false;
+    }
+    HeaderLookup headers = SearchedRecord.lookup(DecodedRecord.headers(entry));
+    return (decoding.keyType().isEmpty()
+            && entry.key().flatMap(key -> SchemaId.of(RecordPart.KEY, key, headers)).isPresent())
+        || (decoding.valueType().isEmpty()
+            && entry.value().flatMap(it -> SchemaId.of(RecordPart.VALUE, it, headers)).isPresent());
   }
 
   private SchemaDecoder.Result decode(
-      RecordPart part, Optional<ByteBuffer> field, HeaderLookup headers) {
-    byte[] bytes = RecordMatcher.bytes(field);
+      RecordPart part, byte @Nullable [] bytes, HeaderLookup headers, long maxHeapBytes) {
     Optional<SchemaId> id = SchemaId.of(part, bytes, headers);
     return bytes != null && id.isPresent() && bytes.length > MAX_DECODED_BYTES
         ? new SchemaDecoder.Undecodable(
             id.get().number(),
             "the console decodes at most %d MiB".formatted(MAX_DECODED_BYTES >> 20))
-        : decoder.decode(part, bytes, headers, slots.slotBytes());
+        : decoder.decode(part, bytes, headers, Math.min(maxHeapBytes, slots.slotBytes()));
   }
 
   /**

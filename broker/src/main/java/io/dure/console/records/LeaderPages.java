@@ -8,50 +8,48 @@ import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.PartitionPage;
+import io.dure.search.FieldPresence;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The responses of all leaders to a request for a page of records.
  *
+ * @param unsupported the partitions whose leader runs a release that would misread the conditions
  * @param decodeError why some values were searched as stored instead of as decoded text
  */
-public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeError) {
+public record LeaderPages(
+    List<PartitionPage> parts, List<Integer> unsupported, Optional<String> decodeError) {
 
-  /** Sends each leader its share of the request. Blocks. */
-  public static LeaderPages fetch(NodeView nodeView, Records request, Conditions conditions) {
+  /** Sends each leader its share of the request, and notes the fields that it found. Blocks. */
+  public static LeaderPages fetch(
+      NodeView nodeView, Records request, Conditions conditions, FieldPresence presence) {
     Map<NodeId, List<Part>> shares = new HashMap<>();
     for (Part part : request.parts()) {
       PeerConsoles.leader(nodeView, request.topic(), part.partition())
           .ifPresent(leader -> shares.computeIfAbsent(leader, _ -> new ArrayList<>()).add(part));
     }
-    if (conditions.equals(Conditions.NONE)) {
-      Collection<Records.Response> pages =
-          PeerConsoles.each(nodeView, each(shares, it -> with(request, it))).values();
-      return new LeaderPages(
-          pages.stream().flatMap(it -> it.parts().stream()).toList(), Optional.empty());
+    Map<NodeId, Search> searches = new HashMap<>();
+    shares.forEach((leader, parts) -> {
+      var share =
+          new Records(request.topic(), request.from(), request.limit(), request.find(), parts);
+      searches.put(leader, new Search(share, conditions));
+    });
+    List<PartitionPage> parts = new ArrayList<>();
+    List<Integer> unsupported = new ArrayList<>();
+    Optional<String> decodeError = Optional.empty();
+    for (Search.Response response : PeerConsoles.each(nodeView, searches).values()) {
+      if (response.fields().isEmpty() && !conditions.isKnownToEveryRelease()) {
+        response.parts().forEach(part -> unsupported.add(part.partition()));
+      } else {
+        parts.addAll(response.parts());
+        response.fields().ifPresent(fields -> fields.forEach(presence::note));
+        decodeError = decodeError.or(response::decodeError);
+      }
     }
-    Collection<Search.Response> found =
-        PeerConsoles.each(nodeView, each(shares, it -> new Search(with(request, it), conditions)))
-            .values();
-    return new LeaderPages(
-        found.stream().flatMap(it -> it.parts().stream()).toList(),
-        found.stream().flatMap(it -> it.decodeError().stream()).findFirst());
-  }
-
-  private static Records with(Records request, List<Part> parts) {
-    return new Records(request.topic(), request.from(), request.limit(), request.find(), parts);
-  }
-
-  private static <Q> Map<NodeId, Q> each(
-      Map<NodeId, List<Part>> shares, Function<List<Part>, Q> request) {
-    return shares.entrySet().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, share -> request.apply(share.getValue())));
+    return new LeaderPages(parts, unsupported, decodeError);
   }
 }

@@ -7,11 +7,19 @@ import io.dure.rpc.PartitionPage;
 import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
+import io.dure.rpc.PartitionPage.Skipped;
+import io.dure.search.RecordFilter;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.Verdict;
+import io.dure.search.Verdict.Reason;
+import io.dure.search.Verdict.Unexamined;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,6 +35,8 @@ final class PartitionReader {
   /** The approximate memory of a kept record, excluding its content. */
   private static final int RECORD_OVERHEAD_BYTES = 256;
 
+  private static final int UNEXAMINED_BYTES = 48;
+
   private static final long DECODING_TIMEOUT_MS = 300;
 
   /**
@@ -36,7 +46,8 @@ final class PartitionReader {
    */
   record Scan(
       LocalRecordReader reader,
-      DecodingThreads decoding,
+      DecodingThreads threads,
+      Decoding decoding,
       RecordMatcher matcher,
       PageOrder order,
       int limit,
@@ -56,19 +67,24 @@ final class PartitionReader {
   private record Encoded(long offset, long timestampMs, Entry entry, long bytes)
       implements Candidate {}
 
-  /** The result of examining a candidate. */
-  private record Outcome(Optional<Found> found, Optional<String> decodeError) {}
+  /** A record that could not be examined. It is counted only once the page has passed it. */
+  private record Unknown(long offset, long timestampMs, Unexamined verdict) implements Candidate {}
+
+  /** The result of examining a candidate: a match, an unknown record, or empty. */
+  private record Outcome(Optional<Candidate> result) {}
+
+  private record SkippedAt(int foundBefore, Reason reason) {}
 
   private final Scan scan;
   private final PartitionId partition;
   private final Ends ends;
   private final long size;
   private final List<Found> found = new ArrayList<>();
+  private final Map<SkippedAt, Skipped> skipped = new LinkedHashMap<>();
   private Range left;
   private long reachedMs;
   private boolean whole = true;
   private boolean led = true;
-  private Optional<String> decodeError = Optional.empty();
 
   /**
    * @param left the range to read, within {@code ends}
@@ -96,7 +112,7 @@ final class PartitionReader {
   /** Reads the next records, and returns how many bytes were read for them. */
   int readNext() {
     var step = new Step();
-    int most = scan.matcher().matchesAll() ? scan.limit() : OFFSETS_PER_SEARCH;
+    int most = scan.matcher().isSearch() ? OFFSETS_PER_SEARCH : scan.limit();
     boolean fromEnd = scan.order() == PageOrder.NEWEST_FIRST;
     switch (scan.reader().readLocal(partition, left, fromEnd, most, step::read)) {
       case ReadResult.Success(Range seen, int bytes, boolean all) -> {
@@ -124,23 +140,34 @@ final class PartitionReader {
     return found;
   }
 
-  /** Returns why a value was searched as stored instead of as decoded text, if any was. */
-  Optional<String> decodeError() {
-    return decodeError.filter(_ -> scan.matcher().searchesValue());
-  }
-
   /** Returns this partition's part of the page; empty if another node leads it now. */
   Optional<PartitionPage> part() {
     return led
         ? Optional.of(
-            new PartitionPage(partition.index(), ends, size, left, reachedMs, whole, found))
+            new PartitionPage(
+                partition.index(),
+                ends,
+                size,
+                left,
+                reachedMs,
+                whole,
+                found,
+                List.copyOf(skipped.values())))
         : Optional.empty();
   }
 
-  private Optional<String> jsonIfMatching(DecodedRecord record) {
-    return scan.matcher().matchesContent(record)
+  /** Returns a {@link Match} or an {@link Unknown}; empty if the record does not match. */
+  private Optional<Candidate> examine(Entry entry) {
+    var record =
+        DecodedRecord.of(partition.index(), entry, scan.decoding(), scan.matcher().isSearch());
+    RecordFilter filter = scan.matcher().filter();
+    Verdict verdict = filter.examine(record.content());
+    if (verdict instanceof Unexamined unexamined) {
+      return Optional.of(new Unknown(entry.offset(), entry.timestampMs(), unexamined));
+    }
+    return verdict == Verdict.Decided.MATCH
         ? Optional.of(
-            RecordJson.excerpt(partition.index(), record, scan.matcher().positionInValue(record)))
+            new Match(entry.offset(), entry.timestampMs(), RecordJson.excerpt(record, filter)))
         : Optional.empty();
   }
 
@@ -165,15 +192,15 @@ final class PartitionReader {
         lastMs = entry.timestampMs();
       }
       begun = true;
-      if ((oldestFirst && next.isPresent()) || !scan.matcher().isInTimeRange(entry)) {
+      if ((oldestFirst && next.isPresent())
+          || !scan.matcher().filter().isInTimeRange(entry.timestampMs())) {
         return;
       }
-      if (scan.decoding().appliesTo(entry)) {
+      if (DecodingThreads.blocks(scan.decoding(), entry)) {
         long bytes = RECORD_OVERHEAD_BYTES + entry.content().sizeBytes();
         keep(new Encoded(entry.offset(), entry.timestampMs(), entry, bytes));
       } else {
-        jsonIfMatching(DecodedRecord.plain(entry))
-            .ifPresent(json -> keep(new Match(entry.offset(), entry.timestampMs(), json)));
+        examine(entry).ifPresent(this::keep);
       }
     }
 
@@ -200,6 +227,8 @@ final class PartitionReader {
           matches += sign;
           matchBytes += (long) sign * match.json().length();
         }
+        case Unknown unknown ->
+            matchBytes += (long) sign * (UNEXAMINED_BYTES + unknown.verdict().detail().length());
         case Encoded encoded -> encodedBytes += sign * encoded.bytes();
       }
     }
@@ -208,7 +237,7 @@ final class PartitionReader {
     void examineCandidates() {
       var examiner = new Examiner(List.copyOf(candidates).iterator());
       if (encodedBytes > 0) {
-        scan.decoding().run(examiner::next, this::accept, DECODING_TIMEOUT_MS);
+        scan.threads().run(examiner::next, this::accept, DECODING_TIMEOUT_MS);
       } else {
         for (var each = examiner.next(); each.isPresent(); each = examiner.next()) {
           accept(each.get());
@@ -218,8 +247,16 @@ final class PartitionReader {
 
     private void accept(Outcome outcome) {
       candidates.removeFirst();
-      outcome.found().ifPresent(found::add);
-      decodeError = decodeError.or(outcome::decodeError);
+      Candidate result = outcome.result().orElse(null);
+      if (result instanceof Match(long offset, long timestampMs, String json)) {
+        found.add(new Found(offset, timestampMs, json));
+      } else if (result instanceof Unknown(_, _, Unexamined(Reason reason, String detail))) {
+        skipped.merge(
+            new SkippedAt(found.size(), reason),
+            new Skipped(found.size(), reason.name(), detail, 1),
+            (all, _) ->
+                new Skipped(all.foundBefore(), all.reason(), all.detail(), all.count() + 1));
+      }
     }
   }
 
@@ -236,23 +273,11 @@ final class PartitionReader {
       if (matches == scan.limit() || !candidates.hasNext()) {
         return Optional.empty();
       }
-      Outcome outcome = examine(candidates.next());
-      matches += outcome.found().isPresent() ? 1 : 0;
-      return Optional.of(outcome);
-    }
-
-    private Outcome examine(Candidate candidate) {
-      return switch (candidate) {
-        case Match(long offset, long timestampMs, String json) ->
-            new Outcome(Optional.of(new Found(offset, timestampMs, json)), Optional.empty());
-        case Encoded encoded -> {
-          DecodedRecord record = scan.decoding().decode(encoded.entry());
-          yield new Outcome(
-              jsonIfMatching(record)
-                  .map(json -> new Found(encoded.offset(), encoded.timestampMs(), json)),
-              record.valueError());
-        }
-      };
+      Candidate next = candidates.next();
+      Optional<Candidate> result =
+          next instanceof Encoded encoded ? examine(encoded.entry()) : Optional.of(next);
+      matches += result.orElse(null) instanceof Match ? 1 : 0;
+      return Optional.of(new Outcome(result));
     }
   }
 }

@@ -5,14 +5,16 @@ import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.schema.SchemaDecoder.Decoded;
 import io.dure.schema.SchemaDecoder.Plain;
-import io.dure.schema.SchemaDecoder.Result;
 import io.dure.schema.SchemaDecoder.Undecodable;
+import io.dure.search.RecordData;
+import io.dure.search.RecordFilter;
 import io.dure.text.JsonWriter;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a record as JSON. Bytes are Base64-encoded, and the browser decides whether they are text.
@@ -20,6 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class RecordJson {
   private static final int EXCERPT_BYTES = 1 << 10;
+  private static final int PAYLOAD_EXCERPT_CHARS = 2 << 10;
   private static final int HEADERS = 8;
   private static final int HEADER_BYTES = 128;
 
@@ -46,26 +49,30 @@ public final class RecordJson {
     return json.end().toString();
   }
 
-  /**
-   * Writes a record for a list, with long fields truncated.
-   *
-   * @param foundAt the position of the match in the searchable value, or -1 if there is no match
-   */
-  static String excerpt(int partition, DecodedRecord record, int foundAt) {
+  /** Writes a record for a list, with long fields truncated around the first word of a search. */
+  static String excerpt(DecodedRecord record, RecordFilter filter) {
     Entry entry = record.entry();
-    var json = begin(partition, entry);
-    int from = foundAt + BEFORE_FOUND_BYTES < EXCERPT_BYTES ? 0 : foundAt - BEFORE_FOUND_BYTES;
-    boolean decoded = record.valueText().isPresent();
+    RecordData value = record.content().value();
+    var json = begin(record);
+    int from = excerptStart(value.text(), filter);
+    boolean decoded = value.isDecoded();
     put(json, "key", entry.key(), 0, EXCERPT_BYTES);
     put(json, "value", entry.value(), decoded ? 0 : from, EXCERPT_BYTES);
     if (from > 0) {
       json.put(decoded ? "valueDecodedFrom" : "valueFrom", from);
     }
-    putDecoded(json, "key", record.key(), record.keyText(), 0, EXCERPT_BYTES);
-    putDecoded(json, "value", record.value(), record.valueText(), from, EXCERPT_BYTES);
+    putDecoded(json, "key", record.content().key(), 0, EXCERPT_BYTES);
+    putDecoded(json, "value", value, from, EXCERPT_BYTES);
+    putPayload(json, "keyPayload", record.content().key(), PAYLOAD_EXCERPT_CHARS);
+    putPayload(json, "valuePayload", value, PAYLOAD_EXCERPT_CHARS);
     json.put("headerCount", entry.headers().size());
     headers(json, entry.headers().stream().limit(HEADERS).toList(), HEADER_BYTES);
     return json.end().toString();
+  }
+
+  private static int excerptStart(byte @Nullable [] text, RecordFilter filter) {
+    int foundAt = text == null ? -1 : filter.positionIn(text);
+    return foundAt + BEFORE_FOUND_BYTES < EXCERPT_BYTES ? 0 : foundAt - BEFORE_FOUND_BYTES;
   }
 
   /**
@@ -75,13 +82,17 @@ public final class RecordJson {
    * @param decoding whether the record was not decoded in time, so that the request should be
    *     repeated
    */
-  static String piece(int partition, DecodedRecord record, int from, boolean decoding) {
+  static String piece(DecodedRecord record, int from, boolean decoding) {
     Entry entry = record.entry();
-    var json = begin(partition, entry);
+    var json = begin(record);
     put(json, "key", entry.key(), from, PIECE_BYTES);
     put(json, "value", entry.value(), from, PIECE_BYTES);
-    putDecoded(json, "key", record.key(), record.keyText(), from, PIECE_BYTES);
-    putDecoded(json, "value", record.value(), record.valueText(), from, PIECE_BYTES);
+    putDecoded(json, "key", record.content().key(), from, PIECE_BYTES);
+    putDecoded(json, "value", record.content().value(), from, PIECE_BYTES);
+    if (from == 0) {
+      putPayload(json, "keyPayload", record.content().key(), PIECE_BYTES);
+      putPayload(json, "valuePayload", record.content().value(), PIECE_BYTES);
+    }
     if (decoding) {
       json.put("decoding", true);
     }
@@ -90,22 +101,37 @@ public final class RecordJson {
   }
 
   private static void putDecoded(
-      JsonWriter json, String name, Result result, Optional<ByteBuffer> text, int from, int most) {
-    switch (result) {
-      case Plain _ -> {}
+      JsonWriter json, String name, RecordData data, int from, int most) {
+    switch (data.schema()) {
+      case Plain _ -> json.put(name + "Format", data.type().filter(_ -> data.isDecoded()));
       case Undecodable failed ->
           json.put(name + "Schema", failed.schemaId()).put(name + "SchemaError", failed.reason());
-      case Decoded decoded -> {
-        json.put(name + "Schema", decoded.schemaId()).put(name + "Format", decoded.format());
-        put(json, name + "Decoded", text, from, most);
-      }
+      case Decoded decoded ->
+          json.put(name + "Schema", decoded.schemaId()).put(name + "Format", decoded.format());
+    }
+    json.put(name + "TypeError", data.typeError());
+    if (data.isDecoded()) {
+      put(
+          json,
+          name + "Decoded",
+          Optional.ofNullable(data.text()).map(ByteBuffer::wrap),
+          from,
+          most);
     }
   }
 
-  private static JsonWriter begin(int partition, Entry entry) {
+  private static void putPayload(JsonWriter json, String name, RecordData data, int maxChars) {
+    byte[] text = data.text();
+    if (text != null && text.length <= PIECE_BYTES) {
+      json.put(name, data.payload().map(payload -> truncated(payload, maxChars)));
+    }
+  }
+
+  private static JsonWriter begin(DecodedRecord record) {
+    Entry entry = record.entry();
     return new JsonWriter()
         .begin()
-        .put("partition", partition)
+        .put("partition", record.content().partition())
         .put("offset", entry.offset())
         .put("time", entry.timestampMs())
         .put(

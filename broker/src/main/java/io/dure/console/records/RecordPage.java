@@ -76,7 +76,8 @@ public record RecordPage(List<Found> records, List<PartitionPage> parts) {
           order.beginningWith(found().offset(), part.left()),
           found().timestampMs(),
           part.whole(),
-          part.found().subList(0, index));
+          part.found().subList(0, index),
+          part.skipped().stream().filter(each -> each.foundBefore() <= index).toList());
     }
   }
 }

@@ -8,12 +8,14 @@ import io.dure.rpc.ConsoleRequest.Records;
 import io.dure.rpc.ConsoleRequest.Records.Part;
 import io.dure.rpc.ConsoleRequest.Search.Conditions;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.ConsoleRequest.Types;
 import io.dure.rpc.PartitionPage.Range;
-import io.dure.text.RecordFilter;
+import io.dure.search.FieldPresence;
+import io.dure.search.RecordFilter;
+import io.dure.text.DataType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,8 @@ import java.util.stream.Collectors;
  *   key=KEY                                 only records with exactly this key
  *   header=NAME[=VALUE]                     only records with this header
  *   field=PATH=VALUE                        only records whose JSON value has this field
+ *   where=EXPRESSION                        only records for which this CEL expression is true
+ *   keyType=TYPE, valueType=TYPE            read keys or values as long, uuid and so on
  *   until=MS                                only records with an earlier timestamp
  *   at=PARTITION[:FROM:TO:REACHED],…        the partitions, optionally with the remaining or newly
  *                                           written range from an earlier response
@@ -39,7 +43,11 @@ public final class RecordParameters {
   private static final int MAX_RECORDS = 500;
   private static final int MAX_MESSAGES = 200;
   private static final int MAX_FIND = 1_000;
-  private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
+
+  /** The prefixes of the items of {@code at} that name a field which a record had, or none had. */
+  private static final String PRESENT = "y.";
+
+  private static final String ABSENT = "n.";
 
   private RecordParameters() {}
 
@@ -58,22 +66,16 @@ public final class RecordParameters {
         find,
         query
             .value("at")
-            .map(at -> Arrays.stream(at.split(",", -1)).map(RecordParameters::part).toList())
+            .map(at ->
+                Arrays.stream(at.split(",", -1))
+                    .filter(item -> !isField(item))
+                    .map(RecordParameters::part)
+                    .toList())
             .orElse(defaultParts));
   }
 
   /** Parses the additional conditions of a request for a page of records. */
   public static Conditions conditions(Query query, Records page) {
-    List<String> words =
-        searchText(query, "words").stream()
-            .flatMap(WHITE_SPACE::splitAsStream)
-            .filter(word -> !word.isEmpty())
-            .distinct()
-            .toList();
-    if (words.size() > RecordFilter.MAX_CONDITIONS) {
-      throw new Query.InvalidQueryException(
-          "a search can have at most " + RecordFilter.MAX_CONDITIONS + " words");
-    }
     Optional<Long> untilMs =
         query.value("until").map(_ -> query.number("until", 0, 0, Long.MAX_VALUE));
     if (untilMs.isPresent()
@@ -83,17 +85,45 @@ public final class RecordParameters {
     }
     var conditions =
         new Conditions(
-            words,
+            RecordFilter.words(searchText(query, "words").orElse("")),
             searchText(query, "key"),
             searchText(query, "header").stream().toList(),
             searchText(query, "field").stream().toList(),
-            untilMs);
+            untilMs,
+            searchText(query, "where").filter(where -> !where.isBlank()),
+            types(query));
     try {
-      var _ = new RecordMatcher(page, conditions);
+      var _ = RecordMatcher.of(page, conditions);
     } catch (IllegalArgumentException e) {
       throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
     }
     return conditions;
+  }
+
+  private static Optional<Types> types(Query query) {
+    var types = new Types(query.value("keyType"), query.value("valueType"));
+    try {
+      boolean hasKeyType = types.key().map(DataType::named).isPresent();
+      boolean hasValueType = types.value().map(DataType::named).isPresent();
+      return hasKeyType || hasValueType ? Optional.of(types) : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns what the earlier requests of a search found out about its fields. */
+  public static FieldPresence presence(Query query) {
+    var presence = new FieldPresence();
+    for (String item : query.value("at").orElse("").split(",", -1)) {
+      if (isField(item)) {
+        presence.note(item.substring(PRESENT.length()), item.startsWith(PRESENT));
+      }
+    }
+    return presence;
+  }
+
+  private static boolean isField(String item) {
+    return item.startsWith(PRESENT) || item.startsWith(ABSENT);
   }
 
   private static Optional<String> searchText(Query query, String name) {
@@ -112,7 +142,8 @@ public final class RecordParameters {
     return new OneRecord(
         partition,
         query.number("offset", 0, 0, Long.MAX_VALUE - 1),
-        (int) query.number("skip", 0, 0, Integer.MAX_VALUE));
+        (int) query.number("skip", 0, 0, Integer.MAX_VALUE),
+        types(query));
   }
 
   private static From from(Query query) {
@@ -157,6 +188,17 @@ public final class RecordParameters {
   /** Formats parts as a value of {@code at}. */
   public static String at(List<Part> parts) {
     return parts.stream().map(RecordParameters::text).collect(Collectors.joining(","));
+  }
+
+  /** Formats the rest of a search, which brokers do not remember, as a value of {@code at}. */
+  public static String at(List<Part> parts, FieldPresence presence) {
+    var text = new StringBuilder(at(parts));
+    if (!parts.isEmpty()) {
+      presence
+          .toMap()
+          .forEach((field, had) -> text.append(',').append(had ? PRESENT : ABSENT).append(field));
+    }
+    return text.toString();
   }
 
   private static String text(Part part) {

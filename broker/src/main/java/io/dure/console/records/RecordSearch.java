@@ -19,6 +19,8 @@ import io.dure.rpc.PartitionPage.Ends;
 import io.dure.rpc.PartitionPage.Found;
 import io.dure.rpc.PartitionPage.Range;
 import io.dure.rpc.RecordContent;
+import io.dure.search.SearchedRecord.Decoding;
+import io.dure.search.Verdict;
 import io.dure.text.JsonWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -69,13 +71,20 @@ public final class RecordSearch {
 
   /** Returns this node's part of a page; empty if the thread is interrupted. */
   public Optional<Search.Response> page(TopicId topic, Records query, Conditions conditions) {
-    var matcher = new RecordMatcher(query, conditions);
-    MemorySlots slots = matcher.matchesAll() ? reads : searches;
-    long withinMs = matcher.matchesAll() ? READ_TIMEOUT_MS : SEARCH_TIMEOUT_MS;
+    var matcher = RecordMatcher.of(query, conditions);
+    MemorySlots slots = matcher.isSearch() ? searches : reads;
+    long withinMs = matcher.isSearch() ? SEARCH_TIMEOUT_MS : READ_TIMEOUT_MS;
+    var scan =
+        new PartitionReader.Scan(
+            localRecordReader,
+            decoding,
+            decoding.decoding(conditions.types()),
+            matcher,
+            PageOrder.of(query.from()),
+            query.limit(),
+            slots.slotBytes() / 4);
     Function<Boolean, Optional<Search.Response>> answer =
-        mayRead ->
-            Optional.of(
-                new Round(topic, query, matcher, withinMs, slots.slotBytes()).answer(mayRead));
+        mayRead -> Optional.of(new Round(topic, query, scan, withinMs).answer(mayRead));
     return slots
         .run(ACQUIRE_TIMEOUT_MS, () -> answer.apply(true))
         .or(() -> Thread.currentThread().isInterrupted() ? Optional.empty() : answer.apply(false));
@@ -95,21 +104,28 @@ public final class RecordSearch {
             Optional.of(
                 new OneRecord.Response(
                     read(partition, ends, request.offset())
-                        .map(entry -> render(partition.index(), entry, request.skip())))));
+                        .map(entry -> render(partition.index(), entry, request)))));
   }
 
-  private Rendered render(int partition, Entry entry, int skip) {
-    boolean encoded = decoding.appliesTo(entry);
+  private Rendered render(int partition, Entry entry, OneRecord request) {
+    Decoding how = decoding.decoding(request.types());
     var decoded = new ArrayList<DecodedRecord>(1);
-    if (encoded) {
+    if (DecodingThreads.blocks(how, entry)) {
       var pending = new ArrayDeque<>(List.of(entry));
       decoding.run(
-          () -> Optional.ofNullable(pending.poll()).map(decoding::decode),
+          () ->
+              Optional.ofNullable(pending.poll())
+                  .map(it -> DecodedRecord.of(partition, it, how, false)),
           decoded::add,
           READ_TIMEOUT_MS);
+    } else {
+      decoded.add(DecodedRecord.of(partition, entry, how, false));
     }
-    DecodedRecord record = decoded.isEmpty() ? DecodedRecord.plain(entry) : decoded.getFirst();
-    return new Rendered(RecordJson.piece(partition, record, skip, encoded && decoded.isEmpty()));
+    DecodedRecord record =
+        decoded.isEmpty()
+            ? DecodedRecord.of(partition, entry, Decoding.NONE, false)
+            : decoded.getFirst();
+    return new Rendered(RecordJson.piece(record, request.skip(), decoded.isEmpty()));
   }
 
   /** Returns the exact content of one record; empty if this node does not lead the partition. */
@@ -188,13 +204,11 @@ public final class RecordSearch {
     /** The ranks of the records found for the page so far, largest first. */
     private final PriorityQueue<Long> ranks = new PriorityQueue<>(Comparator.reverseOrder());
 
-    Round(TopicId topic, Records query, RecordMatcher matcher, long withinMs, long slotBytes) {
+    Round(TopicId topic, Records query, PartitionReader.Scan scan, long withinMs) {
       this.topic = topic;
       this.query = query;
-      this.order = PageOrder.of(query.from());
-      this.scan =
-          new PartitionReader.Scan(
-              localRecordReader, decoding, matcher, order, query.limit(), slotBytes / 4);
+      this.order = scan.order();
+      this.scan = scan;
       this.untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
     }
 
@@ -209,9 +223,15 @@ public final class RecordSearch {
       }
       List<PartitionPage> parts =
           readers.stream().map(PartitionReader::part).flatMap(Optional::stream).toList();
+      List<PartitionPage> shown = RecordPage.of(parts, order, query.limit()).parts();
       return new Search.Response(
-          RecordPage.of(parts, order, query.limit()).parts(),
-          readers.stream().flatMap(reader -> reader.decodeError().stream()).findFirst());
+          shown,
+          shown.stream()
+              .flatMap(part -> part.skipped().stream())
+              .filter(skipped -> skipped.reason().equals(Verdict.Reason.UNDECODABLE.name()))
+              .map(PartitionPage.Skipped::detail)
+              .findFirst(),
+          Optional.of(scan.matcher().filter().fieldPresence()));
     }
 
     private boolean hasTime() {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.schema.SchemaDecoder;
+import io.dure.search.SearchedRecord.Decoding;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
@@ -27,8 +27,8 @@ class ConsumeFormatTest {
     assertThat(format("%k %v", true, tombstone)).isEqualTo("<null> <tombstone>");
     assertThat(format("%k %v", false, tombstone)).isEqualTo(" ");
     assertThat(
-            new ConsumeFormat("%v", false, Optional.of("NULL"))
-                .format(ConsumedRecord.decode(tombstone, SchemaDecoder.NONE)))
+            new ConsumeFormat("%v", false, Optional.of("NULL"), false)
+                .format(ConsumedRecord.decode(tombstone, Decoding.NONE)))
         .asString(UTF_8)
         .isEqualTo("NULL");
   }
@@ -49,8 +49,8 @@ class ConsumeFormatTest {
   private static String format(
       String template, boolean terminal, ConsumerRecord<byte[], byte[]> record) {
     return new String(
-        new ConsumeFormat(template, terminal, Optional.empty())
-            .format(ConsumedRecord.decode(record, SchemaDecoder.NONE)),
+        new ConsumeFormat(template, terminal, Optional.empty(), false)
+            .format(ConsumedRecord.decode(record, Decoding.NONE)),
         UTF_8);
   }
 }

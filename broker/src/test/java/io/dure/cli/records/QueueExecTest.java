@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.schema.SchemaDecoder;
+import io.dure.search.SearchedRecord.Decoding;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -14,7 +14,7 @@ class QueueExecTest {
   private static final byte[] KEY = "k".getBytes(UTF_8);
 
   private static AcknowledgeType run(String command, byte[] key, String value) throws Exception {
-    return new QueueExec(command, SchemaDecoder.NONE, record -> record.raw().value(), _ -> {})
+    return new QueueExec(command, Decoding.NONE, record -> record.raw().value(), _ -> {})
         .process(new ConsumerRecord<>("orders", 2, 7, key, value.getBytes(UTF_8)));
   }
 

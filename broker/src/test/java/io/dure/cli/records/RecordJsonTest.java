@@ -3,10 +3,12 @@ package io.dure.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.schema.SchemaDecoder;
+import io.dure.search.SearchedRecord.Decoding;
 import io.dure.text.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -63,14 +65,18 @@ class RecordJsonTest {
     record.headers().add(text, utf8(text));
     var decoded = new SchemaDecoder.Decoded(1, "JSON", "{\"" + text + "\":\"\\\\" + text + "\"}");
 
-    String json = RecordJson.of(new ConsumedRecord(record, decoded, decoded));
+    String json =
+        RecordJson.of(
+            ConsumedRecord.decode(
+                record, new Decoding((_, _, _, _) -> decoded, Optional.empty(), Optional.empty())),
+            false);
 
     assertThat(PrintableText.isPrintable(json)).as(PrintableText.escape(json)).isTrue();
     assertThat(json).contains("\"valueDecoded\":" + PrintableText.escape(decoded.text()));
   }
 
   private static String json(ConsumerRecord<byte[], byte[]> record) {
-    return RecordJson.of(ConsumedRecord.decode(record, SchemaDecoder.NONE));
+    return RecordJson.of(ConsumedRecord.decode(record, Decoding.NONE), false);
   }
 
   private static byte[] utf8(String text) {

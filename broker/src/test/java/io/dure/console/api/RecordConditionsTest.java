@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
@@ -11,6 +14,7 @@ import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.console.records.LocalRecordReader.Visible;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,12 +99,67 @@ class RecordConditionsTest {
   }
 
   @Test
+  void startTimeAloneSkipsOlderRecords() {
+    assertThat(found(Map.of("from", "time:3000"))).containsExactly("2-0", "0-1");
+  }
+
+  @Test
+  void eachUnexaminedRecordIsCountedOnceAcrossPages() {
+    for (int i = 0; i < 60; i++) {
+      store(i % 3, 6_000 + i, "k", i % 4 == 0 ? "{\"n\":1}" : "text", "app");
+    }
+    for (String from : List.of("earliest", "latest")) {
+      List<JsonNode> pages = pages(Map.of("where", "value.n == 1", "from", from, "limit", "2"));
+
+      assertThat(pages.stream().mapToInt(it -> it.get("records").size()).sum()).isEqualTo(15);
+      assertThat(pages.stream().mapToInt(it -> it.get("unexamined").asInt()).sum()).isEqualTo(46);
+      assertThat(pages.toString()).contains("not_json").doesNotContain("missing_field");
+    }
+  }
+
+  @Test
+  void missingFieldIsReportedOnlyIfNoPageHadIt() {
+    assertThat(pages(Map.of("field", "curency=KRW")).getLast().toString())
+        .contains("field curency;");
+    assertThat(pages(Map.of("field", "note=KRW", "limit", "1")).toString())
+        .doesNotContain("missing_field");
+    assertThat(page(Map.of("field", "note=KRW", "at", "1,y.note"))).doesNotContain("missing_field");
+    assertThat(page(Map.of("field", "note=KRW", "at", "1"))).contains("missing_field");
+  }
+
+  private List<JsonNode> pages(Map<String, String> values) {
+    Map<String, String> next = new HashMap<>(values);
+    List<JsonNode> pages = new ArrayList<>();
+    do {
+      try {
+        pages.add(new ObjectMapper().readTree(page(next)));
+      } catch (JsonProcessingException e) {
+        throw new AssertionError(e);
+      }
+      next.put("at", pages.getLast().get("rest").asText());
+    } while (!"".equals(next.get("at")));
+    return pages;
+  }
+
+  @Test
+  void typesAndEnvelopesAreDecoded() {
+    store(1, 9_000, "\0\0\0\2", "{\"schema\":{},\"payload\":{\"id\":7}}", "app");
+
+    assertThat(page(Map.of("keyType", "int", "key", "2", "field", "id=7")))
+        .contains("\"keyFormat\":\"int\"", "\"keyDecoded\":\"Mg==\"")
+        .contains("\"valuePayload\":\"{\\\"id\\\":7}\"");
+  }
+
+  @Test
   void malformedConditionsAreRejected() {
     for (Map<String, String> wrong :
         List.of(
             Map.of("field", "currency"),
             Map.of("key", "k".repeat(1_001)),
             Map.of("until", "soon"),
+            Map.of("where", "id = 1"),
+            Map.of("valueType", "float"),
+            Map.of("keyType", "long", "key", "a"),
             Map.of("from", "time:2000", "until", "2000"))) {
       assertThatThrownBy(() -> page(wrong), "%s", wrong)
           .isInstanceOf(Query.InvalidQueryException.class);

@@ -39,7 +39,13 @@ class RecordDecodingTest {
 
   private static final Conditions EVEN =
       new Conditions(
-          List.of(), Optional.empty(), List.of(), List.of("even=true"), Optional.empty());
+          List.of(),
+          Optional.empty(),
+          List.of(),
+          List.of("even=true"),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   private final FakeNode node = new FakeNode();
   private final TreeMap<Long, Entry> log = new TreeMap<>();
@@ -118,7 +124,7 @@ class RecordDecodingTest {
 
     PartitionPage stalled = page(new From.Earliest(), Part.all(0), EVEN).parts().getFirst();
     assertThat(stalled.remaining()).isEqualTo(3);
-    var one = new OneRecord(new TopicPartition("orders", 0), 0, 0);
+    var one = new OneRecord(new TopicPartition("orders", 0), 0, 0, Optional.empty());
     assertThat(search.one(FakeNode.partition("orders", 0), one).flatMap(OneRecord.Response::record))
         .hasValueSatisfying(record -> assertThat(record.json()).contains("\"decoding\":true"));
     registryResponds.complete(true);
@@ -135,7 +141,7 @@ class RecordDecodingTest {
     assertThat(listed.parts().getFirst().found().getFirst().json())
         .contains("\"valueSchema\":3,\"valueSchemaError\":\"no such schema\"");
     assertThat(listed.decodeError()).isEmpty();
-    assertThat(complete(EVEN).decodeError()).contains("no such schema");
+    assertThat(complete(EVEN).decodeError()).contains("schema 3: no such schema");
   }
 
   /** Repeats a request until it has read the whole log. */
