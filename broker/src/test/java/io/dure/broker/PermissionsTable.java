@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,8 +34,9 @@ public final class PermissionsTable {
 
   /**
    * Returns the rows of a Markdown table of the Kafka APIs or the admin requests, sorted by name.
+   * {@code firstCells} renders the beginning of a row from that name.
    */
-  public static List<String> rows(boolean ofKafka) {
+  public static String rows(boolean ofKafka, UnaryOperator<String> firstCells) {
     Set<String> apis =
         Apis.table().keySet().stream().map(it -> it.name).collect(Collectors.toSet());
     return new AuthorizationFixture()
@@ -44,9 +46,9 @@ public final class PermissionsTable {
             .map(it ->
                 "| %s | %s | %s |"
                     .formatted(
-                        it.name(),
+                        firstCells.apply(it.name()),
                         it.permission().text(),
                         it.effect().name().toLowerCase(Locale.ROOT)))
-            .toList();
+            .collect(Collectors.joining("\n"));
   }
 }

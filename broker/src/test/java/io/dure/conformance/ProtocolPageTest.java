@@ -1,6 +1,7 @@
 package io.dure.conformance;
 
-import static java.util.Map.entry;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.PermissionsTable;
@@ -8,10 +9,9 @@ import io.dure.wire.Apis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
@@ -22,70 +22,53 @@ import org.junit.jupiter.api.Test;
 class ProtocolPageTest {
   private static final Path PAGE = Path.of("../docs", "protocol.md");
 
-  /** Notes on individual APIs. */
-  private static final Map<ApiKeys, String> NOTES =
-      Map.ofEntries(
-          entry(
-              ApiKeys.PRODUCE,
-              "Versions 0 to 2 are advertised but rejected, because librdkafka disables"
-                  + " itself if they are not advertised (KAFKA-18659). `acks=1` behaves like"
-                  + " `acks=all`."),
-          entry(
-              ApiKeys.FETCH,
-              "For clients only. Replication uses separate streams between brokers."),
-          entry(
-              ApiKeys.API_VERSIONS,
-              "A request with an unsupported version receives a version 0 response."),
-          entry(
-              ApiKeys.INIT_PRODUCER_ID,
-              "Version 6 (two-phase commit) is unstable in Kafka and is not supported."),
-          entry(
-              ApiKeys.ADD_PARTITIONS_TO_TXN,
-              "Clients send versions 0 to 3. As in Kafka, versions 4 and later are used"
-                  + " between brokers."),
-          entry(
-              ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
-              "Always advertised, so that clients can obtain a client instance ID."),
-          entry(ApiKeys.PUSH_TELEMETRY, "The latest values from each client are kept in memory."),
-          entry(
-              ApiKeys.SASL_HANDSHAKE,
-              "Selects the mechanism on a SASL listener: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN or"
-                  + " OAUTHBEARER, subject to `sasl.enabled.mechanisms`. Returns ILLEGAL_SASL_STATE on"
-                  + " other listeners, as in Kafka."),
-          entry(
-              ApiKeys.SASL_AUTHENTICATE,
-              "Carries the SASL exchange after the handshake. Returns ILLEGAL_SASL_STATE on other"
-                  + " listeners or if no authentication is in progress, as in Kafka."),
-          entry(
-              ApiKeys.DESCRIBE_ACLS,
-              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
-          entry(
-              ApiKeys.CREATE_ACLS,
-              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
-          entry(
-              ApiKeys.DELETE_ACLS,
-              "Returns SECURITY_DISABLED if no authorizer is configured, as in Kafka."),
-          entry(
-              ApiKeys.CREATE_DELEGATION_TOKEN,
-              "Always rejected. Delegation tokens are not supported."),
-          entry(
-              ApiKeys.RENEW_DELEGATION_TOKEN,
-              "Always rejected. Delegation tokens are not supported."),
-          entry(
-              ApiKeys.EXPIRE_DELEGATION_TOKEN,
-              "Always rejected. Delegation tokens are not supported."),
-          entry(
-              ApiKeys.DESCRIBE_DELEGATION_TOKEN,
-              "Always rejected. Delegation tokens are not supported."),
-          entry(ApiKeys.ALTER_REPLICA_LOG_DIRS, "A broker has only one data directory."),
-          entry(
-              ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-              "Settings that would have no effect are rejected, whereas Kafka stores them."),
-          entry(
-              ApiKeys.WRITE_TXN_MARKERS,
-              "Used by `kafka-transactions` to abort a hanging transaction."),
-          entry(ApiKeys.JOIN_GROUP, "Classic group protocol."),
-          entry(ApiKeys.CONSUMER_GROUP_HEARTBEAT, "Consumer group protocol (KIP-848)."));
+  private static final String TEMPLATE =
+      """
+      # Protocol support
+
+      `./dev docs` generates this page from `wire.Apis` and the table of operations. `EveryVersionTest` sends requests in every
+      listed version, and `OperationsTest` tests the permissions and the effect of each row.
+
+      ## Permissions
+
+      If an authorizer is configured, each request requires the permissions below, as in Apache Kafka. A request needs
+      each of those that semicolons separate. READ, WRITE, DELETE and ALTER imply DESCRIBE, and ALTER_CONFIGS
+      implies DESCRIBE_CONFIGS. A denial has the error of the resource type, such as TOPIC_AUTHORIZATION_FAILED.
+      A request that lists resources omits those that the client may not describe.
+      A cluster created with `--secure` denies an anonymous client the operations for an authenticated user, whatever its ACLs.
+
+      A *read* changes nothing. *Traffic* changes records, memberships, transactions or client metrics, and is not audited. Each
+      *change* is recorded in the [audit log](audit.md).
+
+      ## Supported APIs
+
+      Unless the table says otherwise, these are all versions that the Kafka client library of this release defines.
+
+      | API (key) | Versions | Required permissions | Effect |
+      |---|---|---|---|
+      %s
+
+      * Produce versions 0 to 2 are advertised but rejected, because librdkafka disables itself otherwise (KAFKA-18659).
+      * InitProducerId version 6 (two-phase commit) is unstable in Kafka.
+      * Fetch is for clients only; replication has its own protocol.
+      * Requests for delegation tokens are always rejected.
+      * As in Kafka, ACL requests return SECURITY_DISABLED without an authorizer, SASL requests return ILLEGAL_SASL_STATE outside
+        an authentication, and an unsupported version of ApiVersions receives a version 0 response.
+      * The telemetry APIs are always advertised, so that clients can obtain an instance ID.
+
+      ## Unsupported APIs
+
+      %s
+
+      ## Permissions for Dure's admin API
+
+      The `dure` command and the console use [an additional API](design/api.md#the-admin-api) for operations that Kafka does
+      not have. Join tokens and CAs exist only in a cluster created with `--secure`.
+
+      | Request | Required permissions | Effect |
+      |---|---|---|
+      %s
+      """;
 
   @Test
   void pageIsUpToDate() throws IOException {
@@ -99,80 +82,25 @@ class ProtocolPageTest {
   }
 
   private static String page() {
-    List<String> lines = new ArrayList<>();
-    lines.add(
-        """
-        # Protocol support
+    Map<String, ApiKeys> apis =
+        Apis.table().keySet().stream().collect(toMap(it -> it.name, it -> it));
+    String unsupported =
+        Arrays.stream(ApiKeys.values())
+            .filter(api -> api.inScope(ListenerType.BROKER) && !apis.containsKey(api.name))
+            .map(api -> "* %s (%d)".formatted(api.name, api.id))
+            .collect(joining("\n"));
+    return TEMPLATE.formatted(
+        PermissionsTable.rows(true, name -> nameAndVersions(apis.get(name))),
+        unsupported,
+        PermissionsTable.rows(false, name -> name));
+  }
 
-        This page lists the Kafka APIs that Dure supports and the permissions that they require.
-        It is generated by `./dev docs` from `wire/Apis` and the table of operations.
-
-        ## Supported APIs
-
-        `EveryVersionTest` sends requests in every version that Dure supports. The "Kafka versions" column shows
-        the versions defined by the Apache Kafka client library that Dure is built with.
-
-        | Key | API | Versions | Kafka versions | Notes |\
-        """);
-    lines.add("|---|---|---|---|---|");
-    Apis.table()
-        .forEach((api, range) ->
-            lines.add(
-                "| %d | %s | %s | %s | %s |"
-                    .formatted(
-                        api.id,
-                        api.name,
-                        versions(range.min(), range.max()),
-                        versions(api.oldestVersion(), api.latestVersion()),
-                        NOTES.getOrDefault(api, ""))));
-    lines.add("");
-    lines.add("## Unsupported APIs");
-    lines.add("");
-    lines.add("Dure does not support the following APIs, which clients or tools may use:");
-    lines.add("");
-    Arrays.stream(ApiKeys.values())
-        .filter(
-            api -> api.inScope(org.apache.kafka.common.message.ApiMessageType.ListenerType.BROKER))
-        .filter(api -> !Apis.table().containsKey(api))
-        .forEach(api -> lines.add("- %s (%d)".formatted(api.name, api.id)));
-    lines.add("");
-    lines.add(
-        """
-        ## Permissions
-
-        If an authorizer is configured, each request requires the permissions below, as in Apache Kafka. A request needs
-        each of those that semicolons separate. READ, WRITE, DELETE and ALTER imply DESCRIBE, and ALTER_CONFIGS
-        implies DESCRIBE_CONFIGS. A denial has the error of the resource type, such as TOPIC_AUTHORIZATION_FAILED.
-        A request that lists resources omits those that the client may not describe.
-        A cluster created with `--secure` denies an anonymous client the operations for an authenticated user, whatever its ACLs.
-
-        | Effect | Meaning |
-        |---|---|
-        | read | Changes nothing |
-        | traffic | Changes records, memberships, transactions or client metrics, and is not audited |
-        | change | Each change is recorded in the [audit log](audit.md) |
-
-        `OperationsTest` tests the permissions and the effect of each row.
-
-        | API | Required permissions | Effect |\
-        """);
-    lines.add("|---|---|---|");
-    lines.addAll(PermissionsTable.rows(true));
-    lines.add("");
-    lines.add(
-        """
-        ## Permissions for Dure's admin API
-
-        The `dure` command and the console use [an additional API](design/api.md#the-admin-api) for operations that Kafka does
-        not have. A DescribeConfigs resource of type 0 has the permissions and the effect of the request that it stands for.
-        Join tokens and CAs exist only in a cluster created with `--secure`.
-
-        | Request | Required permissions | Effect |\
-        """);
-    lines.add("|---|---|---|");
-    lines.addAll(PermissionsTable.rows(false));
-    lines.add("");
-    return String.join("\n", lines);
+  private static String nameAndVersions(ApiKeys api) {
+    var range = Apis.table().get(api);
+    String supported = versions(range.min(), range.max());
+    String defined = versions(api.oldestVersion(), api.latestVersion());
+    String note = supported.equals(defined) ? "" : " (Kafka: " + defined + ")";
+    return "%s (%d) | %s%s".formatted(api.name, api.id, supported, note);
   }
 
   private static String versions(short min, short max) {
