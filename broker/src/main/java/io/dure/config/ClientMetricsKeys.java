@@ -31,13 +31,11 @@ public final class ClientMetricsKeys {
   public static final Setting<List<String>> METRICS =
       KEYS.clientMetrics("metrics", LIST, "")
           .text(
-              "The name prefixes of the metrics to collect. Use * for all metrics. An empty list"
+              "The prefixes of the metrics to collect, or * for all. An empty list"
                   + " disables the subscription.");
   public static final Setting<List<String>> MATCH =
       KEYS.clientMetrics("match", LIST, "")
-          .text(
-              "The criteria that select the clients, as a list of name=regular expression. An"
-                  + " empty list matches all clients.");
+          .text("The clients to select, as name=regular expression. An empty list matches all.");
 
   private ClientMetricsKeys() {}
 

@@ -12,22 +12,21 @@ public final class GroupKeys {
   public static final Setting<Integer> SESSION_TIMEOUT_MS =
       KEYS.group("consumer.session.timeout.ms", int32(1), CoordinatorKeys.CONSUMER_SESSION_MS)
           .text(
-              "The timeout after which a member that sends no heartbeat is removed from the"
-                  + " consumer group. Must be between the brokers'"
+              "The group's session timeout. Limited by"
                   + " group.consumer.min.session.timeout.ms and"
                   + " group.consumer.max.session.timeout.ms.");
   public static final Setting<Integer> HEARTBEAT_INTERVAL_MS =
       KEYS.group("consumer.heartbeat.interval.ms", int32(1), CoordinatorKeys.CONSUMER_HEARTBEAT_MS)
           .text(
-              "The heartbeat interval given to members of the consumer group. Must be between"
-                  + " the brokers' group.consumer.min.heartbeat.interval.ms and"
+              "The group's heartbeat interval. Limited by"
+                  + " group.consumer.min.heartbeat.interval.ms and"
                   + " group.consumer.max.heartbeat.interval.ms.");
   public static final Setting<Integer> ASSIGNMENT_INTERVAL_MS =
       KEYS.group(
               "consumer.assignment.interval.ms",
               CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS.type(),
               CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS)
-          .text("The minimum interval between assignment updates for the consumer group.");
+          .text("The minimum interval between the group's assignments.");
 
   /**
    * The brokers' startup settings, which limit the overrides of a group.

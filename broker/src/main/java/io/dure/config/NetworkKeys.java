@@ -18,53 +18,43 @@ public final class NetworkKeys {
 
   public static final Setting<Integer> FETCH_MAX_BYTES =
       KEYS.node("fetch.max.bytes", int32(1_024).in("bytes"), 55 << 20)
-          .text(
-              "The maximum number of bytes returned for a fetch request. Values above 1 GiB are"
-                  + " treated as 1 GiB.");
+          .text("The maximum size of a fetch response, capped at 1 GiB.");
   public static final Setting<Boolean> FETCH_FROM_FOLLOWER =
       KEYS.node("replica.selector.class", onlyClass(RACK_AWARE_SELECTOR))
           .text(
-              "The class that selects the preferred read replica. By default, consumers fetch"
-                  + " only from the leader. With Kafka's rack-aware selector, a consumer that sets"
-                  + " client.rack fetches from a caught-up follower in the same rack (broker.rack)."
-                  + " Must be the same on every broker.");
+              "Lets consumers with client.rack fetch from a follower with the same"
+                  + " broker.rack. Must be the same on every broker.");
   public static final Setting<Integer> FETCH_SESSIONS =
       KEYS.node("max.incremental.fetch.session.cache.slots", int32(0, 100_000), 1_000)
-          .text("The maximum number of incremental fetch sessions per event loop.");
+          .text("The maximum number of fetch sessions per event loop.");
 
   /** The batches of a request must fit into one frame between brokers. */
   public static final Setting<Integer> REQUEST_MAX_BYTES =
       KEYS.node("socket.request.max.bytes", int32(1_024, 100 << 20).in("bytes"), 100 << 20)
-          .text(
-              "The maximum size of a request. A connection that sends a larger request is closed.");
+          .text("The maximum request size. A larger request closes the connection.");
 
   public static final Setting<Long> QUEUED_REQUEST_BYTES =
       KEYS.node("queued.max.request.bytes", int64(1L << 20, 1L << 40).in("bytes").orNone(-1L), -1)
           .text(
-              "The memory available for client requests that are being read or processed."
-                  + " Further requests wait in their sockets, and a request above this size is"
-                  + " processed alone. If set to -1, 15% of the heap is used.");
+              "The memory for requests in progress. Further requests wait, and a larger"
+                  + " one is processed alone. -1 means 15% of the heap.");
   public static final Setting<Integer> TELEMETRY_MAX_BYTES =
       KEYS.node("telemetry.max.bytes", int32(1, 16 << 20).in("bytes"), 1 << 20)
-          .text("The maximum size of the metrics that a client may push in one request.");
+          .text("The maximum size of a client's metrics push.");
   public static final Setting<Long> CONNECTIONS_MAX_IDLE_MS =
       KEYS.node("connections.max.idle.ms", int64(1_000).in("ms").orNone(Long.MAX_VALUE), 600_000L)
-          .text(
-              "The time after which an idle client connection is closed. If set to -1, idle"
-                  + " connections are never closed.");
+          .text("The time after which an idle client connection is closed. -1 means never.");
   public static final Setting<Integer> MAX_CONNECTIONS =
       KEYS.broker("max.connections", int32(0), 10_000)
           .text(
-              "The maximum number of concurrent connections. Further connections are closed"
-                  + " immediately. The effective limit is at most two thirds of the open file limit"
-                  + " of the process (ulimit -n).");
+              "The maximum number of connections; further ones are closed. Capped at two"
+                  + " thirds of the open file limit (ulimit -n).");
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       KEYS.broker("max.connections.per.ip", int32(0), Integer.MAX_VALUE)
           .requires(Feature.DURE_VERSION, 1)
           .text(
-              "The maximum number of concurrent client connections from one IP address. Further"
-                  + " connections are closed. Can be 0 only if there are overrides. Connections"
-                  + " between brokers are exempt.");
+              "The maximum number of connections from one address, except for brokers. Can"
+                  + " be 0 only with overrides.");
   public static final Setting<Map<String, Integer>> MAX_CONNECTIONS_OVERRIDES =
       KEYS.broker(
               "max.connections.per.ip.overrides",
@@ -72,41 +62,36 @@ public final class NetworkKeys {
                   ValueType.Code.STRING, "a list of HOST:COUNT", NetworkKeys::hostLimits))
           .requires(Feature.DURE_VERSION, 1)
           .text(
-              "The limits that replace max.connections.per.ip for individual IP addresses or host"
-                  + " names, for example gateway:1000,127.0.0.1:200. Host names are resolved at"
-                  + " startup and when a connection limit changes.");
+              "Limits for individual addresses or host names, such as"
+                  + " gateway:1000,127.0.0.1:200. Names are resolved at startup and when a limit"
+                  + " changes.");
   public static final Setting<Integer> CONNECTION_RATE =
       KEYS.broker("max.connection.creation.rate", int32(0), Integer.MAX_VALUE)
           .with(Setting.Trait.PER_LISTENER)
           .requires(Feature.DURE_VERSION, 1)
           .text(
-              "The maximum number of new client connections per second. Further connections are"
-                  + " delayed. With the prefix listener.name.NAME., the setting is an additional"
-                  + " limit for that listener. Connections between brokers are exempt.");
+              "The maximum number of new connections per second; further ones are delayed,"
+                  + " except for brokers. The prefix listener.name.NAME. adds a limit for one"
+                  + " listener.");
   public static final Setting<Long> PEER_QUEUE_BYTES =
       KEYS.node("peer.queue.max.bytes", int64(1L << 20, 1L << 32).in("bytes"), 32L << 20)
-          .text(
-              "The maximum number of bytes queued for another broker. Data beyond this limit"
-                  + " is dropped and resent later.");
+          .text("The maximum bytes queued for another broker. Further data is resent later.");
 
   /** The default depends on the machine, so the broker determines it at startup. */
   public static final Setting<Integer> LOOPS =
       KEYS.node("num.network.threads", int32(1, 1_024))
           .text(
-              "The number of event loops. Each event loop handles a share of the connections and"
-                  + " partitions, and also does the work of Kafka's I/O threads. Kafka's default of"
-                  + " 3 is therefore treated as a minimum if num.io.threads is also set.");
+              "The number of event loops, which also do the work of Kafka's I/O threads."
+                  + " With num.io.threads, Kafka's default of 3 is therefore a minimum.");
 
   public static final Setting<Integer> QUOTA_SAMPLES =
       KEYS.node("quota.window.num", int32(1, 1_000), 11)
-          .text(
-              "The number of windows of quota.window.size.seconds whose quota an idle client"
-                  + " may use in one burst.");
+          .text("The number of windows whose quota an idle client may use at once.");
   public static final Setting<Integer> QUOTA_SAMPLE_SECONDS =
       KEYS.node("quota.window.size.seconds", int32(1, 3_600).in("s"), 1)
           .text(
-              "The length of a quota window (see quota.window.num). This is also the maximum"
-                  + " throttle time for request_percentage.");
+              "The length of a quota window, and the maximum throttle time for"
+                  + " request_percentage.");
 
   private NetworkKeys() {}
 

@@ -19,62 +19,50 @@ public final class NodeKeys {
   public static final Setting<Integer> NODE_ID =
       KEYS.node("node.id", int32(0), 1)
           .with(EXACT)
-          .text(
-              "The ID of this broker in its cluster (--node). Once set, it is stored in the"
-                  + " data directory.");
+          .text("This broker's ID (--node), which is stored in the data directory.");
   public static final Setting<Endpoint> LISTENERS =
       KEYS.node("listeners", Addresses.LISTENER, "127.0.0.1:9092")
           .text(
-              "The addresses on which this broker listens for clients and other brokers"
-                  + " (--listen). The protocol is PLAINTEXT://, SSL:// (TLS), SASL_PLAINTEXT://"
-                  + " (authentication) or SASL_SSL:// (both). Port 0 selects a free port.");
+              "The addresses for clients and other brokers (--listen). The protocol is"
+                  + " PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. Port 0 selects a free port.");
   public static final Setting<Endpoint> ADVERTISED_LISTENERS =
       KEYS.node("advertised.listeners", Addresses.LISTENER)
           .text(
-              "The address advertised to clients and other brokers (--advertise). If not set,"
-                  + " the value of listeners is used. If that is 0.0.0.0, an address of the machine"
-                  + " is advertised, and each client is given the address through which it"
-                  + " connected.");
+              "The address given to clients and brokers (--advertise). Defaults to"
+                  + " listeners; with 0.0.0.0, an address of the machine is advertised, and each"
+                  + " client gets the one that it used.");
   public static final Setting<String> LOG_DIRS =
       KEYS.node("log.dirs", string("a single directory"), "dure-data")
-          .text("The directory in which this broker stores its data (--data).");
+          .text("The data directory (--data).");
   public static final Setting<List<String>> CLUSTER =
       KEYS.node("cluster", strings("comma-separated HOST:PORT or ID@HOST:PORT"))
           .text(
-              "The initial brokers of the cluster (--cluster). The list must be the same on"
-                  + " each of them. If not set, the broker forms a single-broker cluster.");
+              "The founding brokers (--cluster), the same on each of them. By default, the"
+                  + " broker runs alone.");
   public static final Setting<List<String>> JOIN =
       KEYS.node("join", strings("comma-separated HOST:PORT"))
-          .text("The addresses of brokers in a running cluster that this broker joins (--join).");
+          .text("Brokers of the running cluster to join (--join).");
   public static final Setting<List<InitialTopic>> CREATE_TOPICS =
       KEYS.node("create.topics", InitialTopic.LIST)
-          .text(
-              "The topics that the broker creates at startup if they do not exist. POLICY is"
-                  + " the topic's cleanup.policy.");
+          .text("Topics to create at startup if missing. POLICY is the cleanup.policy.");
   public static final Setting<String> CREATE_USERS =
       KEYS.node("create.users", PASSWORD)
-          .text(
-              "The SCRAM users that the broker creates at startup if they do not exist, as a"
-                  + " comma-separated list of NAME:PASSWORD.");
+          .text("SCRAM users to create at startup if missing, as comma-separated NAME:PASSWORD.");
   public static final Setting<String> RACK =
-      KEYS.node("broker.rack", string("any string"))
-          .text("The rack of this broker, which is reported to clients.");
+      KEYS.node("broker.rack", string("any string")).text("This broker's rack.");
   public static final Setting<Optional<Endpoint>> CONSOLE =
       KEYS.node("console", Addresses.OR_OFF, "127.0.0.1:9080")
           .text(
-              "The address of the console, /metrics and /health (--console). If not set and"
-                  + " the default port is in use, one of the next 32 ports is used.");
+              "The address of the console, /metrics and /health (--console). If the"
+                  + " default port is busy, one of the next 32 is used.");
   public static final Setting<String> CONSOLE_WRITE =
       KEYS.node("console.write", choice("false", "local", "true"), "local")
           .text(
-              "Controls whether the console may produce records and create or delete topics."
-                  + " With local, this is allowed if the console listens on loopback only, or if"
-                  + " users log in over HTTPS.");
+              "Allows changes through the console. With local, it must listen only on"
+                  + " loopback, or users must log in over HTTPS.");
   public static final Setting<Boolean> CONSOLE_METRICS_LOGIN =
       KEYS.node("console.metrics.login", BOOLEAN, "true")
-          .text(
-              "Controls whether /metrics requires a login when the console does. If false,"
-                  + " /metrics is served without authentication.");
+          .text("Requires a login for /metrics when the console does.");
   public static final Setting<String> SCHEMA_REGISTRY_URL =
       KEYS.node("schema.registry.url", PASSWORD)
           .text(

@@ -25,13 +25,12 @@ public final class SaslKeys {
 
   public static final Setting<List<String>> ENABLED_MECHANISMS =
       KEYS.node("sasl.enabled.mechanisms", MECHANISMS, "SCRAM-SHA-512,SCRAM-SHA-256")
-          .text("The SASL mechanisms that clients may use to authenticate.");
+          .text("The mechanisms that clients may use.");
   public static final Setting<Optional<String>> MECHANISM_BETWEEN_BROKERS =
       KEYS.node("sasl.mechanism.inter.broker.protocol", BROKER_MECHANISM)
           .text(
-              "The SASL mechanism used for inter-broker communication. If not set, brokers"
-                  + " use the first mechanism that has a username in its sasl.jaas.config, or"
-                  + " otherwise their certificates.");
+              "The mechanism between brokers. Defaults to the first with a username in its"
+                  + " sasl.jaas.config, or else certificates.");
   public static final Setting<String> JAAS =
       KEYS.node("sasl.jaas.config", PASSWORD)
           .text(
@@ -41,15 +40,13 @@ public final class SaslKeys {
                   + " defines a client user.");
   public static final Setting<Long> MAX_SESSION_MS =
       KEYS.node("connections.max.reauth.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 0)
-          .text(
-              "The time after which a client must re-authenticate on the same connection. If"
-                  + " set to 0, re-authentication is not required.");
+          .text("The time after which a connection must authenticate again. 0 means never.");
   public static final Setting<Integer> MAX_RECEIVE_BYTES =
       KEYS.node("sasl.server.max.receive.size", int32(1_024, 16 << 20).in("bytes"), 512 << 10)
           .text("The maximum size of a request before authentication.");
   public static final Setting<Integer> FAILURE_DELAY_MS =
       KEYS.node("connection.failed.authentication.delay.ms", int32(0, 60_000).in("ms"), 100)
-          .text("The delay before the broker responds to a failed authentication.");
+          .text("The delay of the response to a failed authentication.");
 
   private SaslKeys() {}
 

@@ -26,8 +26,8 @@ public final class SecurityKeys {
   public static final Setting<Boolean> SECURE =
       KEYS.node("secure", BOOLEAN, "false")
           .text(
-              "Creates a secure cluster (--secure) with its own CA, authentication and ACLs."
-                  + " This cannot be disabled later.");
+              "Creates a cluster with its own CA, authentication and ACLs (--secure). This"
+                  + " cannot be undone.");
   public static final Setting<String> JOIN_TOKEN =
       KEYS.node("join.token", PASSWORD)
           .text(
@@ -39,9 +39,8 @@ public final class SecurityKeys {
   public static final Setting<List<String>> SECURE_HOSTS =
       KEYS.node("secure.hosts", strings("comma-separated host names and addresses"))
           .text(
-              "Additional host names and addresses by which clients reach this broker in a"
-                  + " secure cluster, such as the name of a load balancer. They are added to the"
-                  + " broker's certificate.");
+              "Additional names for the broker's certificate in a secure cluster, such as"
+                  + " a load balancer's.");
   public static final Setting<Boolean> AUTHORIZER =
       KEYS.node(
               "authorizer.class.name",
@@ -50,14 +49,11 @@ public final class SecurityKeys {
                   "kafka.security.authorizer.AclAuthorizer",
                   "kafka.security.auth.SimpleAclAuthorizer"))
           .text(
-              "The authorizer class, which enables ACLs. If not set, all clients have all"
-                  + " permissions. Kafka's former AclAuthorizer and SimpleAclAuthorizer are aliases."
-                  + " Must be the same on every broker.");
+              "Enables ACLs; without it, all clients have all permissions. AclAuthorizer"
+                  + " and SimpleAclAuthorizer are aliases. Must be the same on every broker.");
   public static final Setting<Set<String>> SUPER_USERS =
       KEYS.node("super.users", PRINCIPALS)
-          .text(
-              "The principals that have all permissions, regardless of ACLs. Must be the same"
-                  + " on every broker.");
+          .text("The principals with all permissions. Must be the same on every broker.");
   public static final Setting<Boolean> ALLOW_EVERYONE =
       KEYS.node("allow.everyone.if.no.acl.found", BOOLEAN, "false")
           .text(

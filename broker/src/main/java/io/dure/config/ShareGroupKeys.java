@@ -110,10 +110,10 @@ public final class ShareGroupKeys {
       KEYS.group("errors.deadletterqueue.topic.name", string("a topic name"), "")
           .requires(Feature.SHARE_VERSION, 2)
           .text(
-              "The topic for records that are rejected or reach the delivery limit. Its name"
-                  + " must start with the brokers' errors.deadletterqueue.topic.name.prefix, and"
-                  + " it must have errors.deadletterqueue.group.enable=true. If empty, no dead"
-                  + " letters are written.");
+              "The topic for records that are rejected or reach the delivery limit. Its"
+                  + " name must start with errors.deadletterqueue.topic.name.prefix, and it needs"
+                  + " errors.deadletterqueue.group.enable=true. If empty, no dead letters are"
+                  + " written.");
   public static final Setting<Boolean> DEAD_LETTER_COPY =
       KEYS.group("errors.deadletterqueue.copy.record.enable", BOOLEAN, "false")
           .requires(Feature.SHARE_VERSION, 2)
@@ -147,7 +147,7 @@ public final class ShareGroupKeys {
 
   private static Limited limited(String key, ValueType<Integer> type, ShareKeys.Bounded brokers) {
     String text =
-        "%s Must be between the brokers' %s and %s."
+        "%s Limited by %s and %s."
             .formatted(brokers.standard().text(), brokers.min().key(), brokers.max().key());
     return new Limited(
         KEYS.group(key, type, brokers.standard()).requires(Feature.SHARE_VERSION, 1).text(text),

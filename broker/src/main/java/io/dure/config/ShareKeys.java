@@ -23,44 +23,38 @@ public final class ShareKeys {
 
   public static final Setting<Integer> MAX_SIZE =
       KEYS.node("group.share.max.size", int32(1, 1_000), 200)
-          .text("The maximum number of members in a share group.");
+          .text("The maximum size of a share group.");
   public static final Setting<Integer> MAX_SESSIONS =
       KEYS.node("group.share.max.share.sessions", int32(1), 2_000)
-          .text("The maximum number of share sessions on the broker.");
+          .text("The maximum number of share sessions per broker.");
   public static final Bounded SESSION_TIMEOUT_MS =
       new Bounded(
           KEYS.node("group.share.session.timeout.ms", int32(1).in("ms"), 45_000)
-              .text(
-                  "The timeout after which a member that sends no heartbeat is removed from a"
-                      + " share group."),
+              .text("The session timeout of share groups."),
           min("session.timeout.ms", int32(1).in("ms"), 45_000),
           max("session.timeout.ms", int32(1).in("ms"), 60_000));
   public static final Bounded HEARTBEAT_INTERVAL_MS =
       new Bounded(
           KEYS.node("group.share.heartbeat.interval.ms", int32(1).in("ms"), 5_000)
-              .text("The heartbeat interval given to members of a share group."),
+              .text("The heartbeat interval of share groups."),
           min("heartbeat.interval.ms", int32(1).in("ms"), 5_000),
           max("heartbeat.interval.ms", int32(1).in("ms"), 15_000));
   public static final Bounded LOCK_DURATION_MS =
       new Bounded(
           KEYS.node("group.share.record.lock.duration.ms", int32(1_000, 3_600_000).in("ms"), 30_000)
-              .text(
-                  "The time that a member has to acknowledge a record before the record is"
-                      + " released."),
+              .text("The time after which an unacknowledged record is released."),
           min("record.lock.duration.ms", int32(1_000, 30_000).in("ms"), 15_000),
           max("record.lock.duration.ms", int32(30_000, 604_800_000).in("ms"), 43_200_000));
   public static final Bounded DELIVERY_LIMIT =
       new Bounded(
           KEYS.node("group.share.delivery.count.limit", int32(2, 10), 5)
-              .text("The maximum number of times that a record is delivered to a share group."),
+              .text("The maximum number of deliveries of a record."),
           min("delivery.count.limit", int32(2, 5), 2),
           max("delivery.count.limit", int32(5, 1_000), 1_000));
   public static final Bounded MAX_LOCKS =
       new Bounded(
           KEYS.node("group.share.partition.max.record.locks", int32(100, 10_000), 2_000)
-              .text(
-                  "The maximum number of records of a partition that the members of a share"
-                      + " group can hold at the same time."),
+              .text("The maximum number of locked records per group and partition."),
           min("partition.max.record.locks", int32(100, 2_000), 100),
           max("partition.max.record.locks", int32(2_000, 10_000), 4_000));
   public static final Bounded ASSIGNMENT_INTERVAL_MS =
@@ -78,7 +72,7 @@ public final class ShareKeys {
       KEYS.broker("errors.deadletterqueue.auto.create.topics.enable", BOOLEAN, "false")
           .with(CLUSTER_WIDE)
           .requires(Feature.SHARE_VERSION, 2)
-          .text("Enables the creation of a missing dead-letter topic with its first dead letter.");
+          .text("Creates a missing dead-letter topic with its first dead letter.");
 
   public static final List<Bounded> BOUNDED =
       List.of(
@@ -93,12 +87,12 @@ public final class ShareKeys {
 
   private static Setting<Integer> min(String name, ValueType<Integer> type, int defaultValue) {
     return KEYS.node(PREFIX + "min." + name, type, defaultValue)
-        .text("The minimum value of the group setting share." + name + ".");
+        .text("The minimum for a group's share." + name + ".");
   }
 
   private static Setting<Integer> max(String name, ValueType<Integer> type, int defaultValue) {
     return KEYS.node(PREFIX + "max." + name, type, defaultValue)
-        .text("The maximum value of the group setting share." + name + ".");
+        .text("The maximum for a group's share." + name + ".");
   }
 
   /**

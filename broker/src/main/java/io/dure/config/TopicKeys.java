@@ -43,24 +43,22 @@ public final class TopicKeys {
       KEYS.topic("compression.type", CODECS, "producer")
           .synonym("compression.type")
           .with(MIRRORED_IF_SET)
-          .text(
-              "The compression type of the batches in the log. The value producer retains the"
-                  + " codec set by the producer.");
+          .text("The codec of stored batches; producer keeps the producer's.");
   public static final Setting<Integer> COMPRESSION_GZIP_LEVEL =
       KEYS.topic("compression.gzip.level", int32(-1, 9), -1)
           .synonym("compression.gzip.level")
           .with(MIRRORED_IF_SET)
-          .text("The compression level to use if compression.type is gzip.");
+          .text("The level for compression.type=gzip.");
   public static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       KEYS.topic("compression.lz4.level", int32(1, 17), 9)
           .synonym("compression.lz4.level")
           .with(MIRRORED_IF_SET)
-          .text("The compression level to use if compression.type is lz4.");
+          .text("The level for compression.type=lz4.");
   public static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
       KEYS.topic("compression.zstd.level", int32(-131_072, 22), 3)
           .synonym("compression.zstd.level")
           .with(MIRRORED_IF_SET)
-          .text("The compression level to use if compression.type is zstd.");
+          .text("The level for compression.type=zstd.");
   public static final Setting<Long> DELETE_RETENTION_MS =
       KEYS.topic("delete.retention.ms", int64(0), 86_400_000)
           .synonym("log.cleaner.delete.retention.ms")
@@ -72,7 +70,8 @@ public final class TopicKeys {
           .with(MIRRORED_IF_SET)
           .requires(Feature.SHARE_VERSION, 2, enabled -> enabled)
           .text(
-              "Allows share groups to write dead letters to the topic, which must not be compacted.");
+              "Allows share groups to write dead letters to the topic, which must not be"
+                  + " compacted.");
   public static final Setting<Boolean> DELETION_PROTECTION =
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
@@ -84,8 +83,8 @@ public final class TopicKeys {
           .with(CLUSTER_WIDE)
           .requires(Feature.DURABILITY_VERSION, 1, REPLICATED::equals)
           .text(
-              "Controls when a replica acknowledges a record. With flushed, the record must"
-                  + " be on disk. With replicated, it must be in memory, as in Apache Kafka.");
+              "Controls whether a replica acknowledges records on disk (flushed) or, as in"
+                  + " Apache Kafka, in memory (replicated).");
   public static final Setting<Long> FILE_DELETE_DELAY_MS =
       KEYS.topic("file.delete.delay.ms", int64(0), 60_000)
           .synonym("log.segment.delete.delay.ms")
@@ -101,19 +100,15 @@ public final class TopicKeys {
   public static final Setting<List<String>> FOLLOWER_THROTTLED =
       KEYS.topic("follower.replication.throttled.replicas", REPLICAS)
           .withoutSynonym()
-          .text(
-              "The new replicas (PARTITION:BROKER, or * for all) that are throttled by"
-                  + " follower.replication.throttled.rate.");
+          .text("The new replicas to throttle, as PARTITION:BROKER or *.");
   public static final Setting<Integer> INDEX_INTERVAL_BYTES =
       KEYS.topic("index.interval.bytes", int32(0), 4096)
           .with(MIRRORED_IF_SET)
-          .text("The number of bytes between entries in the offset index.");
+          .text("The bytes between offset index entries.");
   public static final Setting<List<String>> LEADER_THROTTLED =
       KEYS.topic("leader.replication.throttled.replicas", REPLICAS)
           .withoutSynonym()
-          .text(
-              "The leader replicas (PARTITION:BROKER, or * for all) that are throttled by"
-                  + " leader.replication.throttled.rate.");
+          .text("The leaders to throttle, as PARTITION:BROKER or *.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       KEYS.topic("local.retention.bytes", int64(-2), -2)
           .withoutEffect("tiered storage is not supported");
@@ -124,12 +119,12 @@ public final class TopicKeys {
       KEYS.topic("max.compaction.lag.ms", int64(1), Long.MAX_VALUE)
           .synonym("log.cleaner.max.compaction.lag.ms")
           .with(MIRRORED)
-          .text("The maximum time that a record remains uncompacted in the log.");
+          .text("The maximum time that a record remains uncompacted.");
   public static final Setting<Integer> MAX_DECOMPRESSED_BYTES =
       KEYS.topic("max.decompressed.message.bytes", int32(0), NO_DECOMPRESSION_LIMIT)
           .synonym("max.decompressed.message.bytes")
           .with(MIRRORED)
-          .text("The maximum size of a record in a compressed batch, after decompression.");
+          .text("The maximum size of a record after decompression.");
   public static final Setting<Integer> MAX_MESSAGE_BYTES =
       KEYS.topic("max.message.bytes", int32(0).in("bytes"), 1_048_588)
           .synonym("message.max.bytes", "The largest record batch size that a producer may send.")
@@ -138,29 +133,25 @@ public final class TopicKeys {
   public static final Setting<Long> TIMESTAMP_AFTER_MAX_MS =
       KEYS.topic("message.timestamp.after.max.ms", int64(0), 3_600_000)
           .with(MIRRORED)
-          .text(
-              "The maximum time by which a record's timestamp may be later than the broker's time.");
+          .text("The maximum time by which a timestamp may be ahead of the broker's clock.");
   public static final Setting<Long> TIMESTAMP_BEFORE_MAX_MS =
       KEYS.topic("message.timestamp.before.max.ms", int64(0), Long.MAX_VALUE)
           .with(MIRRORED)
-          .text(
-              "The maximum time by which a record's timestamp may be earlier than the broker's time.");
+          .text("The maximum time by which a timestamp may be behind the broker's clock.");
   public static final Setting<String> TIMESTAMP_TYPE =
       KEYS.topic("message.timestamp.type", oneOf("CreateTime", "LogAppendTime"), "CreateTime")
           .with(MIRRORED)
-          .text(
-              "Defines whether the timestamp of a record is its create time or the log append time.");
+          .text("Selects the producer's time or the broker's as the timestamp of a record.");
   public static final Setting<Double> MIN_CLEANABLE_DIRTY_RATIO =
       KEYS.topic("min.cleanable.dirty.ratio", RATIO, "0.5")
           .synonym("log.cleaner.min.cleanable.ratio")
           .with(MIRRORED)
-          .text(
-              "The minimum ratio of uncompacted bytes to total bytes at which a log is compacted.");
+          .text("The ratio of uncompacted bytes at which a log is compacted.");
   public static final Setting<Long> MIN_COMPACTION_LAG_MS =
       KEYS.topic("min.compaction.lag.ms", int64(0), 0)
           .synonym("log.cleaner.min.compaction.lag.ms")
           .with(MIRRORED)
-          .text("The minimum time that a record remains uncompacted in the log.");
+          .text("The minimum time that a record remains uncompacted.");
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =
       KEYS.topic("min.insync.replicas", int32(1), 1)
           .synonym(
@@ -168,11 +159,10 @@ public final class TopicKeys {
               "The minimum number of replicas that must have a record on disk before it is"
                   + " acknowledged. At least a majority of the replicas is always required.")
           .text(
-              "The minimum number of replicas on which a write must be durable before it is"
-                  + " acknowledged. At least a majority of the replicas is always required.");
+              "The number of replicas that must store a write before it is acknowledged."
+                  + " At least a majority is always required.");
   public static final Setting<Boolean> PREALLOCATE =
-      KEYS.topic("preallocate", BOOLEAN, "false")
-          .text("Enables preallocation of the file when a new segment is created.");
+      KEYS.topic("preallocate", BOOLEAN, "false").text("Preallocates the files of new segments.");
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       KEYS.topic("remote.log.copy.disable", BOOLEAN, "false")
           .withoutSynonym()
@@ -196,21 +186,17 @@ public final class TopicKeys {
           .synonym("restore.window.ms")
           .with(CLUSTER_WIDE)
           .requires(Feature.RESTORE_VERSION, 1)
-          .text(
-              "The time during which the topic can be restored after it is deleted. If set to 0,"
-                  + " it is erased when it is deleted.");
+          .text("The time during which a deleted topic can be restored. 0 erases it immediately.");
   public static final Setting<Long> RETENTION_BYTES =
       KEYS.topic("retention.bytes", int64(-1), -1)
           .with(MIRRORED)
-          .text(
-              "The maximum size of a partition before old records are deleted. If set to -1, no"
-                  + " size limit is applied.");
+          .text("The partition size above which old records are deleted. -1 means no limit.");
   public static final Setting<Long> RETENTION_MS =
       KEYS.topic("retention.ms", int64(-1), 604_800_000)
           .with(MIRRORED)
           .text(
-              "The maximum time to retain records before they are deleted. If set to -1, no time"
-                  + " limit is applied.");
+              "The maximum time to retain records before they are deleted. If set to -1,"
+                  + " no time limit is applied.");
   public static final Setting<Integer> SEGMENT_BYTES =
       KEYS.topic("segment.bytes", int32(1 << 20).in("bytes"), 1_073_741_824)
           .synonym("log.segment.bytes", "The maximum size of a single log segment file.")
@@ -245,9 +231,8 @@ public final class TopicKeys {
           .with(MIRRORED_IF_SET)
           .requires(Feature.DURE_VERSION, 1)
           .text(
-              "The size of a partition up to which retention spares the records that a share"
-                  + " group has not completed. If set to 0, retention does not wait for share"
-                  + " groups.");
+              "The partition size up to which retention spares records that a share group"
+                  + " has not completed.");
   public static final Setting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
       KEYS.topic("unclean.leader.election.enable", BOOLEAN, "false")
           .synonym("unclean.leader.election.enable")

@@ -19,32 +19,20 @@ class ConfigurationPageTest {
       """
       # Settings
 
-      This page is generated from the declarations in the `config` package by `ConfigurationPageTest`.
+      `./dev docs` generates this page from the `config` package.
 
-      Specify broker settings with `./dure start -c key=value`, or in a properties file with `--config` (see
-      [Kafka configuration files](#kafka-configuration-files)). To catch typos, the broker rejects an unknown `-c` setting whose name
-      closely resembles a known one. To apply a TLS or SASL setting to a single listener, use the form `listener.name.NAME.KEY`.
+      Specify broker settings with `./dure start -c key=value`, or in a [properties file](#kafka-configuration-files) with `--config`.
+      An unknown `-c` name that resembles a known one is rejected as a typo. `listener.name.NAME.KEY` applies a TLS or SASL
+      setting to one listener.
 
-      The update mode of a broker setting determines how it can be changed:
-
-      | Update mode | Meaning |
-      |---|---|
-      | restart | The setting is read at startup. A change requires a restart. |
-      | per broker | The setting can also be changed at runtime with `kafka-configs --entity-type brokers`, for one broker or, with `--entity-default`, for all brokers. |
-      | cluster-wide | The setting can also be changed at runtime with `kafka-configs`, but only for all brokers. |
-      | runtime only | The setting has no effect if it is specified at startup. |
+      Broker settings are read at startup. Those marked *per broker* can also be changed at runtime, for one broker or for all,
+      and those marked *cluster-wide* only for all. A *runtime only* setting has no effect at startup.
       """;
   private static final String TOPICS =
       """
-      If a topic does not override a setting, the value of the broker synonym applies. The order of precedence is:
-
-      1. The value set at runtime for this broker.
-      2. The value set at runtime for all brokers.
-      3. The value specified at startup.
-      4. The default.
-
-      At runtime, the broker defaults for `min.insync.replicas` and `durability` can only be changed cluster-wide. At startup, brokers
-      also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
+      A topic's own value takes precedence over the broker synonym, which is the value set at runtime for this broker, at runtime
+      for all brokers, or at startup, in this order. `min.insync.replicas` and `durability` cannot be changed for one broker.
+      At startup, brokers also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
 
       """;
   private static final String KAFKA_FILES =
@@ -52,35 +40,26 @@ class ConfigurationPageTest {
 
       ## Kafka configuration files
 
-      `--config` accepts Kafka's `server.properties`. Settings that determine the broker's identity, cluster membership, data directory,
-      addresses or secrets are either applied or rejected. Any other setting that has no effect is reported once at startup, unless it
-      is set to Kafka's default.
+      `--config` accepts Kafka's `server.properties`. Like `--command-config` files, it is read as Java properties in UTF-8, with
+      trimmed values. Settings for the broker's identity, cluster, directory, addresses or secrets are applied or rejected. Any
+      other setting without effect is reported at startup, unless it has Kafka's default.
 
       | Setting | Behavior |
       |---|---|
-      | `broker.id` | An alias for `node.id`. If both are set, they must be equal. |
-      | `log.dir` | Used if `log.dirs` is not set. |
-      | `metadata.log.dir`, `cordoned.log.dirs`, multiple `log.dirs` | Rejected, because a broker has one data directory. `metadata.log.dir` is accepted if it refers to that directory. |
-      | `host.name`, `port` | Define the listener if `listeners` is not set. |
-      | `advertised.host.name`, `advertised.port` | Define the advertised address if `advertised.listeners` is not set. |
-      | `advertised.listeners` | An empty host is replaced by the machine's host name. `0.0.0.0` is rejected. |
-      | `listeners` is not set | The broker listens on 127.0.0.1:9092, whereas Kafka listens on all interfaces. A warning is logged if the advertised address does not reach this listener. |
-      | `controller.quorum.voters`, `process.roles` | The voters form a cluster, and the other brokers join it. `cluster` and `join` take precedence. |
-      | `zookeeper.connect` | The broker starts as a single-broker cluster. The setting is rejected if the configuration [indicates several brokers](install.md#compose-files-for-kafka) and neither `cluster` nor `join` is set. |
-      | `config.providers` | Kafka's environment variable, file and directory providers are supported, including their parameters. A reference that cannot be resolved is rejected. |
-      | `java.security.auth.login.config`, also as a system property | The path of a JAAS file. Its `LISTENER.KafkaServer` or `KafkaServer` section defines the users for mechanisms that have no `sasl.jaas.config`. |
-      | A size, count or interval outside the valid range | The nearest valid value is used, and a warning is logged. Invalid IDs, partition counts and replication factors are rejected instead. |
-      | Security settings that would have no effect | Rejected. This applies to `ssl.…` without a TLS listener, `sasl.…` without a SASL listener, `super.users` without an authorizer, and policies. |
+      | `broker.id` | An alias for `node.id`; both must be equal. |
+      | `log.dir`, `host.name`, `port`, `advertised.host.name`, `advertised.port` | Used if the newer settings are absent. |
+      | `cordoned.log.dirs`, several `log.dirs`, a separate `metadata.log.dir` | Rejected. |
+      | `advertised.listeners` | An empty host means the machine's name. `0.0.0.0` is rejected. |
+      | No `listeners` | The broker listens on 127.0.0.1:9092, whereas Kafka uses all interfaces. |
+      | `controller.quorum.voters`, `process.roles` | The voters form a cluster, which the other brokers join. `cluster` and `join` take precedence. |
+      | `zookeeper.connect` | Starts a single broker. Rejected without `cluster` or `join` if the file [indicates several](install.md#compose-files-for-kafka). |
+      | `config.providers` | The environment, file and directory providers are supported. An unresolved reference is rejected. |
+      | `java.security.auth.login.config`, also as a system property | Its `LISTENER.KafkaServer` or `KafkaServer` section applies to mechanisms without `sasl.jaas.config`. |
+      | A size, count or interval out of range | The nearest valid value is used, with a warning. Invalid IDs, partition counts and replication factors are rejected. |
+      | Policies, and TLS, SASL or ACL settings that would have no effect | Rejected. |
 
-      Broker configuration files and `--command-config` files use the same format: Java properties in UTF-8. Comments may use any
-      encoding. Values are trimmed, and config providers are supported in both kinds of file.
-
-      Earlier releases ignored `broker.id`, `log.dir` and a `server.properties` file mounted into a container. This affects upgrades:
-
-      - A single broker whose data directory belongs to broker 1 keeps that ID regardless of `broker.id`, and logs a warning.
-      - A member of a multi-broker cluster does not start until `broker.id` matches its data directory.
-      - If the configured directory contains no data but the default directory does, the broker does not start. Move the data, or
-        select one of the two directories with `--data`.
+      Earlier releases ignored `broker.id` and `log.dir`. A single broker keeps ID 1 of its directory, with a warning; a cluster member
+      does not start until `broker.id` matches. If only the default directory has data, move the data or select a directory with `--data`.
       """;
 
   @Test
@@ -125,21 +104,26 @@ class ConfigurationPageTest {
     for (Section section : Settings.SECTIONS) {
       Scope scope = section.settings().getLast().scope();
       page.append("\n## %s\n\n%s".formatted(section.title(), introduction(scope)));
-      String column =
-          scope == Scope.NODE || scope == Scope.BROKER ? "Update mode" : "Broker synonym";
-      page.append("| Setting | Default | Valid values | %s | Description |\n".formatted(column));
-      page.append("|---|---|---|---|---|\n");
+      page.append("| Setting | Default | Values | Description |\n|---|---|---|---|\n");
+      List<String> registryTls = new ArrayList<>();
       for (Setting<?> setting : section.settings()) {
-        if (!setting.is(Trait.INTERNAL) && !Settings.TOPIC_DEFAULTS.contains(setting)) {
+        if (setting.key().startsWith("schema.registry.ssl.")) {
+          registryTls.add("`" + setting.key() + "`");
+        } else if (!setting.is(Trait.INTERNAL) && !Settings.TOPIC_DEFAULTS.contains(setting)) {
           page.append(
-              "| `%s` | %s | %s | %s | %s |\n"
+              "| `%s` | %s | %s | %s%s |\n"
                   .formatted(
                       setting.key(),
                       defaultValue(setting),
                       allowed(setting.type()),
-                      updateOrSynonym(setting),
-                      setting.text()));
+                      setting.text(),
+                      updateOrSynonym(setting)));
         }
+      }
+      if (!registryTls.isEmpty()) {
+        page.append("\nKafka's client settings for TLS apply to the registry as ")
+            .append(String.join(",\n", registryTls))
+            .append(".\n");
       }
     }
     return page.append(KAFKA_FILES).toString();
@@ -149,11 +133,9 @@ class ConfigurationPageTest {
     return switch (scope) {
       case NODE, BROKER -> "";
       case TOPIC -> TOPICS;
-      case GROUP ->
-          "Use `kafka-configs --entity-type groups` to override these settings for a group.\n\n";
-      case CLIENT_METRICS ->
-          "Use `kafka-configs --entity-type client-metrics` to configure a subscription. The"
-              + " console shows the metrics that clients push.\n\n";
+      case GROUP, CLIENT_METRICS ->
+          "Set these with `kafka-configs --entity-type %s`.\n\n"
+              .formatted(scope == Scope.GROUP ? "groups" : "client-metrics");
     };
   }
 
@@ -170,21 +152,25 @@ class ConfigurationPageTest {
 
   private static String allowed(ValueType<?> type) {
     return type.range()
-        .replaceFirst(" to (%d|%d)$".formatted(Integer.MAX_VALUE, Long.MAX_VALUE), " or more");
+        .replace("true or false", "boolean")
+        .replace("any string", "string")
+        .replaceFirst(
+            "^(-?\\d+) to (%d|%d|%d)$"
+                .formatted(Integer.MAX_VALUE, Long.MAX_VALUE / 2, Long.MAX_VALUE),
+            "≥ $1")
+        .replaceFirst(" to %d$".formatted(Long.MAX_VALUE), " or more");
   }
 
   private static String updateOrSynonym(Setting<?> setting) {
     return switch (setting.scope()) {
-      case NODE -> "restart";
+      case NODE -> "";
       case BROKER ->
-          (setting.is(Trait.CLUSTER_WIDE) ? "cluster-wide" : "per broker")
-              + (setting.is(Trait.RUNTIME_ONLY) ? ", runtime only" : "");
+          " *%s%s.*"
+              .formatted(
+                  setting.is(Trait.CLUSTER_WIDE) ? "Cluster-wide" : "Per broker",
+                  setting.is(Trait.RUNTIME_ONLY) ? ", runtime only" : "");
       case TOPIC, GROUP, CLIENT_METRICS ->
-          setting
-              .synonym()
-              .map(Setting::key)
-              .map(key -> key.equals(setting.key()) ? "same name" : "`" + key + "`")
-              .orElse("");
+          setting.synonym().map(it -> " Synonym: `" + it.key() + "`.").orElse("");
     };
   }
 }
