@@ -56,10 +56,11 @@ export default async function (context) {
     lists: (what, ...keys) => context.until(what, async () => await page.locator('.records.old').count() === 0
       && (await rows.evaluateAll((all) => all.map((row) => row.dataset.key))).sort().join() === keys.join()),
     sees: (what, text) => context.until(what, () => page.getByText(text).first().isVisible())};
-  await Promise.all([['rec-orders', 2], ['rec-copy', 1], ['rec-many', 2], ['rec-json', 1]].map(([topic, partitions]) => test.api.create(topic, partitions)));
+  await Promise.all([['rec-orders', 2], ['rec-copy', 1], ['rec-many', 2], ['rec-json', 1], ['rec-common', 1]].map(([topic, partitions]) => test.api.create(topic, partitions)));
   await filters(test);
   await limit(test);
   await trees(test);
+  await commonData(test);
   await exporting(test);
   await writing(test);
   await resending(test);
@@ -184,6 +185,37 @@ async function trees({page, broker, api, rows, lists, sees, check, until, captur
   await lists('its chip removes the filter', '0:0', '0:1', '0:2', '0:3');
 }
 
+async function commonData({page, broker, api, rows, lists, sees, check, capture}) {
+  const envelope = (payload) => `{"schema":{"type":"struct","fields":[],"optional":false,"name":"${'n'.repeat(2000)}"},"payload":${payload}}`;
+  for (const [op, id] of [['c', 1], ['u', 1], ['u', 2]]) await api.write('rec-common', 0, 'k', envelope(`{"op":"${op}","a b":[{"in":1844674407370955161${id}}]}`));
+  await api.write('rec-common', 0, 'count', [0, 0, 0, 0, 1, 0x31, 0x2d, 0]);
+  const list = broker.url + '/#/topics/rec-common';
+  await page.goto(list);
+  await sees('a row shows the payload of an envelope', '{"op":"c"');
+  check('a number is not taken for a schema ID', /binary.*= 20000000/.test(await rows.first().textContent()));
+  const filterBy = async (text) => {
+    await page.locator('[data-key="0:1"] a').click();
+    const line = page.locator('.json .line', {hasText: text}).last();
+    await line.hover();
+    await line.getByRole('button', {name: 'Filter'}).click();
+  };
+  await filterBy('"op"');
+  await lists('a field of a payload becomes a filter', '0:1', '0:2');
+  await sees('a search counts what it could not examine', '1 could not be examined.');
+  await filterBy('"in"');
+  await lists('a second filter narrows the search', '0:1');
+  await capture('notices');
+  await page.getByRole('button', {name: 'Export', exact: true}).click();
+  await sees('the command has both filters', `--field 'op="u"' --where 'value["a b"].exists(e, e["in"] == 18446744073709551611u)'`);
+  await sees('such a list is not called complete', 'The list is not complete.');
+  await page.keyboard.press('Escape');
+  await page.goto(list + '?where=value+%3D%3D+20000000&valueType=long');
+  await lists('a value is searched as its type', '0:3');
+  await rows.click();
+  await page.locator('dialog').getByText('20000000', {exact: true}).waitFor();
+  await page.keyboard.press('Escape');
+}
+
 async function exported(page, format) {
   await page.getByRole('button', {name: 'Export', exact: true}).click();
   await page.getByLabel('Format').selectOption(format);
@@ -267,7 +299,7 @@ async function schemas(test, broker) {
   await sees('Avro is shown as JSON', /"customer": ?"bob"/);
   await search(page, {'JSON field': 'amount=42'});
   await lists('a search sees the decoded text', '0:1');
-  await sees('a value that was not decoded is reported', 'Some values could not be decoded');
+  await sees('a value that was not decoded is reported', /1 record: Decoding failed \(schema 8/);
   check('CSV contains the decoded text', /""bob"".*"decoded"/.test(await exported(page, 'csv')));
   check('JSON lines contain the stored bytes', JSON.parse(await exported(page, 'jsonl')).value === avro(7, 'bob', 42).toString());
   await capture('schema-list');

@@ -7,9 +7,6 @@ import {jsonOf, tokensOf} from './json.js';
 /** Text contains no control characters other than tabs, line breaks and ANSI color escapes. */
 const CONTROL = /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** Eight bytes with a larger schema ID are more likely a timestamp in milliseconds. */
-const TIMESTAMP_LIKE_ID = 50_000;
-
 export function bytesOf(base64) {
   return Uint8Array.from(atob(base64), c => c.charCodeAt(0));
 }
@@ -50,7 +47,8 @@ export function contentOf(raw, part = false) {
       : raw.length === 4
         ? view.getInt32(0)
         : undefined;
-  return {number, schema: id > 0 && (number === undefined || id < TIMESTAMP_LIKE_ID) ? id : undefined};
+  // Eight bytes are more likely a number than a schema ID with three bytes of data.
+  return {number, schema: id > 0 && number === undefined ? id : undefined};
 }
 
 /** The number of characters of a row that are visible at any width. A match must be within them. */
@@ -95,19 +93,29 @@ export function brief(raw, size, from, find) {
   );
 }
 
-/** Renders the excerpt of a record's key or value, decoded if possible. */
+/** Renders the excerpt of a record's key or value: its payload or its decoded text, if it has one. */
 export function briefOf(record, name, find) {
   const field = record[name + 'Decoded'] === undefined ? name : name + 'Decoded';
-  const excerpt = brief(bytesOf(record[field]), record[field + 'Size'], record[field + 'From'] ?? 0, find);
-  if (field !== name) excerpt.prepend(schemaTag(record[name + 'Schema']));
-  if (record[name + 'SchemaError']) excerpt.title = t('rec_schemaerror', {why: record[name + 'SchemaError']});
+  const payload = record[name + 'Payload'] && new TextEncoder().encode(record[name + 'Payload']);
+  const excerpt = payload
+    ? brief(payload, payload.length, 0, find)
+    : brief(bytesOf(record[field]), record[field + 'Size'], record[field + 'From'] ?? 0, find);
+  if (field !== name && record[name + 'Schema']) excerpt.prepend(schemaTag(record[name + 'Schema']));
+  if (errorOf(record, name)) excerpt.title = errorOf(record, name);
   return excerpt;
+}
+
+/** Returns why a key or value is shown as stored, if decoding has failed. */
+export function errorOf(record, name) {
+  const why = record[name + 'SchemaError'] ?? record[name + 'TypeError'];
+  return why && t('rec_schemaerror', {why});
 }
 
 export const headerOf = ({value, valueSize}, find) => (valueSize < 0 ? '–' : brief(bytesOf(value), valueSize, 0, find));
 
 /** Returns the value of a record as JSON text, null if it is not JSON, or undefined if the record has only a part of it. */
 export function jsonValueOf(record) {
+  if (record.valuePayload) return record.valuePayload.endsWith('…') ? undefined : jsonOf(record.valuePayload);
   const field = record.valueDecoded === undefined ? 'value' : 'valueDecoded';
   const raw = bytesOf(record[field] ?? '');
   return raw.length < record[field + 'Size'] ? undefined : jsonOf(contentOf(raw).text ?? '');

@@ -7,11 +7,11 @@ import {t, tn} from '../words.js';
 import {recordDialog} from './record.js';
 import {exportDialog} from './record-export.js';
 import {copy, linkTo} from './record-io.js';
-import {consumeCommand, isSearch, parametersOf, queryOf, routeOf} from './record-query.js';
+import {consumeCommand, isSearch, parametersOf, queryOf, routeOf, typesOf} from './record-query.js';
 import {MAX_RESENT, resendAllDialog} from './record-resend-all.js';
 import {queryForm} from './record-form.js';
 import {recordTable} from './record-table.js';
-import './record-words.js';
+import {noticeOf} from './record-words.js';
 
 const LIVE_EVERY_MS = 1000;
 const MISSING_EVERY_MS = 2000;
@@ -69,8 +69,19 @@ export function messages(topic, values) {
   /** Returns the listed records, whether they are all results, and the command that prints all results. */
   function results() {
     const complete =
-      !hasMore() && !shown.cut && !shown.passed && !shown.decodeError && !GAPS.some(gap => shown.answer[gap].length);
-    return {topic, records: shown.listed, complete, command: consumeCommand(topic, wanted, partitions)};
+      !hasMore() &&
+      !shown.cut &&
+      !shown.passed &&
+      !shown.decodeError &&
+      !shown.unexamined &&
+      !GAPS.some(gap => shown.answer[gap].length);
+    return {
+      topic,
+      records: shown.listed,
+      types: typesOf(wanted),
+      complete,
+      command: consumeCommand(topic, wanted, partitions),
+    };
   }
 
   /** Completes the search first, so that the user confirms the number of all results. */
@@ -102,6 +113,8 @@ export function messages(topic, values) {
       records: new Map(),
       listed: [],
       decodeError: '',
+      unexamined: 0,
+      notices: new Map(),
       answer: null,
       scope: null,
       unreadable: new Set(),
@@ -235,6 +248,9 @@ export function messages(topic, values) {
     answer.unreadable.forEach(p => shown.unreadable.add(p));
     shown.answer = {...answer, unreadable: [...shown.unreadable]};
     shown.decodeError ||= answer.decodeError ?? '';
+    shown.unexamined += answer.unexamined;
+    for (const notice of answer.notices)
+      shown.notices.set(notice.code, {...notice, count: notice.count + (shown.notices.get(notice.code)?.count ?? 0)});
     partitionsAre(answer.partitions);
     for (const record of answer.records) {
       const key = record.partition + ':' + record.offset;
@@ -261,7 +277,7 @@ export function messages(topic, values) {
   }
 
   function tell() {
-    const {answer, scope, records, decodeError, looked, total, reading, failure, passed} = shown;
+    const {answer, scope, records, decodeError, unexamined, notices, looked, total, reading, failure, passed} = shown;
     // Continuing after dropped rows would leave a gap.
     const rest = !shown.cut && hasMore();
     const searching = isSearch(wanted);
@@ -284,6 +300,9 @@ export function messages(topic, values) {
     renew(
       said,
       words ? h('span', {}, words) : null,
+      searching &&
+        answer &&
+        h('span', {class: unexamined > 0 && 'warntext'}, t('rec_unexamined', {n: count(unexamined)})),
       searching && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && searching && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
       shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
@@ -301,11 +320,12 @@ export function messages(topic, values) {
             h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])})),
           )
         : null,
-      decodeError ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
+      [...notices.values()].map(notice => h('p', {class: 'notice'}, noticeOf(notice))),
+      decodeError && !unexamined ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
       scope && scope.asked < scope.partitions && !wanted.partition
         ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)}))
         : null,
-      answer && !found && !rest && !reading && !failure && !isUnavailable(answer)
+      answer && !found && !rest && !reading && !failure && !unexamined && !isUnavailable(answer)
         ? h('p', {class: 'empty'}, whyEmpty(scope))
         : null,
     );

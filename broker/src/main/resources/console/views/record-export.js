@@ -29,7 +29,7 @@ const FORMULA = /(^|[;\t\r\n])(?=(?:"|[^\S\t\r\n])*[=+\-@＝＋－＠])/g;
  * @param complete whether the list contains all results
  * @param command the equivalent command line
  */
-export function exportDialog({topic, records, complete, command}) {
+export function exportDialog({topic, records, types, complete, command}) {
   const status = h('p', {class: 'soft', role: 'status'});
   const say = text => {
     status.textContent = text;
@@ -63,7 +63,7 @@ export function exportDialog({topic, records, complete, command}) {
         say(t('rec_exported', {n: count(i + 1), all: count(records.length)}));
         const record = await completed(
           listed,
-          recordLoader({topic, partition: listed.partition, offset: listed.offset}, say, () => dialog.open),
+          recordLoader({topic, partition: listed.partition, offset: listed.offset, ...types}, say, () => dialog.open),
         );
         if (!dialog.open) return;
         lines.push(csv ? csvLine(csvCells(topic, record)) : jsonLine(topic, record));

@@ -6,7 +6,8 @@ import {zoned} from './record-query.js';
 
 const LIMITS = [20, 50, 100, 200, 500];
 /** The conditions under More filters. While that part is folded, each one that is set appears as a chip. */
-const FILTERS = ['key', 'header', 'field', 'until'];
+const FILTERS = ['key', 'header', 'field', 'where', 'until', 'keyType', 'valueType'];
+const TYPES = ['string', 'long', 'int', 'double', 'uuid', 'hex'];
 
 /**
  * Returns the form. `go` is called with the query when the user submits or changes it.
@@ -45,13 +46,17 @@ export function queryForm(current, go) {
     LIMITS.map(n => [n, n]),
     t('number'),
   );
-  const texts = {
+  const type = name => select([['', t('rec_automatic')], ...TYPES.map(each => [each, each])], t('rec_' + name));
+  const inputs = {
     find: text('find', t('findhint')),
     key: text('key'),
     header: text('header', t('rec_headerhint')),
     field: text('field', t('rec_fieldhint')),
+    where: text('where', "value.total > 100 || key.matches('^vip-')"),
+    keyType: type('keyType'),
+    valueType: type('valueType'),
   };
-  texts.find.setAttribute('aria-label', t('find'));
+  inputs.find.setAttribute('aria-label', t('find'));
   const starts = {offset, time};
   const live = h(
     'button',
@@ -71,10 +76,13 @@ export function queryForm(current, go) {
   const filters = h(
     'div',
     {class: 'row filters', hidden: true},
-    field(t('rec_key'), texts.key),
-    field(t('rec_header'), texts.header),
-    field(t('rec_field'), texts.field),
+    field(t('rec_key'), inputs.key),
+    field(t('rec_header'), inputs.header),
+    field(t('rec_field'), inputs.field),
     field(zoned(t('rec_until')), until, 'narrow'),
+    field(t('rec_where'), inputs.where, 'broad'),
+    field(t('rec_keyType'), inputs.keyType, 'narrow'),
+    field(t('rec_valueType'), inputs.valueType, 'narrow'),
     field(t('number'), limit, 'narrow'),
   );
   const element = h(
@@ -89,7 +97,7 @@ export function queryForm(current, go) {
     h(
       'div',
       {class: 'row search-line'},
-      texts.find,
+      inputs.find,
       h('button', {}, t('find')),
       live,
       partition,
@@ -110,7 +118,7 @@ export function queryForm(current, go) {
 
   function chip(name, value) {
     const onclick = () => {
-      texts.find.focus();
+      inputs.find.focus();
       go({...current(), [name]: ''});
     };
     const shown = name === 'until' ? moment(Number(value)).slice(0, 19) : value;
@@ -138,7 +146,7 @@ export function queryForm(current, go) {
       open: '',
       partition: partition.value,
       from: start,
-      ...Object.fromEntries(Object.entries(texts).map(([name, input]) => [name, input.value])),
+      ...Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, input.value])),
       until: ms(until),
       limit: limit.value,
       live: start === 'latest' && !until.value ? current().live : '',
@@ -179,7 +187,7 @@ export function queryForm(current, go) {
       if (![...limit.options].some(({value}) => value === query.limit))
         limit.append(h('option', {value: query.limit}, query.limit));
       limit.value = query.limit;
-      for (const [name, input] of Object.entries(texts)) input.value = query[name];
+      for (const [name, input] of Object.entries(inputs)) input.value = query[name];
       partition.value = query.partition;
       fill(
         chips,

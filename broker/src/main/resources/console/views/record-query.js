@@ -1,6 +1,6 @@
 // The query of the records view: its URL, its request parameters and its equivalent command.
 
-import {commandLine} from '../dialog.js';
+import {commandLine, option} from '../dialog.js';
 import {t} from '../words.js';
 
 const MAX_COLUMNS = 20;
@@ -11,7 +11,10 @@ const USUAL = {
   key: '',
   header: '',
   field: '',
+  where: '',
   until: '',
+  keyType: '',
+  valueType: '',
   limit: '50',
   columns: '',
   live: '',
@@ -27,8 +30,8 @@ export function routeOf(topic, query) {
 }
 
 /** Returns the route of one record. It contains no search, so it opens at once. */
-export const recordRoute = (topic, partition, offset) =>
-  routeOf(topic, {partition, from: 'offset:' + offset, open: partition + ':' + offset});
+export const recordRoute = (topic, partition, offset, types) =>
+  routeOf(topic, {partition, from: 'offset:' + offset, ...types, open: partition + ':' + offset});
 
 /** In the URL, commas separate the columns and dots the names of a path. Within a name, both are percent-encoded. */
 const columnOf = path =>
@@ -47,38 +50,54 @@ export function withColumn(query, path) {
   return {...query, columns: (hasColumn(query, path) ? others : [...others, columnOf(path)]).join()};
 }
 
-/** Returns the query for the records that have this JSON value at the path. */
-export function withValue(query, path, json) {
-  return {...query, open: '', field: path.join('.') + '=' + (json[0] === '"' ? JSON.parse(json) : json)};
+const isPlainName = name => /^(?!(in|null|true|false)$)[a-zA-Z_]\w*$/.test(name);
+
+/** Returns a CEL condition. An index in the path stands for any element. */
+function expression(base, [step, ...rest], literal) {
+  if (step === undefined) return `${base} == ${literal}`;
+  if (typeof step === 'number') return `${base}.exists(e, ${expression('e', rest, literal)})`;
+  return expression(base + (isPlainName(step) ? '.' + step : `[${JSON.stringify(step)}]`), rest, literal);
 }
 
-export const isSearch = ({find, key, header, field, until}) => Boolean(find.trim() || key || header || field || until);
+/** Returns the query narrowed to the records with this JSON value at the path: by the field filter if it is free. */
+export function withValue(query, path, json) {
+  const literal = json[0] === '"' ? JSON.stringify(JSON.parse(json)) : json;
+  const names = path.filter(step => typeof step === 'string');
+  if (!query.field && names.length && names.every(isPlainName))
+    return {...query, open: '', field: `${names.join('.')}=${literal}`};
+  const wide = /^-?\d+$/.test(json) && BigInt.asIntN(64, BigInt(json)) !== BigInt(json);
+  const suffix = !wide ? '' : BigInt.asUintN(64, BigInt(json)) === BigInt(json) ? 'u' : '.0';
+  const earlier = query.where && (/\|\||\?/.test(query.where) ? `(${query.where}) && ` : `${query.where} && `);
+  return {...query, open: '', where: earlier + expression('value', path, literal + suffix)};
+}
 
-export const parametersOf = ({partition, from, find, key, header, field, until}) => ({
-  partition,
-  from,
-  words: find.trim(),
-  key,
-  header,
-  field,
-  until,
-});
+export const isSearch = ({find, key, header, field, where, until}) =>
+  Boolean(find.trim() || key || header || field || where.trim() || until);
+
+export const typesOf = ({keyType, valueType}) => ({keyType, valueType});
+
+export function parametersOf(query) {
+  const {partition, from, find, key, header, field, where, until} = query;
+  return {partition, from, words: find.trim(), key, header, field, where, until, ...typesOf(query)};
+}
 
 /** Returns the command line that prints all results of the query. */
 export function consumeCommand(topic, query, partitions) {
   const [kind, at] = query.from.split(':');
   const time = ms => new Date(Number(ms)).toJSON() ?? ms;
-  const option = (name, value) => (!value ? null : value.startsWith('-') ? `${name}=${value}` : [name, value]);
   const command = commandLine(
     'consume',
     topic,
     option('--partition', query.partition),
     kind === 'offset' && option('--offset', at),
     kind === 'time' && option('--since', time(at)),
-    query.until ? option('--until', time(query.until)) : null,
+    option('--until', query.until && time(query.until)),
     option('--key', query.key),
     option('--header', query.header),
     option('--field', query.field),
+    option('--where', query.where.trim()),
+    option('--key-type', query.keyType),
+    option('--value-type', query.valueType),
     option('--grep', query.find.trim()),
     '-e',
     '-o',

@@ -5,7 +5,7 @@ import {t, tn} from '../words.js';
 import {briefOf, colored, headerOf, jsonValueOf, mark, marked} from './content.js';
 import {valueAt} from './json.js';
 import {recordLoader} from './record-io.js';
-import {columnsOf, routeOf, withColumn, zoned} from './record-query.js';
+import {columnsOf, routeOf, typesOf, withColumn, zoned} from './record-query.js';
 
 const CELL_CHARS = 200;
 
@@ -51,7 +51,7 @@ export function recordTable(topic, current) {
       const wanted = () => cells[0].isConnected;
       if (!wanted()) return;
       const {partition, offset} = record;
-      const whole = await recordLoader({topic, partition, offset}, () => {}, wanted).piece(0);
+      const whole = await recordLoader({topic, partition, offset, ...typesOf(current())}, () => {}, wanted).piece(0);
       const json = jsonValueOf(whole);
       show(json, whole.decoding ? t('rec_registryslow') : json === undefined && t('rec_columnlarge'));
     };

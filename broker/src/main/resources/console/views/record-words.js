@@ -1,6 +1,26 @@
 // The texts of the record filters, the export, the writer and the record dialog.
 
-import {addWords} from '../words.js';
+import {addWords, currentLanguage, tn} from '../words.js';
+
+/** The reasons for which a search is incomplete. The broker's own message is in English, and has the details. */
+const KOREAN_NOTICES = {
+  no_registry:
+    '스키마 ID가 있지만 디코딩하지 않았습니다. schema.registry.url을 설정하거나, 숫자라면 타입을 지정하세요.',
+  undecodable: '디코딩에 실패했습니다. 레지스트리를 확인하거나, 스키마가 없는 데이터라면 타입을 지정하세요.',
+  binary: '키나 값이 바이너리입니다. long 같은 타입을 지정하세요.',
+  wrong_type: '키나 값이 지정한 타입이 아닙니다. hex 같은 다른 타입을 지정하세요.',
+  not_json: '데이터가 JSON 객체나 배열이 아닙니다. 단어로 검색하세요.',
+  not_comparable: '조건을 데이터에 적용할 수 없습니다. 비교하는 값의 타입을 확인하세요.',
+  too_costly: '레코드 하나에 필요한 연산이 너무 많습니다. 더 단순한 조건을 사용하세요.',
+  missing_field: '검사한 레코드 중에 이 필드를 가진 것이 없습니다. 철자와 경로를 확인하세요.',
+  unsupported: '이전 릴리스의 리더는 이 검색을 실행할 수 없습니다. 업그레이드가 끝날 때까지 명령줄을 사용하세요.',
+};
+
+export function noticeOf({code, count, message}) {
+  const korean = currentLanguage() === 'ko' && KOREAN_NOTICES[code];
+  const reason = korean ? `${korean} (${message})` : message[0].toUpperCase() + message.slice(1) + '.';
+  return count ? `${tn('rec_records', count)}: ${reason}` : reason;
+}
 
 addWords({
   en: {
@@ -34,12 +54,18 @@ addWords({
     rec_resendmany: 'There are more than {n} results. Narrow the search, or use the command.',
     rec_resentall: 'Sent {n} of {all} to {topic}.',
     rec_resendrest: 'Send the rest',
+    rec_where: 'Expression (CEL)',
+    rec_keyType: 'Key type',
+    rec_valueType: 'Value type',
+    rec_automatic: 'automatic',
+    rec_unexamined: '{n} could not be examined.',
+    as_payload: 'payload',
     rec_key: 'Exact key',
     rec_header: 'Header',
     rec_field: 'JSON field',
     rec_until: 'Until',
     rec_headerhint: 'name=value',
-    rec_fieldhint: 'customer.id=100',
+    rec_fieldhint: 'order.total>=100',
     rec_zoned: '{label} ({zone})',
     rec_link: 'Copy link',
     rec_linkcopied: 'Link copied.',
@@ -99,12 +125,18 @@ addWords({
     rec_resendmany: '결과가 {n}개를 넘습니다. 검색 범위를 좁히거나 명령을 사용하세요.',
     rec_resentall: '{all}개 중 {n}개를 {topic} 토픽에 보냈습니다.',
     rec_resendrest: '나머지 보내기',
+    rec_where: '표현식 (CEL)',
+    rec_keyType: '키 타입',
+    rec_valueType: '값 타입',
+    rec_automatic: '자동',
+    rec_unexamined: '검사하지 못한 레코드 {n}개.',
+    as_payload: '페이로드',
     rec_key: '정확한 키',
     rec_header: '헤더',
     rec_field: 'JSON 필드',
     rec_until: '종료 시각',
     rec_headerhint: '이름=값',
-    rec_fieldhint: 'customer.id=100',
+    rec_fieldhint: 'order.total>=100',
     rec_zoned: '{label} ({zone})',
     rec_link: '링크 복사',
     rec_linkcopied: '링크를 복사했습니다.',

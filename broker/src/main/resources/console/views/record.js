@@ -2,11 +2,11 @@
 
 import {h, fill, count, bytes, moment} from '../dom.js';
 import {t} from '../words.js';
-import {binary, bytesOf, contentOf, headerOf, hex, hexLines, mark, marked, schemaTag} from './content.js';
+import {binary, bytesOf, contentOf, errorOf, headerOf, hex, hexLines, mark, marked, schemaTag} from './content.js';
 import {hasMembers, jsonOf} from './json.js';
 import {jsonTree} from './json-tree.js';
 import {copy, download, linkTo, recordLoader} from './record-io.js';
-import {hasColumn, recordRoute, routeOf, withColumn, withValue, zoned} from './record-query.js';
+import {hasColumn, recordRoute, routeOf, typesOf, withColumn, withValue, zoned} from './record-query.js';
 import {resendDialog} from './record-resend.js';
 
 /** Text and hex beyond this size are shown only on request. */
@@ -59,7 +59,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
   );
 
   const loader = recordLoader(
-    {topic, partition, offset},
+    {topic, partition, offset, ...typesOf(current())},
     text => {
       said.textContent = text;
     },
@@ -96,7 +96,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
     'button',
     {
       onclick: does(async () => {
-        await copy(linkTo(recordRoute(topic, partition, offset)), dialog);
+        await copy(linkTo(recordRoute(topic, partition, offset, typesOf(current()))), dialog);
         return t('rec_linkcopied');
       }),
     },
@@ -150,7 +150,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
   }
 
   /** Returns the buttons of a line in the tree of the key or the value. */
-  function lineActions(what, path, json) {
+  function lineActions(searchable, path, json) {
     const copier = does(async () => {
       await copy(json[0] === '"' ? JSON.parse(json) : json, dialog);
       return t('copied');
@@ -161,7 +161,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
       location.replace(routeOf(topic, withColumn(current(), path)));
     };
     return [
-      what === 'value' && [
+      searchable && [
         !/^[{[]/.test(json) && h('button', {onclick: filter}, t('rec_filterby')),
         h('button', {'aria-pressed': String(hasColumn(current(), path)), onclick: toggle}, t('rec_column')),
       ],
@@ -175,7 +175,8 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
     const title = h('h3', {}, t(what));
     if (size < 0) return h('section', {}, h('div', {class: 'row'}, title, h('span', {class: 'soft'}, absent)));
     const decoded = record[what + 'Decoded'] === undefined ? null : what + 'Decoded';
-    const error = record[what + 'SchemaError'];
+    const error = errorOf(record, what);
+    const payload = record[what + 'Payload'];
     /** The bytes that have been loaded, by field. */
     const loaded = Object.fromEntries([what, decoded].filter(Boolean).map(field => [field, bytesOf(record[field])]));
     let how = '';
@@ -199,12 +200,13 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
       const cut = readable.length < record[(decoded ?? what) + 'Size'];
       const content = contentOf(readable, cut);
       const json = !cut && hasMembers(content.text?.trim() ?? '') && jsonOf(content.text);
-      const as = how || (json ? 'json' : content.text === undefined ? 'hex' : 'text');
+      const as = how || (payload ? 'payload' : json ? 'json' : content.text === undefined ? 'hex' : 'text');
       const schema = record[what + 'Schema'] ?? content.schema;
       const some = loaded[shown()].subarray(0, most);
       fill(
         ways,
         [
+          ['payload', payload],
           ['json', json],
           ['text', content.text],
           ['hex', true],
@@ -232,11 +234,15 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
         decoded ? h('span', {class: 'tag quiet'}, record[what + 'Format']) : null,
         content.number === undefined ? null : h('span', {class: 'soft'}, t('asnumber', {number: content.number})),
       );
-      const plain = () => (as === 'hex' ? hexLines(some) : marked(contentOf(some, true).text ?? '', find));
-      const actions = (path, member) => lineActions(what, path, member);
-      fill(text, as === 'json' ? jsonTree(json, t(what), find, actions) : h('pre', {class: 'value'}, plain()));
-      hint.hidden = as !== 'json' || what === 'key';
-      rest.hidden = as === 'json' || some.length === record[shown() + 'Size'];
+      const tree = as === 'payload' ? hasMembers(payload) && jsonOf(payload) : as === 'json' && json;
+      // Filters and columns refer to the payload of an envelope.
+      const searchable = what === 'value' && as === (payload ? 'payload' : 'json');
+      const plain = () =>
+        as === 'hex' ? hexLines(some) : marked(as === 'payload' ? payload : (contentOf(some, true).text ?? ''), find);
+      const actions = (path, member) => lineActions(searchable, path, member);
+      fill(text, tree ? jsonTree(tree, t(what), find, actions) : h('pre', {class: 'value'}, plain()));
+      hint.hidden = !tree || !searchable;
+      rest.hidden = as === 'json' || as === 'payload' || some.length === record[shown() + 'Size'];
       rest.textContent = t('showall', {size: bytes(record[shown() + 'Size'])});
     }
 
@@ -276,7 +282,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
           t('download'),
         ),
       ),
-      error ? h('p', {class: 'warntext schema-error'}, t('rec_schemaerror', {why: error})) : null,
+      error ? h('p', {class: 'warntext schema-error'}, error) : null,
       size === 0 ? h('p', {class: 'soft'}, t('emptytext')) : text,
       hint,
       rest,
