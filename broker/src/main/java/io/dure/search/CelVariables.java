@@ -131,6 +131,9 @@ final class CelVariables implements CelVariableResolver {
     private final JsonView json;
     private final String path;
 
+    /** The library iterates more than once, and compares the entries by identity. */
+    private final Map<String, Object> all = new LinkedHashMap<>();
+
     Members(JsonView json, String path) {
       this.json = json;
       this.path = path;
@@ -151,7 +154,6 @@ final class CelVariables implements CelVariableResolver {
 
     @Override
     public Set<Map.Entry<String, Object>> entrySet() {
-      Map<String, Object> all = new LinkedHashMap<>();
       for (int i = 0; i < json.size(); i++) {
         all.put(json.name(i), value(json.child(i), path + ".*"));
       }

@@ -177,6 +177,7 @@ class RecordFilterTest {
           partition == 1 && offset + 1 == 8 && timestamp == 1000; MATCH
           headers['dlt-offset'] == '65' && 'seen' in headers && !has(value.absent); MATCH
           value.customer.all(name, name in ['id', 'name']); MATCH
+          value['currency'] == 'KRW' && value['customer']['id'] == 42; MATCH
           value.absent == 1; NO_MATCH
           value.coupon.code == 1; NO_MATCH
           value.items.sku == 'milk'; NOT_COMPARABLE
