@@ -7,8 +7,10 @@ import io.dure.metadata.ClusterDelta;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.text.Units;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 
 /**
@@ -62,7 +66,12 @@ public final class Events {
     image = newer;
     boolean first = older.brokers().isEmpty();
     ClusterDelta delta = newer.changedSince(older);
-    trackHealth(delta, newer);
+    // A change in broker liveness also affects partitions whose metadata did not change.
+    Collection<PartitionImage> affected =
+        delta.changedBrokers().isEmpty()
+            ? delta.changedPartitions()
+            : newer.topics().stream().flatMap(topic -> topic.partitions().stream()).toList();
+    trackHealth(delta, affected, newer);
     if (first) {
       return; // the initial state produces no events
     }
@@ -71,7 +80,7 @@ public final class Events {
         .removedBrokers()
         .forEach(gone -> add(Event.Kind.BROKER_REMOVED, Map.of("broker", text(gone.node()))));
     onTopics(older, delta);
-    onPartitions(older, newer, delta);
+    onPartitions(older, newer, delta, affected);
   }
 
   /** Records the current leader of the metadata log, as known to this broker. */
@@ -107,9 +116,12 @@ public final class Events {
             Event.Kind.TOPIC_CREATED,
             Map.of("topic", topic.name(), "count", String.valueOf(topic.partitions().size())));
       } else if (!before.get().configs().equals(topic.configs())) {
+        Map<String, String> was = before.get().configs();
+        String exact = changed(was, topic, (_, value) -> value);
+        String formatted = changed(was, topic, Units::format);
         add(
             Event.Kind.TOPIC_SET,
-            Map.of("topic", topic.name(), "settings", changed(before.get().configs(), topic)));
+            Map.of("topic", topic.name(), "settings", exact, "formatted", formatted));
       }
     }
     delta
@@ -117,14 +129,15 @@ public final class Events {
         .forEach(gone -> add(Event.Kind.TOPIC_DELETED, Map.of("topic", gone.name())));
   }
 
-  private static String changed(Map<String, String> before, TopicImage topic) {
+  private static String changed(
+      Map<String, String> before, TopicImage topic, BinaryOperator<String> format) {
     var changes = new ArrayList<String>();
-    Set<String> keys = new HashSet<>(before.keySet());
+    Set<String> keys = new TreeSet<>(before.keySet());
     keys.addAll(topic.configs().keySet());
     for (String key : keys) {
       String now = topic.configs().get(key);
       if (!Objects.equals(before.get(key), now)) {
-        changes.add(now == null ? key + " (default)" : key + "=" + now);
+        changes.add(now == null ? key + " (default)" : key + "=" + format.apply(key, now));
       }
     }
     return String.join(", ", changes);
@@ -133,15 +146,23 @@ public final class Events {
   /** The key by which partition changes are grouped into one event. */
   private record EventKey(Event.Kind kind, String from, String to) {}
 
-  private void onPartitions(ClusterImage older, ClusterImage newer, ClusterDelta delta) {
+  private void onPartitions(
+      ClusterImage older,
+      ClusterImage newer,
+      ClusterDelta delta,
+      Collection<PartitionImage> affected) {
     Map<EventKey, List<PartitionImage>> together = new LinkedHashMap<>();
     long nowMs = wallMs.getAsLong();
     for (PartitionImage now : delta.changedPartitions()) {
-      Optional<PartitionImage> known = older.partition(now.id());
-      newPartitions.onChange(known, now, nowMs);
-      known.ifPresent(before ->
-          changes(before, now, newer)
-              .forEach(same -> together.computeIfAbsent(same, _ -> new ArrayList<>()).add(now)));
+      newPartitions.onChange(older.partition(now.id()), now, nowMs);
+    }
+    for (PartitionImage now : affected) {
+      older
+          .partition(now.id())
+          .ifPresent(before ->
+              changes(before, now, older, newer)
+                  .forEach(
+                      same -> together.computeIfAbsent(same, _ -> new ArrayList<>()).add(now)));
     }
     together.forEach((same, partitions) -> add(same.kind(), facts(same, partitions, newer)));
   }
@@ -158,10 +179,8 @@ public final class Events {
           .filter(partition -> partition.leader().isPresent())
           .forEach(partition -> {
             for (NodeId replica : partition.replicas()) {
-              if (!partition.inSync().contains(replica)) {
-                together
-                    .computeIfAbsent(markOutOfSync(replica, partition.id()), _ -> new ArrayList<>())
-                    .add(partition);
+              if (!isInSync(replica, partition, image) && markOutOfSync(replica, partition.id())) {
+                together.computeIfAbsent(outOfSync(replica), _ -> new ArrayList<>()).add(partition);
               }
             }
           });
@@ -170,12 +189,17 @@ public final class Events {
     }
   }
 
-  private EventKey markOutOfSync(NodeId replica, PartitionId id) {
-    reportedOutOfSync.computeIfAbsent(id, _ -> new HashSet<>()).add(replica);
+  /** Returns false if the replica has already been reported. */
+  private boolean markOutOfSync(NodeId replica, PartitionId id) {
+    return reportedOutOfSync.computeIfAbsent(id, _ -> new HashSet<>()).add(replica);
+  }
+
+  private static EventKey outOfSync(NodeId replica) {
     return new EventKey(Event.Kind.COPY_BEHIND, "", text(replica));
   }
 
-  private List<EventKey> changes(PartitionImage before, PartitionImage now, ClusterImage newer) {
+  private List<EventKey> changes(
+      PartitionImage before, PartitionImage now, ClusterImage older, ClusterImage newer) {
     var all = new ArrayList<EventKey>(1);
     if (!before.leader().equals(now.leader())) {
       leaderChange(before, now, newer).ifPresent(all::add);
@@ -186,20 +210,23 @@ public final class Events {
               Event.Kind.MOVE_BEGUN, texts(before.replicas()), texts(targetReplicas(now))));
     } else if (before.isChanging() && !now.isChanging()) {
       all.add(new EventKey(Event.Kind.MOVE_DONE, "", texts(now.replicas())));
+      before.replicas().stream()
+          .filter(replica -> !now.replicas().contains(replica))
+          .forEach(removed -> clearReportedOutOfSync(removed, now.id()));
     }
-    if (before.epoch() == now.epoch()
-        && now.leader().isPresent()
-        && !newPartitions.contains(now.id())) {
-      for (NodeId replica : now.replicas()) {
-        boolean was = before.inSync().contains(replica);
-        boolean is = now.inSync().contains(replica);
-        if (was && !is) {
-          all.add(markOutOfSync(replica, now.id()));
-        } else if (!was
-            && is
-            && (clearReportedOutOfSync(replica, now.id()) || wasUnhealthyLong(now.id()))) {
-          all.add(new EventKey(Event.Kind.COPY_IN_STEP, "", text(replica)));
-        }
+    boolean led = now.leader().isPresent();
+    boolean settled = led && before.epoch() == now.epoch() && !newPartitions.contains(now.id());
+    for (NodeId replica : now.replicas()) {
+      boolean was = isInSync(replica, before, older);
+      boolean is = isInSync(replica, now, newer);
+      boolean failed = older.isLive(replica) && !newer.isLive(replica);
+      if ((failed || (settled && was && !is)) && markOutOfSync(replica, now.id())) {
+        all.add(outOfSync(replica));
+      } else if (led
+          && is
+          && (clearReportedOutOfSync(replica, now.id())
+              || (settled && !was && wasUnhealthyLong(now.id())))) {
+        all.add(new EventKey(Event.Kind.COPY_IN_STEP, "", text(replica)));
       }
     }
     return all;
@@ -278,14 +305,10 @@ public final class Events {
     return partition.target().isEmpty() ? partition.replicas() : partition.target();
   }
 
-  private void trackHealth(ClusterDelta delta, ClusterImage newer) {
+  private void trackHealth(
+      ClusterDelta delta, Collection<PartitionImage> affected, ClusterImage newer) {
     recovered.clear();
-    if (delta.changedBrokers().isEmpty()) {
-      delta.changedPartitions().forEach(now -> trackHealth(now, newer));
-    } else {
-      // A change in broker liveness also affects partitions whose metadata did not change.
-      newer.topics().forEach(topic -> topic.partitions().forEach(now -> trackHealth(now, newer)));
-    }
+    affected.forEach(now -> trackHealth(now, newer));
     delta
         .removedPartitions()
         .forEach(gone -> {

@@ -9,6 +9,7 @@ import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.metadata.MetadataRecord.LeaderLost;
 import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TargetSet;
+import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.metadata.MetadataRecord.TopicDeleted;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ class EventsTest {
 
     assertThat(allEvents())
         .extracting(Event::kind)
-        .containsExactly(Event.Kind.BROKER_AWAY, Event.Kind.LEADER_DIED);
+        .containsExactly(Event.Kind.BROKER_AWAY, Event.Kind.COPY_BEHIND, Event.Kind.LEADER_DIED);
     assertThat(allEvents().getLast().facts())
         .containsEntry("from", "2")
         .containsEntry("to", "3")
@@ -89,6 +90,40 @@ class EventsTest {
             Event.Kind.COPY_IN_STEP,
             Event.Kind.COPY_BEHIND,
             Event.Kind.COPY_IN_STEP);
+  }
+
+  @Test
+  void replicaOfOfflineBrokerIsBackInSyncOnlyWhenItsBrokerIs() {
+    events.onImage(node.apply(inSync(1, 2)));
+    events.onImage(node.fence(3));
+    events.onImage(node.apply(inSync(1, 2, 3)));
+    events.onImage(node.apply(inSync(1, 2)));
+    events.onImage(node.apply(inSync(1, 2, 3)));
+    assertThat(counts(Event.Kind.COPY_IN_STEP)).isEmpty();
+    assertThat(counts(Event.Kind.COPY_BEHIND)).containsExactly("1", "5");
+
+    events.onImage(node.unfence(3));
+    assertThat(counts(Event.Kind.COPY_IN_STEP)).containsExactly("6");
+  }
+
+  private List<String> counts(Event.Kind kind) {
+    return allEvents().stream()
+        .filter(event -> event.kind() == kind)
+        .map(event -> event.facts().get("count"))
+        .toList();
+  }
+
+  @Test
+  void changedSettingsAreSortedAndHaveUnits() {
+    var orders = FakeNode.topicId("orders");
+    events.onImage(
+        node.apply(
+            new TopicConfigured(orders, "retention.ms", Optional.of("2592000000")),
+            new TopicConfigured(orders, "retention.bytes", Optional.of("1073741824"))));
+
+    assertThat(allEvents().getLast().facts())
+        .containsEntry("settings", "retention.bytes=1073741824, retention.ms=2592000000")
+        .containsEntry("formatted", "retention.bytes=1GiB, retention.ms=30d");
   }
 
   @Test
