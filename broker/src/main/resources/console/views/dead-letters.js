@@ -34,7 +34,7 @@ addWords({
     dl_all: '{topic}에 있는 이 그룹의 모든 데드 레터',
     dl_notopic:
       '이 그룹에는 데드 레터 토픽이 없어 실패한 레코드를 건너뜁니다. 보관하려면 그룹에 errors.deadletterqueue.topic.name을 설정하세요.',
-    dl_denied: '데드 레터 토픽 {topic}을(를) 읽을 권한이 없습니다.',
+    dl_denied: '데드 레터 토픽({topic})을 읽을 권한이 없습니다.',
     dl_gone: '원본 삭제됨',
     dl_none: '데드 레터가 없습니다.',
     dl_partial: '{topic}의 일부만 검색했습니다.',

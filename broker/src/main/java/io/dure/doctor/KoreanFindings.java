@@ -23,7 +23,7 @@ final class KoreanFindings {
                   + " up), -b에 지정한 포트를 확인하거나, 방화벽에서 포트를 여세요.");
       case BOOTSTRAP_NOT_KAFKA ->
           new FindingText(
-              "{address}은(는) Kafka 포트가 아닙니다.",
+              "{address} 주소는 Kafka 포트가 아닙니다.",
               "다른 프로그램이 그 포트를 사용하고 있습니다. 콘솔 포트(기본값 9080)가 아닌 브로커" + " 포트에 연결하세요.");
       case BOOTSTRAP_NEEDS_TLS ->
           new FindingText(
@@ -32,7 +32,7 @@ final class KoreanFindings {
                   + " 설정하세요(이 명령에서는 --command-config FILE).");
       case BOOTSTRAP_TLS_FAILED ->
           new FindingText(
-              "{address}와(과)의 TLS 핸드셰이크에 실패했습니다: {why}.",
+              "{address} 주소와의 TLS 핸드셰이크에 실패했습니다: {why}.",
               "주요 원인: 클라이언트가 브로커의 CA를 신뢰하지 않거나, 인증서가 만료되었거나 호스트"
                   + " 이름과 일치하지 않거나, 브로커가 클라이언트 인증서를 요구하거나, 브로커가 TLS를"
                   + " 사용하지 않습니다. 자세한 내용은 브로커 로그를 확인하세요.");
@@ -58,7 +58,7 @@ final class KoreanFindings {
                   + " unclean.restart.wait.ms 동안 기다립니다.");
       case BROKER_AWAY ->
           new FindingText(
-              "브로커 {broker}({address})이(가) 오프라인입니다.",
+              "{broker}번 브로커({address})가 오프라인입니다.",
               "아직 실행 중이라면 디스크가 응답하지 않아 스스로 물러난 것일 수 있습니다. 이 경우 브로커의 로그와"
                   + " /health/ready에 표시되며, 디스크가 응답하면 자동으로 복귀합니다. 그렇지 않으면"
                   + " 기존 데이터 디렉터리로 다시 시작하세요. 자동으로 동기화됩니다. 영구적으로 손실되었다면 "
@@ -74,7 +74,7 @@ final class KoreanFindings {
       case WRITES_REFUSED ->
           new FindingText(
               "온라인 복제본이 부족해 파티션 {count}개가 쓰기를 거부합니다:" + " {partitions}.",
-              "브로커 {brokers}을(를) 시작하세요. 커밋된 레코드는 계속 읽을 수 있습니다.");
+              "{brokers}번 브로커를 시작하세요. 커밋된 레코드는 계속 읽을 수 있습니다.");
       case ADDRESS_UNRESOLVED ->
           new FindingText(
               "브로커 {broker}의 공개 주소는 {address}이지만 이 컴퓨터에서 호스트 이름을" + " 확인할 수 없습니다.",
@@ -88,7 +88,7 @@ final class KoreanFindings {
                   + " 시작하세요.");
       case ADDRESS_LOOPBACK ->
           new FindingText(
-              "브로커 {broker}의 공개 주소 {address}은(는) 루프백 주소여서 원격" + " 클라이언트가 연결할 수 없습니다: {why}.",
+              "브로커 {broker}의 공개 주소({address})는 루프백 주소여서 원격" + " 클라이언트가 연결할 수 없습니다: {why}.",
               "--listen에 네트워크 주소를 지정해 브로커를 다시 시작하거나, 클라이언트가 연결할 수"
                   + " 있는 주소를 --advertise HOST:PORT에 지정하세요.");
       case ADDRESS_OF_ANOTHER ->
@@ -115,7 +115,7 @@ final class KoreanFindings {
                   + " broker decommission {broker} 명령을 실행하세요.");
       case DISK_LOW ->
           new FindingText(
-              "디스크 여유 공간이 {mib} MiB뿐이어서 브로커 {broker}이(가) 쓰기를 거부하고" + " 있거나 곧 거부합니다({folder}).",
+              "디스크 여유 공간이 {mib} MiB뿐이어서 {broker}번 브로커가 쓰기를 거부하고" + " 있거나 곧 거부합니다({folder}).",
               "프로듀서는 재시도하고, 읽기는 계속되며, 확인 응답된 레코드는 안전합니다. 공간을"
                   + " 확보하거나(retention.ms 또는 retention.bytes 축소,"
                   + " DeleteRecords, 토픽 삭제) 용량을 늘리면 쓰기가 자동으로 재개됩니다. 그동안"
@@ -131,18 +131,18 @@ final class KoreanFindings {
                   + " 있습니다.");
       case MAJORITY_AT_RISK ->
           new FindingText(
-              "메타데이터 쿼럼의 브로커 {brokers}이(가) 오프라인입니다. 장애가 하나만 더" + " 발생하면 클러스터에 컨트롤러가 없어집니다.",
+              "메타데이터 쿼럼의 {brokers}번 브로커가 오프라인입니다. 장애가 하나만 더" + " 발생하면 클러스터에 컨트롤러가 없어집니다.",
               "{brokers:이 브로커를|이 브로커 중 하나 이상을} 다시 시작하세요.");
       case LINK_BROKEN ->
           new FindingText(
-              "브로커 {brokers}이(가) {seconds}초째 서로 연결되지 않습니다. 두 브로커" + " 모두 실행 중이며 컨트롤러에는 연결됩니다.",
+              "{brokers}번 브로커가 {seconds}초째 서로 연결되지 않습니다. 두 브로커" + " 모두 실행 중이며 컨트롤러에는 연결됩니다.",
               "두 컴퓨터 사이의 네트워크를 점검하세요: 방화벽, 라우팅, 케이블, 각 브로커의 공개"
                   + " 주소(--advertise). 충분한 복제본에 연결되는 브로커가 리더를 맡으며, 연결이"
                   + " 복구되면 영향을 받은 복제본은 자동으로 동기화됩니다.");
       case LINK_ONE_WAY ->
           new FindingText(
-              "브로커 {from}에서 브로커 {to}(으)로 {seconds}초째 연결되지 않습니다. 두" + " 브로커 모두 실행 중이며 컨트롤러에는 연결됩니다.",
-              "브로커 {from}에서 브로커 {to}(으)로 가는 네트워크 경로를 점검하세요: 방화벽,"
+              "{from}번 브로커에서 {to}번 브로커로 {seconds}초째 연결되지 않습니다. 두" + " 브로커 모두 실행 중이며 컨트롤러에는 연결됩니다.",
+              "{from}번 브로커에서 {to}번 브로커로 가는 네트워크 경로를 점검하세요: 방화벽,"
                   + " 라우팅, 각 브로커의 공개 주소(--advertise). 충분한 복제본에 연결되는"
                   + " 브로커가 리더를 맡으며, 연결이 복구되면 영향을 받은 복제본은 자동으로 동기화됩니다.");
       case UNDER_REPLICATED ->
@@ -152,7 +152,7 @@ final class KoreanFindings {
                   + " 데이터는 손실되지 않습니다. 브로커가 실행 중이라면 디스크와 네트워크를 점검하세요.");
       case SLOW_FOLLOWER ->
           new FindingText(
-              "브로커 {broker}이(가) 실행 중이지만 복제가 지연되고 있습니다. 팔로워 복제본"
+              "{broker}번 브로커가 실행 중이지만 복제가 지연되고 있습니다. 팔로워 복제본"
                   + " {copies}개 중 {behind}개가 동기화되지 않았습니다.",
               "디스크나 네트워크가 느립니다. 이 브로커의 dure_flush_seconds 메트릭을"
                   + " 확인하세요. 쓰기는 지연되지 않습니다. "
@@ -181,7 +181,7 @@ final class KoreanFindings {
           new FindingText(
               "실행 중인 브로커가 3개 이상이지만 메타데이터 쿼럼의 투표자는 브로커" + " {voters}뿐입니다.",
               "다른 브로커의 메타데이터 로그가 동기화되면 컨트롤러가 자동으로 투표자를 추가합니다."
-                  + " 그때까지는 브로커 {voters}이(가) 오프라인이면 메타데이터를 변경할 수 없습니다."
+                  + " 그때까지는 {voters}번 브로커가 오프라인이면 메타데이터를 변경할 수 없습니다."
                   + " 이 상태가 계속되면 다른 브로커가 뒤처져 있거나 제거 중이 아닌지 확인하세요("
                   + DURE
                   + " broker list).");
@@ -218,7 +218,7 @@ final class KoreanFindings {
               "세 개 이상의 랙(broker.rack)에서 브로커가 실행 중이고 동기화되어 있으면 컨트롤러가" + " 투표자를 자동으로 분산합니다.");
       case LEADER_RACK_EMPTY ->
           new FindingText(
-              "leader.racks에 랙 {rack}이(가) 있지만 이 랙에는 브로커가 없습니다.",
+              "leader.racks에 {rack} 랙이 있지만 이 랙에는 브로커가 없습니다.",
               "broker.rack={rack} 설정으로 브로커를 시작하거나 "
                   + DURE
                   + " config set broker all leader.racks=RACKS 명령으로 목록을 변경하세요.");
@@ -237,7 +237,7 @@ final class KoreanFindings {
                   + " 적용하세요. 중단 없이 적용할 수 있습니다. docs/security.md를 참고하세요.");
       case MEMORY_NEARLY_FULL ->
           new FindingText(
-              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중"
+              "{broker}번 브로커가 {share}에 배정된 힙 {mib} MiB 중"
                   + " {percent}%를 사용합니다. 메모리가 더 필요한 요청은 거부됩니다(시작 후"
                   + " {rejections}건).",
               "더 이상 필요 없는 그룹, 토픽, ACL을 삭제하고, 그룹 ID나 트랜잭션 ID를 계속"
@@ -245,7 +245,7 @@ final class KoreanFindings {
                   + " -Xmx로 모든 브로커의 힙을 늘리세요. docs/sizing.md를 참고하세요.");
       case MEMORY_BUSY ->
           new FindingText(
-              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중"
+              "{broker}번 브로커가 {share}에 배정된 힙 {mib} MiB 중"
                   + " {percent}%를 사용합니다(시작 후 거부 {rejections}건, 제거"
                   + " {evictions}건).",
               "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가"
@@ -256,20 +256,20 @@ final class KoreanFindings {
               "미러 {mirror}의 소스에 이 클러스터에 없는 오프셋이 {count}개 있습니다(예: 이미 쓰기 가능한 {partition}).",
               "전환 후에 기록되었거나 장애 조치 전에 복사되지 않은 레코드입니다. 남은 프로듀서를 이 클러스터로 옮기고, 필요하면 이 레코드를 복구하세요. 미러를 삭제할 때까지 소스를 계속 감시합니다.");
       case MIRROR_STOPPED ->
-          new FindingText("미러 {mirror}이(가) 파티션 {count}개의 복사를 중지했습니다(예: {partition}).", "{detail}");
+          new FindingText("{mirror} 미러가 파티션 {count}개의 복사를 중지했습니다(예: {partition}).", "{detail}");
       case MIRROR_SOURCE_UNREACHABLE ->
           new FindingText(
-              "미러 {mirror}이(가) 소스에 연결할 수 없어 지연(lag)을 알 수 없습니다.",
+              "{mirror} 미러가 소스에 연결할 수 없어 지연(lag)을 알 수 없습니다.",
               "{detail} 소스가 응답하면 복사가 재개됩니다. 소스를 복구할 수 없다면 다음 명령을 실행하세요: "
                   + DURE
                   + " mirror failover {mirror}");
       case MIRROR_WAITING ->
           new FindingText(
-              "미러 {mirror}이(가) 파티션 {count}개를 복사하지 못하고 있습니다(예: {partition}).",
+              "{mirror} 미러가 파티션 {count}개를 복사하지 못하고 있습니다(예: {partition}).",
               "{detail} 미러는 계속 재시도합니다.");
       case MIRROR_BEHIND ->
           new FindingText(
-              "미러 {mirror}의 파티션 {partition}이(가) 소스보다 {count}분 뒤처져 있습니다.",
+              "{mirror} 미러의 {partition} 파티션이 소스보다 {count}분 뒤처져 있습니다.",
               "최초 복사 중에는 정상입니다. 지연이 줄지 않으면 네트워크와 소스의 쿼터를 확인하거나 속도 제한을 높이세요: "
                   + DURE
                   + " mirror alter {mirror} --rate-limit SIZE");
@@ -279,13 +279,13 @@ final class KoreanFindings {
           new FindingText("미러 {mirror}에 토픽, 설정, 오프셋 또는 ACL 문제가 {count}개 있습니다.", "{detail}");
       case MIRROR_PAUSED ->
           new FindingText(
-              "미러 {mirror}이(가) 일시 중지되어 있습니다.",
+              "{mirror} 미러가 일시 중지되어 있습니다.",
               "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
       case QUEUE_PROBLEM ->
           new FindingText("공유 그룹 {group}의 파티션 {partition}에 문제가 있습니다.", "{problem}");
       case QUEUE_RECORDS_DELETED ->
           new FindingText(
-              "공유 그룹 {group}이(가) 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
+              "{group} 공유 그룹이 처리를 완료하기 전에 레코드 {count}개가 삭제되었습니다.",
               "그룹이 읽는 토픽의 보존 기간을 늘리거나, share.retention.bytes를 설정 또는 상향하거나, 그룹이 뒤처지지 않도록 컨슈머를 추가하세요.");
       case CLIENT_THROTTLED ->
           new FindingText(
