@@ -1,9 +1,7 @@
 package io.dure.cli;
 
 import io.dure.cli.terminal.TerminalOutput;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.dure.text.Version;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -15,20 +13,13 @@ import picocli.CommandLine.IVersionProvider;
 @Command(name = "version", mixinStandardHelpOptions = true, description = "Print the version.")
 final class VersionCommand implements Callable<Integer>, IVersionProvider {
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     TerminalOutput.standard().line(getVersion()[0]);
     return 0;
   }
 
-  /** A package contains its commit as a resource. In a checkout, the launcher passes it. */
   @Override
-  public String[] getVersion() throws IOException {
-    try (InputStream packaged = VersionCommand.class.getResourceAsStream("/dure.commit")) {
-      String commit =
-          packaged == null
-              ? System.getProperty("dure.commit", "unknown")
-              : new String(packaged.readAllBytes(), StandardCharsets.UTF_8).strip();
-      return new String[] {"dure 0.2.0 (commit " + commit + ")"};
-    }
+  public String[] getVersion() {
+    return new String[] {"dure " + Version.TEXT};
   }
 }

@@ -1,7 +1,10 @@
 package io.dure.rpc;
 
+import static io.dure.text.ProgramName.DURE;
+
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +21,26 @@ public record BalanceReport(
     Map<Integer, Load> loads,
     List<Move> plan,
     List<Move> moving) {
+  /** Returns the number of brokers that could take the replicas of this one. */
+  public long openBrokersExcept(int broker) {
+    return brokers.entrySet().stream()
+        .filter(e -> e.getKey() != broker && e.getValue().equals("open"))
+        .count();
+  }
+
+  /** Returns the reason why a broker cannot be decommissioned now, if there is one. */
+  public Optional<String> decommissionObstacle(int broker) {
+    if (!enabled) {
+      return Optional.of(
+          "balancing is paused; resume it with " + DURE + " broker balance --resume");
+    }
+    return openBrokersExcept(broker) > 0
+        ? Optional.empty()
+        : Optional.of(
+            "cannot decommission broker %d: no other broker is available for its replicas"
+                .formatted(broker));
+  }
+
   /**
    * @param bytes the size of a broker's replicas
    * @param bytesPerSecond the rate at which producers write to the partitions that it leads

@@ -34,7 +34,8 @@ public record NodeStatus(
     List<String> failedReplicas,
     Optional<Double> flushP99Ms,
     Optional<Long> certificateLeftMs,
-    @Tag(0) List<QueueProblem> queues) {
+    @Tag(0) List<QueueProblem> queues,
+    @Tag(1) Optional<String> version) {
 
   /**
    * The volume of the data directory.

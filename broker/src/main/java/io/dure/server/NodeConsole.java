@@ -76,7 +76,10 @@ final class NodeConsole {
             rpcClient,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             tls,
-            new NodeView.Security(config.get(SecurityKeys.SECURE), config.authorizer()),
+            new NodeView.Security(
+                config.get(SecurityKeys.SECURE),
+                config.authorizer(),
+                config.listeners().stream().anyMatch(it -> it.logins().isPresent())),
             clock);
     console =
         new Console(

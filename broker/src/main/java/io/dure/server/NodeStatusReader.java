@@ -7,6 +7,7 @@ import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.text.Version;
 import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,6 +72,7 @@ record NodeStatusReader(
         failed,
         flushP99Ms.get(),
         tls.map(certificates -> certificates.expiresMs() - wallMs),
-        List.copyOf(queues));
+        List.copyOf(queues),
+        Optional.of(Version.TEXT));
   }
 }

@@ -53,7 +53,7 @@ public final class ConsoleFixture {
             return handlers.authorization().ofAdmin(principal, host);
           }
         };
-    node.security = new NodeView.Security(isSecure, node.security.authorizer());
+    node.security = new NodeView.Security(isSecure, node.security.authorizer(), true);
     for (ResourceType type :
         List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
       allow("root", new ResourcePermission(AclOperation.ALL, type, "*"));

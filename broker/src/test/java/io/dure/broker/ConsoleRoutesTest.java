@@ -2,9 +2,11 @@ package io.dure.broker;
 
 import static io.dure.broker.AuthorizationFixture.GROUP;
 import static io.dure.broker.AuthorizationFixture.TOPIC;
+import static io.dure.security.AclOperation.ALTER_CONFIGS;
 import static io.dure.security.AclOperation.CREATE;
 import static io.dure.security.AclOperation.DELETE;
 import static io.dure.security.AclOperation.DESCRIBE;
+import static io.dure.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.dure.security.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,6 +48,10 @@ class ConsoleRoutesTest {
   private static final String ACL = "?principal=User:app&operation=READ&type=TOPIC&name=orders";
   private static final String QUEUE = "the-queue";
   private static final String DELETED = "the-deleted";
+
+  private static final ResourcePermission[] MAINTAIN = {
+    ResourcePermission.onCluster(ALTER_CONFIGS), ResourcePermission.onCluster(AclOperation.ALTER)
+  };
 
   /** The ID of the deleted topic replaces this text. */
   private static final String ID = "DELETED_ID";
@@ -114,6 +120,14 @@ class ConsoleRoutesTest {
         sample("GET security"),
         ofCluster("GET moves").offeredBy("GET pulse", "cluster"),
         ofCluster("GET numbers"),
+        ofCluster("GET brokers"),
+        sample("GET broker/settings?broker=1").and(ResourcePermission.onCluster(DESCRIBE_CONFIGS)),
+        sample("POST broker/drain?broker=2").and(MAINTAIN),
+        sample("POST broker/undrain?broker=3").and(MAINTAIN),
+        sample("POST broker/decommission?broker=2&confirm=2").and(MAINTAIN),
+        sample("POST clients/subscribe")
+            .and(ResourcePermission.onCluster(ALTER_CONFIGS))
+            .offeredBy("GET pulse", "configure"),
         ofCluster("GET findings"),
         ofCluster("GET denials"),
         ofCluster("GET clients"),
@@ -256,6 +270,10 @@ class ConsoleRoutesTest {
       if (sample.route().equals("GET findings")) {
         // The doctor connects to live brokers, and these do not exist.
         List.of(1, 2, 3).forEach(scene.console.cluster::fence);
+      }
+      if (sample.route().equals("POST broker/undrain")) {
+        assertThat(scene.console.send("root", "POST broker/drain?broker=3")).startsWith("200");
+        scene.console.broker.audited.clear();
       }
       if (sample.route().equals("POST group/remedy")) {
         scene.console.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));

@@ -240,7 +240,7 @@ class ConsoleLoginTest {
   void permissionQueriesAreNotLoggedAsDenials() throws Exception {
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains(
-            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false}");
+            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false,\"configure\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
         .contains(
             "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true}");

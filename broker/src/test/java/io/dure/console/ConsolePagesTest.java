@@ -13,6 +13,7 @@ import io.dure.console.node.GroupReader;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.doctor.MoveTexts;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.model.MirrorPhase;
@@ -216,6 +217,21 @@ class ConsolePagesTest {
           .contains(
               "{\"node\":3,\"url\":\"http://broker-3.example:" + port + "\",\"loopback\":false}");
     }
+  }
+
+  @Test
+  void mapListsOfflineThenUnderReplicatedTopicsFirst() throws Exception {
+    node.brokers(3);
+    node.topic("a", 1, 1);
+    node.topic("b", 1, 3);
+    node.topic("c", 1, 1);
+    node.fence(3);
+    node.apply(new MetadataRecord.LeaderLost(FakeNode.partition("c", 0), 0));
+
+    assertThat(get("/api/map?problemsFirst=true&detailTopics=2").body())
+        .containsSubsequence("\"detail\":false", "\"c\"", "\"b\"", "\"a\"");
+    assertThat(get("/api/map").body())
+        .containsSubsequence("\"detail\":true", "\"a\"", "\"b\"", "\"c\"");
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class FakeNode
   public volatile long consumeWaitMs;
   public volatile List<LocalReplica> replicas = List.of();
   public volatile Security security =
-      new Security(false, Optional.of(new Authorizer(Set.of("User:root"), false)));
+      new Security(false, Optional.of(new Authorizer(Set.of("User:root"), false)), true);
   public volatile MirrorReport mirror =
       SampleMirrors.mirror(
           SampleMirrors.HEALTHY, SampleMirrors.orders(SampleMirrors.lagging(0, 5, 100)));
@@ -365,7 +365,8 @@ public final class FakeNode
         List.of(),
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
-        List.of());
+        List.of(),
+        Optional.of("0.2.0"));
   }
 
   @Override

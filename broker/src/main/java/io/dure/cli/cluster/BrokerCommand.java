@@ -224,9 +224,9 @@ public final class BrokerCommand {
 
     @Override
     String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
-      if (!balance.enabled()) {
-        throw new CommandException(
-            "balancing is paused; resume it with " + DURE + " broker balance --resume");
+      Optional<String> obstacle = balance.decommissionObstacle(broker);
+      if (obstacle.isPresent()) {
+        throw new CommandException(obstacle.get());
       }
       warnIfTooFewBrokers(ClusterView.read(admin, true), balance, terminalOutput);
       BalanceView.updateBrokerList(admin, BalanceView.DECOMMISSIONED, broker, true);
@@ -275,16 +275,7 @@ public final class BrokerCommand {
 
     private void warnIfTooFewBrokers(
         ClusterView view, BalanceReport balance, TerminalOutput terminalOutput) {
-      long others =
-          balance.brokers().entrySet().stream()
-              .filter(e -> e.getKey() != broker && e.getValue().equals("open"))
-              .count();
-      if (others == 0) {
-        throw new CommandException(
-            "cannot decommission broker "
-                + broker
-                + ": no other broker is available for its replicas");
-      }
+      long others = balance.openBrokersExcept(broker);
       long fewer = view.topics().stream().filter(p -> p.replicas().size() > others).count();
       if (fewer > 0) {
         terminalOutput.line(

@@ -2,12 +2,17 @@ package io.dure.console.api;
 
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
+import io.dure.console.node.ClusterClient;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.rpc.ConsoleRequest.Clients;
 import io.dure.text.JsonWriter;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 
 /**
  * Lists the clients that push metrics (KIP-714), as seen by the broker that receives the metrics.
@@ -38,5 +43,15 @@ public record ClientApi(NodeView nodeView) {
       json.put("figures", new TreeMap<>(client.figures())).end();
     }
     return json.endArray().toString();
+  }
+
+  /** Creates or updates the subscription {@code all}, which requests Kafka's standard metrics. */
+  Response subscribe(Query query, ClusterClient client) {
+    List<AlterableConfig> settings =
+        List.of(
+            new AlterableConfig().setName("metrics").setValue("org.apache.kafka."),
+            new AlterableConfig().setName("interval.ms").setValue("10000"));
+    client.alterConfigs(nodeView.self(), ConfigResource.Type.CLIENT_METRICS, "all", settings);
+    return Response.of(Map.of("subscription", "all"));
   }
 }

@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -49,7 +50,6 @@ final class ClusterApi {
   private static final int TOPICS_PER_PAGE = 40;
   private static final int MAX_MEASURED_MOVES = 100;
   private static final int MAX_PLANNED_MOVES = 50;
-  private static final int MAX_EVENTS = 100;
 
   private final NodeView nodeView;
   private final ClusterReader reader;
@@ -95,14 +95,20 @@ final class ClusterApi {
     boolean seesCluster = permissions.showsCluster();
     record Quorum(int leader, int epoch, List<Integer> voters) {}
     record May(
-        boolean cluster, boolean create, boolean denials, boolean mirrors, boolean security) {}
+        boolean cluster,
+        boolean create,
+        boolean denials,
+        boolean mirrors,
+        boolean security,
+        boolean configure) {}
     var may =
         new May(
             seesCluster,
             mayWrite && mayCreate(),
             seesCluster && !permissions.allowsAll(),
             seesCluster && !image.mirrors().all().isEmpty(),
-            SecurityApi.isOffered(permissions));
+            SecurityApi.isOffered(permissions),
+            mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS));
     return Response.json(
         new JsonWriter()
             .begin()
@@ -147,14 +153,9 @@ final class ClusterApi {
 
   /** Returns the latest events after {@code id}, excluding events about hidden topics. */
   private List<Event> events(long id) {
-    if (permissions.allowsAll()) {
-      return events.after(id, MAX_EVENTS);
-    }
-    List<Event> shown =
-        events.after(id, Events.MAX_EVENTS).stream()
-            .filter(event -> event.topics().stream().allMatch(permissions::showsTopic))
-            .toList();
-    return shown.subList(Math.max(0, shown.size() - MAX_EVENTS), shown.size());
+    return events.after(id, Events.MAX_EVENTS).stream()
+        .filter(event -> event.topics().stream().allMatch(permissions::showsTopic))
+        .toList();
   }
 
   private boolean mayCreate() {
@@ -186,7 +187,7 @@ final class ClusterApi {
   /**
    * Returns the leaders and replicas of the partitions. If there are few partitions, each is
    * listed. Otherwise the response has counts for one page of topics, and lists only the partitions
-   * of {@code topic}.
+   * of {@code topic}. {@code detailTopics} limits the topics of an individual listing.
    */
   Response map(Query query) {
     PartitionSummary now = summary();
@@ -196,9 +197,14 @@ final class ClusterApi {
         now.image().topics().stream()
             .filter(topic -> (internal || !topic.internal()) && topic.name().contains(filter))
             .toList();
+    if (query.flag("problemsFirst")) {
+      topics = problemsFirst(topics, now.image());
+    }
     int partitions = topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     Optional<String> chosen = query.value("topic");
-    boolean detail = partitions <= MAX_DETAIL;
+    boolean detail =
+        partitions <= MAX_DETAIL
+            && topics.size() <= query.number("detailTopics", MAX_DETAIL, 0, MAX_DETAIL);
     Paging requested = Paging.of(query, "from", topics, TOPICS_PER_PAGE);
     Paging paging = detail ? new Paging(topics.size(), 0, topics.size()) : requested;
     ClusterImage image = now.image();
@@ -212,6 +218,17 @@ final class ClusterApi {
     record Result(
         long image, boolean detail, int partitions, @Inline Paging paging, List<Record> topics) {}
     return Response.of(new Result(image.endOffset(), detail, partitions, paging, rows));
+  }
+
+  /** Orders the topics with offline partitions first, then the under-replicated ones. */
+  private static List<TopicImage> problemsFirst(List<TopicImage> topics, ClusterImage image) {
+    Map<Integer, List<TopicImage>> byRank = new TreeMap<>();
+    for (TopicImage topic : topics) {
+      PartitionSummary counts = PartitionSummary.of(image, List.of(topic));
+      int rank = counts.offline() > 0 ? 0 : counts.behind() > 0 ? 1 : 2;
+      byRank.computeIfAbsent(rank, _ -> new ArrayList<>()).add(topic);
+    }
+    return byRank.values().stream().flatMap(List::stream).toList();
   }
 
   private static Record partitions(TopicImage topic, ClusterImage image) {

@@ -41,7 +41,8 @@ record GroupList(NodeView nodeView, VisibleGroups groups, GroupApi details, Queu
             .filter(group -> topic.isEmpty() || lags.containsKey(group.id()))
             .sorted(order(query, lags))
             .toList();
-    Paging paging = Paging.of(query, "from", listed, GROUPS_PER_PAGE);
+    int limit = (int) query.number("limit", GROUPS_PER_PAGE, 1, GROUPS_PER_PAGE);
+    Paging paging = Paging.of(query, "from", listed, limit);
     List<Group> page = paging.map(listed, it -> it);
     List<Consumer<JsonWriter>> rows = measure(page, topic);
     var json = new JsonWriter().begin().members(paging);

@@ -70,6 +70,14 @@ final class Routes {
     get("mirrors", DESCRIBE, _ -> mirrors.list());
     get("mirror", DESCRIBE, mirrors::one);
 
+    var brokers = new BrokerApi(node, reader, permissions, mayWrite);
+    get("brokers", DESCRIBE, brokers::list);
+    get("broker/settings", brokers::settings);
+    post("broker/drain", brokers::drain);
+    post("broker/undrain", brokers::undrain);
+    post("broker/decommission", brokers::decommission);
+    post("clients/subscribe", new ClientApi(node)::subscribe);
+
     var visibleGroups = new VisibleGroups(lag.monitor(), permissions);
     var statistics = new TopicStatistics(node, reader);
     var topics = new TopicApi(node, reader, permissions, mayWrite);

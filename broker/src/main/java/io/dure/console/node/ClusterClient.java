@@ -5,7 +5,13 @@ import io.dure.console.http.Response;
 import io.dure.console.login.ConsoleUser;
 import io.dure.rpc.AdminRequest;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +34,18 @@ public interface ClusterClient {
 
   /** Sends an admin request to this broker. */
   <R> R send(AdminRequest<R> request, long timeoutMs);
+
+  /** Changes the settings of one resource, and throws {@link Rejected} on an error. */
+  default void alterConfigs(
+      NodeId node, ConfigResource.Type type, String name, List<AlterableConfig> changes) {
+    var resource = new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
+    resource.configs().addAll(changes);
+    var request = new IncrementalAlterConfigsRequestData();
+    request.resources().add(resource);
+    IncrementalAlterConfigsResponseData response = send(node, request, 1, RESPONSE_TIMEOUT_MS);
+    var result = response.responses().getFirst();
+    check(result.errorCode(), result.errorMessage(), name);
+  }
 
   /** Provides the clients. */
   interface Factory {

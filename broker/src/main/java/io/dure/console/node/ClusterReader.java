@@ -112,9 +112,11 @@ public final class ClusterReader {
       String description,
       boolean hasEffect) {}
 
-  /** Returns the effective settings of a topic or a group. */
+  /** Returns the effective settings of a topic, a group or a broker. */
   public List<Setting> settings(Scope scope, String name) {
-    var type = scope == Scope.GROUP ? ConfigResource.Type.GROUP : ConfigResource.Type.TOPIC;
+    ConfigResource.Type type = ConfigResource.Type.valueOf(scope.name());
+    // Only a broker itself knows its startup settings.
+    NodeId node = scope == Scope.BROKER ? new NodeId(Integer.parseInt(name)) : nodeView.self();
     var resource =
         new DescribeConfigsResource()
             .setResourceType(type.id())
@@ -122,8 +124,7 @@ public final class ClusterReader {
             .setConfigurationKeys(null);
     var request =
         new DescribeConfigsRequestData().setResources(List.of(resource)).setIncludeSynonyms(true);
-    DescribeConfigsResponseData response =
-        client.send(nodeView.self(), request, 4, READ_TIMEOUT_MS);
+    DescribeConfigsResponseData response = client.send(node, request, 4, READ_TIMEOUT_MS);
     var result = response.results().getFirst();
     check(result.errorCode(), result.errorMessage(), name);
     return result.configs().stream().map(config -> setting(scope, config)).toList();

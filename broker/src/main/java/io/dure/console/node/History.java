@@ -36,7 +36,9 @@ public final class History implements AutoCloseable {
     try {
       while (true) {
         NodeMetrics now = nodeView.metrics();
-        sample(now, nodeView.wallMs());
+        LocalNode.Disk disk = nodeView.disk();
+        double used = disk.totalBytes() - disk.usableBytes();
+        sample(now, 100 * used / Math.max(1, disk.totalBytes()), nodeView.wallMs());
         Thread.sleep(INTERVAL_MS - Math.floorMod(nodeView.wallMs(), INTERVAL_MS));
       }
     } catch (InterruptedException e) {
@@ -44,9 +46,9 @@ public final class History implements AutoCloseable {
     }
   }
 
-  synchronized void sample(NodeMetrics now, long wallMs) {
-    recent.offer(now, wallMs);
-    coarse.forEach(series -> series.offer(now, wallMs));
+  synchronized void sample(NodeMetrics now, double diskPercent, long wallMs) {
+    recent.offer(now, diskPercent, wallMs);
+    coarse.forEach(series -> series.offer(now, diskPercent, wallMs));
   }
 
   /**

@@ -67,8 +67,9 @@ public interface NodeView {
   /**
    * @param isSecure whether the cluster was created as a secure cluster, or was converted to one
    * @param authorizer the rules by which this broker evaluates ACLs; empty if ACLs are disabled
+   * @param hasLogins whether a listener of this broker authenticates users by password
    */
-  record Security(boolean isSecure, Optional<Authorizer> authorizer) {}
+  record Security(boolean isSecure, Optional<Authorizer> authorizer, boolean hasLogins) {}
 
   /** Sends a query to a broker, which may be this one. Blocks, and returns empty on timeout. */
   <R> Optional<R> request(NodeId node, TypedRequest<R> request);

@@ -27,7 +27,8 @@ final class SampleSeries {
           "flushP99",
           "refused",
           "connections",
-          "heapMb");
+          "heapMb",
+          "diskPercent");
 
   private final long everyMs;
   private final long spanMs;
@@ -40,7 +41,7 @@ final class SampleSeries {
     this.spanMs = spanMs;
   }
 
-  void offer(NodeMetrics now, long wallMs) {
+  void offer(NodeMetrics now, double diskPercent, long wallMs) {
     if (wallMs < lastMs) {
       samples.removeIf(sample -> sample[0] >= wallMs); // the clock was set back
     } else if (last.isPresent()) {
@@ -50,14 +51,14 @@ final class SampleSeries {
       if (samples.size() == spanMs / everyMs) {
         samples.removeFirst();
       }
-      samples.addLast(between(last.get(), now, (wallMs - lastMs) / 1e3, wallMs));
+      samples.addLast(between(last.get(), now, diskPercent, (wallMs - lastMs) / 1e3, wallMs));
     }
     last = Optional.of(now);
     lastMs = wallMs;
   }
 
   private static double[] between(
-      NodeMetrics before, NodeMetrics now, double seconds, long wallMs) {
+      NodeMetrics before, NodeMetrics now, double diskPercent, double seconds, long wallMs) {
     Latencies commits = now.commits().since(before.commits());
     Latencies flushes = now.flushes().since(before.flushes());
     Latencies produce = requests(now, "produce").since(requests(before, "produce"));
@@ -76,7 +77,8 @@ final class SampleSeries {
       flushes.quantileMs(0.99),
       (now.rejected() - before.rejected()) / seconds,
       now.connections(),
-      (jvm.totalMemory() - jvm.freeMemory()) / 1048576.0
+      (jvm.totalMemory() - jvm.freeMemory()) / 1048576.0,
+      diskPercent
     };
   }
 

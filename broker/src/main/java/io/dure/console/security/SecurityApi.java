@@ -33,6 +33,7 @@ public record SecurityApi(NodeView nodeView, UserPermissions permissions, boolea
         .put(
             "alter",
             mayWrite && permissions.showsOnCluster(AclOperation.ALTER) && !needsAuthentication())
+        .put("logins", nodeView.security().hasLogins())
         .put("describeQuotas", permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS))
         .put("alterQuotas", mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS));
     Map<ResourceType, Object> operations = new EnumMap<>(ResourceType.class);

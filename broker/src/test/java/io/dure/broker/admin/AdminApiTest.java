@@ -169,7 +169,8 @@ class AdminApiTest {
             List.of(),
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
 
     assertThat(status.memory()).containsExactly(known);
   }

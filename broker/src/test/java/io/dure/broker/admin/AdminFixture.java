@@ -40,7 +40,8 @@ public final class AdminFixture {
           List.of(),
           Optional.empty(),
           Optional.empty(),
-          List.of());
+          List.of(),
+          Optional.of("0.2.0"));
 
   /** The join token that every request creates. */
   String token = "secret";

@@ -43,6 +43,7 @@ class HistoryTest {
             0,
             0,
             0),
+        40,
         START_MS + afterMs);
   }
 
@@ -86,6 +87,7 @@ class HistoryTest {
     }
     assertThat(column("records", 0).getFirst()).startsWith(3_000.0, 0.0);
     assertThat(column("records", 0).get(1)).containsExactly(100.0);
+    assertThat(column("diskPercent", 0).get(1)).containsExactly(40.0);
     assertThat(column("commitP99", 0).get(1).getFirst()).isBetween(250.0, 500.0);
   }
 

@@ -179,7 +179,7 @@ class SecurityApiTest {
     succeed("POST acls/remove?principal=User:root&operation=ALL&type=TOPIC&name=*");
 
     console.node.security =
-        new NodeView.Security(true, Optional.of(new Authorizer(Set.of("User:root"), true)));
+        new NodeView.Security(true, Optional.of(new Authorizer(Set.of("User:root"), true)), true);
     assertThat(send("root", "POST acls/add?" + READ_ORDERS)).contains("CLOSES");
     assertThat(send("root", "GET acls/remove?" + READ_ORDERS)).contains("OPENS");
   }
@@ -196,7 +196,7 @@ class SecurityApiTest {
 
   @Test
   void withoutAuthorizerUsersCanBeManagedButAclsCannot() {
-    console.node.security = new NodeView.Security(false, Optional.empty());
+    console.node.security = new NodeView.Security(false, Optional.empty(), true);
     assertThat(send("root", "GET acls?")).contains("ACLs are disabled");
     assertThat(send("root", "POST users/create?user=a&password=p&read=x")).startsWith("409");
     succeed("POST users/create?user=a&password=p");
