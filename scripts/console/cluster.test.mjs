@@ -32,6 +32,9 @@ export default async function ({page, broker, check, until, capture}) {
 
   await page.locator('#to-clients').click();
   await shows('the view explains how to collect client metrics', page.getByText('No client metrics yet.'));
+  await page.getByRole('button', {name: 'Collect client metrics'}).click();
+  await page.locator('dialog button.main').click();
+  await page.locator('dialog').waitFor({state: 'detached'});
   const client = {client: 'billing-<b>1</b>', instance: 'i', software: 'apache-kafka-java 4.4.0', address: '10.0.0.7:40000', silentMs: 700, labels: {group_id: 'billing'}, figures: {fetchMs: 2.5, lag: 1200}};
   await page.route('**/api/clients?filter=bill', (route) => route.fulfill({json: {most: 200, nodes: [{node: 1, clients: [client]}]}}));
   await page.getByLabel('Filter').fill('bill');
@@ -50,6 +53,9 @@ export default async function ({page, broker, check, until, capture}) {
   await page.route('**/api/numbers*', (route) => route.fulfill({json: {everyMs: 2000, nodes}}));
   await page.reload();
   await shows('the latest values of two brokers are summed', chart.getByRole('heading').getByText('200/s'));
+
+  check('an axis has round values', String(await page.getByRole('region', {name: 'Bytes in and out'}).locator('text[text-anchor=end]').allTextContents()).startsWith('0 B/s,3.0 MB/s,6.0 MB/s'));
+  check('a value that no broker reports has no chart', await page.getByRole('region', {name: 'Disk usage'}).count() === 0);
 
   const box = await plot.boundingBox();
   await page.mouse.move(box.x + 5, box.y + 50);

@@ -351,6 +351,7 @@ try {
   await page.screenshot({path: 'killed.png'});
   await until('its leaders move to the other brokers', 2_000, () => page.evaluate(() =>
     document.querySelectorAll('#broker-1 .tile.leader, #broker-3 .tile.leader').length === 6));
+  await page.locator('.feed li.bad', {hasText: 'Broker 2 went offline.'}).locator('summary').click();
   await until('an event explains the leader change', 2_000, () => page.getByText(/because broker 2 is offline/).first().isVisible());
   await page.goto(base + '#/health');
   const showsRemedy = async (language) => {

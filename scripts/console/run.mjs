@@ -36,7 +36,7 @@ function startBroker(name, options = []) {
     child.stdout.on('data', (text) => {
       out += text;
       const ready = /ready .*listen=(\S+) .*console=(\S+)[^\n]*\n/.exec(out);
-      if (ready) done({address: ready[1], url: 'http://' + ready[2], directory, dure: (args, input) => command([...args, '-b', ready[1]], input)});
+      if (ready) done({address: ready[1], url: 'http://' + ready[2], directory, child, dure: (args, input) => command([...args, '-b', ready[1]], input)});
     });
     child.on('exit', () => fail(new Error(`broker ${name} exited; see ${directory}.log`)));
   });
@@ -47,6 +47,12 @@ function command(args, input = '') {
   return new Promise((done, fail) => {
     execFile(process.env.DURE, args, {timeout: TIMEOUT_MS, maxBuffer: 64 << 20}, (error, out) => error ? fail(error) : done(out)).stdin.end(input);
   });
+}
+
+/** Starts a dure command that runs until the tests end. Its output is discarded. */
+function background(args) {
+  children.push(spawn(process.env.DURE, args, {stdio: ['pipe', 'ignore', 'ignore']}));
+  return children.at(-1);
 }
 
 /** Checks that the page fits a phone. With SCREENSHOTS=1, also saves it wide in light mode and narrow in dark mode. */
@@ -76,8 +82,8 @@ try {
     const errors = [];
     page.on('pageerror', (error) => errors.push(error.message));
     try {
-      const test = await import(`./${name}.test.mjs`);
-      await test.default({page, broker, startBroker, command, check, until, capture: (what) => capture(page, `${name}-${what}`)});
+      const test = await import(name === 'pictures' ? './pictures.mjs' : `./${name}.test.mjs`);
+      await test.default({page, broker, startBroker, command, background, check, until, capture: (what) => capture(page, `${name}-${what}`)});
       const missing = await page.evaluate('import("/words.js").then((words) => words.missing())');
       check('every text exists in both languages ' + missing, missing.length === 0);
       check('no script errors occurred ' + errors, errors.length === 0);

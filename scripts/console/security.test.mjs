@@ -170,4 +170,7 @@ export default async function ({page, broker: shared, startBroker, check, until,
 
   await page.goto(shared.url + '/#/security/acls');
   await shows('a cluster without an authorizer says so', page.getByText('ACLs are disabled'));
+  await tab('Users');
+  await shows('a cluster without authentication says so', page.getByText('no listener with password authentication'));
+  check('creating a user is not offered there', await page.getByRole('button', {name: 'Create a user'}).count() === 0);
 }

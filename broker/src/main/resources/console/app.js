@@ -2,8 +2,10 @@
 
 import {h, fill} from './dom.js';
 import {get, post} from './net.js';
-import {learnConsoles, showOutage, silentBroker} from './outage.js';
-import {t, tn, speak, currentLanguage, stored, store} from './words.js';
+import {learnConsoles, showOutage} from './outage.js';
+import {t, speak, currentLanguage, stored, store} from './words.js';
+import * as overview from './views/overview.js';
+import * as brokers from './views/brokers.js';
 import * as map from './views/map.js';
 import * as topics from './views/topics.js';
 import * as groups from './views/groups.js';
@@ -17,15 +19,29 @@ import * as security from './views/security.js';
 import * as mirrors from './views/mirrors.js';
 import * as login from './views/login.js';
 
-const VIEWS = {map, topics, groups, clients, charts, moves, events, health, denials, security, mirrors};
+const VIEWS = {
+  overview,
+  topics,
+  groups,
+  brokers,
+  map,
+  charts,
+  events,
+  health,
+  moves,
+  clients,
+  denials,
+  security,
+  mirrors,
+};
 /** The views that require DESCRIBE on the cluster. */
-const OF_CLUSTER = ['clients', 'charts', 'moves', 'events', 'health'];
+const OF_CLUSTER = ['overview', 'brokers', 'clients', 'charts', 'moves', 'events', 'health'];
 const PULSE_MS = 500;
 const HIDDEN_MS = 5000;
 const EVENTS_KEPT = 500;
 
-/** The shared state, passed to the view on every poll. `silent` is the error of the last poll, if it failed. */
-const state = {pulse: null, pulseAt: 0, events: [], lastEvent: 0, silent: null, findings: []};
+/** The shared state, passed to the view on every poll. `silent` is the error of the last poll, if it failed. `findings` is null while unknown. */
+const state = {pulse: null, pulseAt: 0, events: [], lastEvent: 0, silent: null, findings: null};
 /** Loaded once, because a new element could not load the image while the broker is down. */
 const logo = h('img', {src: 'mark.svg', alt: ''});
 let view = null;
@@ -47,7 +63,7 @@ function offered() {
 function parse() {
   const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
   const [name, ...rest] = path.split('/').map(decodeURIComponent);
-  return {name: name in VIEWS ? name : 'map', argument: rest.join('/'), values: new URLSearchParams(query)};
+  return {name: name in VIEWS ? name : 'overview', argument: rest.join('/'), values: new URLSearchParams(query)};
 }
 
 function show() {
@@ -67,9 +83,9 @@ let framed = '';
 function frame() {
   showOutage(state);
   const p = state.pulse;
-  const [kind, words] = summary(p);
-  const bad = state.findings.filter(f => f.severity === 'HIGH').length;
-  const all = state.findings.filter(f => f.severity !== 'LOW').length;
+  const [kind, words] = health.summary(state);
+  const bad = health.problemsOf(state).filter(f => f.severity === 'HIGH').length;
+  const all = health.problemsOf(state).length;
   const now = JSON.stringify([
     kind,
     words,
@@ -93,7 +109,9 @@ function frame() {
     h('span', {class: 'brand'}, logo, 'Dure'),
     enter ? null : h('span', {class: 'pill ' + kind, role: 'status', id: 'summary'}, words),
     h('span', {class: 'grow'}),
-    p ? h('span', {class: 'soft'}, t('node', {node: p.node}) + (p.write ? '' : ' · ' + t('readonly'))) : null,
+    p
+      ? h('span', {class: 'soft', id: 'node'}, t('node', {node: p.node}) + (p.write ? '' : ' · ' + t('readonly')))
+      : null,
     p?.clusterId ? h('span', {class: 'soft mono', id: 'cluster', title: t('clusterid')}, p.clusterId) : null,
     p?.user ? h('span', {id: 'user'}, p.user) : null,
     p?.session ? h('button', {id: 'logout', class: 'plain', onclick: logOut}, t('logout')) : null,
@@ -133,21 +151,10 @@ function frame() {
           );
         }),
   );
+  // On a phone, the navigation is one row that scrolls.
+  nav.scrollLeft = (nav.querySelector('[aria-current]')?.offsetLeft ?? 0) - nav.clientWidth / 3;
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();
-}
-
-function summary(p) {
-  if (state.silent) return ['bad', state.silent.status ? t('outdated') : silentBroker(p)];
-  if (!p) return ['warn', t('loading')];
-  const away = p.brokers.filter(b => !b.live).map(b => b.id);
-  if (p.waitsFor.length && !p.brokers.length) return ['warn', t('starting')];
-  if (p.offline) return ['bad', tn('offline', p.offline)];
-  if (!p.quorum || p.quorum.leader < 0) return ['bad', t('nocontroller')];
-  if (away.length) return ['warn', tn('away', away.length, {list: away.join(', ')})];
-  if (p.behind) return ['warn', tn('behind', p.behind)];
-  if (p.moving) return ['good', tn('moving', p.moving)];
-  return ['good', t('well')];
 }
 
 function turn() {
@@ -160,7 +167,7 @@ function turn() {
 
 /** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
-  Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: []});
+  Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: null});
   await new Promise(entered => {
     enter = entered;
     show();
@@ -211,13 +218,16 @@ async function showPulse(pulse) {
   await shown.beat(state, changed);
 }
 
+/** Repeats the health check, and sooner after the cluster has changed. */
+let diagnosed = {at: 0, image: -1};
 async function diagnose() {
-  try {
-    if (state.pulse?.may.cluster) state.findings = (await get('findings')).findings;
-  } catch {
-    /* reported by the next poll */
+  const image = state.pulse?.image;
+  const everyMs = document.hidden ? 60_000 : image === diagnosed.image ? 5_000 : 2_100;
+  if (state.pulse?.may.cluster && Date.now() - diagnosed.at > everyMs) {
+    state.findings = (await get('findings').catch(() => null))?.findings ?? null;
+    diagnosed = {at: Date.now(), image};
   }
-  setTimeout(diagnose, document.hidden ? 60_000 : state.pulse ? 5_000 : PULSE_MS);
+  setTimeout(diagnose, state.pulse ? PULSE_MS : 50);
 }
 
 document.addEventListener('keydown', event => {

@@ -1,6 +1,6 @@
 // Modal dialogs for actions. Each dialog shows the equivalent dure command.
 
-import {h, fill} from './dom.js';
+import {h, fill, rememberFocus} from './dom.js';
 import {inTurn} from './net.js';
 import {t, addWords} from './words.js';
 
@@ -122,11 +122,11 @@ export function actionDialog({
     error,
     h('div', {class: 'row'}, confirm, h('button', {type: 'button', onclick: () => dialog.close()}, t('cancel'))),
   );
-  const opener = document.activeElement.id;
+  // A refresh may replace the button that opened the dialog, so that the browser cannot return the focus to it.
+  const refocus = rememberFocus(document.getElementById('main'));
   const onclose = () => {
     dialog.remove();
-    // A refresh may have replaced the button that opened the dialog.
-    if (opener) document.getElementById(opener)?.focus();
+    if (document.activeElement === document.body) refocus();
   };
   const dialog = h('dialog', {class: 'action', 'aria-label': title, onclose}, form);
   document.body.append(dialog);

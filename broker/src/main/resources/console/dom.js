@@ -21,17 +21,27 @@ export function svg(name, attributes = {}, ...children) {
   return element;
 }
 
-/** Replaces the children of an element, and restores the focus if the focused element is among the new children. */
+/**
+ * Remembers the focused element within `root`. Returns a function that focuses its replacement: the element with the same
+ * name or, if a changed value has renamed it, the one at the same position.
+ */
+export function rememberFocus(root) {
+  const at = document.activeElement;
+  if (at === root || !root.contains(at)) return () => {};
+  const nameOf = e => e.id || e.getAttribute('aria-label') || e.getAttribute('href') || e.textContent;
+  const name = nameOf(at);
+  const sameKind = () => [...root.querySelectorAll(at.tagName)];
+  const sameName = () => sameKind().filter(e => nameOf(e) === name);
+  const [place, position] = [sameName().indexOf(at), sameKind().indexOf(at)];
+  return () => (sameName()[place] ?? sameKind()[position])?.focus({preventScroll: true});
+}
+
+/** Replaces the children of an element, and keeps the focus in place. */
 export function fill(element, ...children) {
   waiting.delete(element);
-  const at = document.activeElement;
-  const working = at !== element && element.contains(at);
-  const alike = working ? e => e.id || e.getAttribute('href') || e.textContent : null;
-  const name = working ? alike(at) : '';
-  const sameNamed = () => [...element.querySelectorAll(at.tagName)].filter(e => alike(e) === name);
-  const place = working ? sameNamed().indexOf(at) : 0;
+  const refocus = rememberFocus(element);
   element.replaceChildren(...children.flat(Infinity).filter(Boolean));
-  if (working) sameNamed()[place]?.focus({preventScroll: true});
+  refocus();
 }
 
 /** Sets the children of a parent to exactly these elements, in order. Existing children are untouched, which preserves a text selection. */
@@ -120,6 +130,12 @@ export function table(heads, rows, caption) {
       ),
     ),
   );
+}
+
+/** Shows a name on one line. If space is short, its middle is omitted, because generated names differ at their ends. */
+export function shortName(name) {
+  const end = name.length > 24 ? name.length - 12 : name.length;
+  return h('span', {class: 'short', title: name}, h('span', {}, name.slice(0, end)), name.slice(end));
 }
 
 /** Returns a stable color for a name. */

@@ -1,6 +1,8 @@
 // The English texts of the console; see words.js.
 
 export const EN = {
+  overview: 'Overview',
+  brokers: 'Brokers',
   map: 'Map',
   topics: 'Topics',
   groups: 'Groups',
@@ -48,6 +50,9 @@ export const EN = {
   behind: '{n} under-replicated partitions',
   moving_1: '1 partition being reassigned',
   moving: '{n} partitions being reassigned',
+  problems_1: '1 problem',
+  problems: '{n} problems',
+  unchecked: 'health not checked',
   nocontroller: 'no controller',
   silent: 'Broker {node} is not responding',
   noresponse: 'The broker is not responding',
@@ -91,7 +96,8 @@ export const EN = {
   nocopy: 'no replica',
   told: '{topic}-{p} on broker {broker}: {state}. Leader: {leader}. ISR: {inSync}. Epoch: {epoch}.',
   none: 'none',
-  sums: 'There are too many partitions ({partitions}) to show individually. Each cell shows the number of leaders, followers and out-of-sync replicas. Select a topic to see its partitions.',
+  sums: 'Topics with problems come first. Each cell shows leaders / replicas. Select a topic to see its partitions.',
+  underreplicated: 'under-replicated',
   topic: 'Topic',
   partitions: 'Partitions',
   replicas: 'Replicas',
@@ -222,8 +228,10 @@ export const EN = {
   fetches: 'Fetch requests',
   heard: 'Last seen',
   mostclients: 'Showing the {n} most recent clients per broker. Filter by client ID to see others.',
-  noclients:
-    'No client metrics yet. To collect them, run: ./dure config set client-metrics all metrics=org.apache.kafka. interval.ms=10000',
+  noclients: 'No client metrics yet. Clients report them only if the cluster has a subscription.',
+  collecthint:
+    'Clients that support KIP-714 will send their metrics every 10 seconds. A running client can take 5 minutes to start.',
+  collect: 'Collect client metrics',
   unknown: 'unknown',
   s: '{n} s',
   min: '{n} min',
@@ -235,6 +243,7 @@ export const EN = {
   c_produce: 'Produce latency',
   c_flush: 'Flush latency',
   c_requests: 'Requests',
+  c_disk: 'Disk usage',
   c_heap: 'Heap',
   c_connections: 'Connections',
   persecond: '{n}/s',
@@ -296,8 +305,9 @@ export const EN = {
   e_MOVE_BEGUN: 'Started reassigning {count} partitions from replicas {from} to {to}: {partitions}{and}.',
   e_MOVE_DONE_1: 'Reassignment of {partitions} ended with replicas {to}.',
   e_MOVE_DONE: 'Reassignment of {count} partitions ended with replicas {to}: {partitions}{and}.',
+  e_TOPIC_CREATED_1: 'Topic {topic} was created with 1 partition.',
   e_TOPIC_CREATED: 'Topic {topic} was created with {count} partitions.',
   e_TOPIC_DELETED: 'Topic {topic} was deleted.',
-  e_TOPIC_SET: 'The settings of topic {topic} changed: {settings}.',
+  e_TOPIC_SET: 'The settings of topic {topic} changed: {formatted}.',
   and: ' and others',
 };

@@ -1,6 +1,6 @@
-// Throughput and latency over a selectable range. Throughput is summed over the brokers; latency is that of the slowest broker.
+// Throughput, disk usage and latency over a selectable range. Throughput is summed over the brokers; latency is that of the slowest broker.
 
-import {h, fill, count, bytes} from '../dom.js';
+import {h, arrange, count, bytes} from '../dom.js';
 import {get} from '../net.js';
 import {t, addWords} from '../words.js';
 import {plot} from './plot.js';
@@ -13,7 +13,7 @@ addWords({
     chart_missing:
       'No current metrics from brokers {list}. They are offline, their console is disabled, or they have no history for this range.',
     chart_note:
-      'Each sample covers {interval}. Latencies are those of the slowest broker; other values are summed over all brokers. The history of a broker begins at its startup.',
+      'Each sample covers {interval}. Latencies and disk usage are the highest of any broker; other values are summed over all brokers. The history of a broker begins at its startup.',
   },
   ko: {
     chart_range: '기간',
@@ -21,7 +21,7 @@ addWords({
     chart_missing:
       '브로커 {list}의 최신 메트릭이 없습니다. 오프라인이거나, 콘솔이 비활성화되어 있거나, 이 기간의 기록이 없습니다.',
     chart_note:
-      '샘플 간격은 {interval}입니다. 지연 시간은 가장 느린 브로커의 값이고, 나머지는 모든 브로커의 합계입니다. 기록은 각 브로커가 시작된 시점부터 남습니다.',
+      '샘플 간격은 {interval}입니다. 지연 시간과 디스크 사용률은 브로커 중 최댓값이고, 나머지는 모든 브로커의 합계입니다. 기록은 각 브로커가 시작된 시점부터 남습니다.',
   },
 });
 
@@ -32,7 +32,7 @@ const RANGES = {'5m': [5, 'min'], '15m': [15, 'min'], '1h': [1, 'h'], '6h': [6, 
 const per = format => n => t('persecond', {n: format(n)});
 const ms = n => t('ms', {n: n >= 100 ? Math.round(n) : n.toFixed(1)});
 const CHARTS = [
-  {key: 'c_records', lines: [['records', 'sum']], format: per(count)},
+  {key: 'c_records', lines: [['records', 'sum']], format: per(count), least: 2},
   {
     key: 'c_bytes',
     lines: [
@@ -40,7 +40,10 @@ const CHARTS = [
       ['outBytes', 'sum', 'read_'],
     ],
     format: per(bytes),
+    binary: true,
+    least: 2,
   },
+  {key: 'c_disk', lines: [['diskPercent', 'max']], format: n => Math.round(n) + '%', least: 100},
   {
     key: 'c_commit',
     lines: [
@@ -58,103 +61,103 @@ const CHARTS = [
     format: ms,
   },
   {key: 'c_flush', lines: [['flushP99', 'max', 'p99']], format: ms},
-  {key: 'c_requests', lines: [['requests', 'sum']], format: per(count)},
-  {key: 'c_connections', lines: [['connections', 'sum']], format: count},
-  {key: 'c_heap', lines: [['heapMb', 'sum']], format: n => bytes(n * 1048576)},
+  {key: 'c_requests', lines: [['requests', 'sum']], format: per(count), least: 2},
+  {key: 'c_connections', lines: [['connections', 'sum']], format: count, least: 2},
+  {key: 'c_heap', lines: [['heapMb', 'sum']], format: n => bytes(n * 1048576), binary: true},
 ];
 
 const rangeOf = values => (Object.hasOwn(RANGES, values.get('range')) ? values.get('range') : '15m');
 
-export function open(main, {values, state}) {
+/**
+ * Returns live charts that share a selection.
+ *
+ * @param keys the charts to show; by default all
+ * @param broker the only broker to include; by default all
+ */
+export function chartGrid(state, {keys, broker, range = '15m', onInterval}) {
   const samples = sampleStore();
-  let range = rangeOf(values);
+  const charts = CHARTS.filter(({key}) => keys?.includes(key) ?? true);
+  const isIncluded = id => broker === undefined || id === broker;
   let asked = 0;
   /** The time of the selected sample, which all charts mark, and the chart in which it was selected. */
   let selection = {time: null, chart: null};
-  const buttons = Object.entries(RANGES).map(([name, [n, unit]]) =>
-    h(
-      'button',
-      {
-        value: name,
-        onclick: () => {
-          location.hash = '#/charts?range=' + name;
-        },
-      },
-      t(unit, {n}),
-    ),
-  );
-  const note = h('p', {class: 'soft'});
-  const missing = h('p', {class: 'warntext'});
+  const missing = h('p', {class: 'warntext note'});
   const grid = h('div', {class: 'charts'});
-  const plots = CHARTS.map(chart =>
+  const waiting = h('p', {class: 'card empty'}, t('nonumbers'));
+  const plots = charts.map(chart =>
     plot(chart, time => {
       if (time === null && selection.chart !== chart) return;
       selection = {time, chart};
       mark();
     }),
   );
-  main.append(
-    h(
-      'div',
-      {class: 'head'},
-      h('h1', {}, t('charts')),
-      h('span', {class: 'grow'}),
-      h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons),
-    ),
-    note,
-    missing,
-    grid,
-  );
+  const mark = () => plots.forEach((each, i) => each.mark(selection.time, selection.chart === charts[i]));
   const resizes = new ResizeObserver(() => requestAnimationFrame(draw));
   resizes.observe(grid);
-  draw();
-
-  async function load() {
-    asked = Date.now();
-    try {
-      samples.add((await get('numbers', {since: samples.since()})).nodes);
-      draw();
-    } catch (failure) {
-      missing.textContent = t('failed', {why: failure.message});
-    }
-  }
-
-  function mark() {
-    plots.forEach((each, i) => each.mark(selection.time, selection.chart === CHARTS[i]));
-  }
 
   function draw() {
     const [n, unit] = RANGES[range];
     const {everyMs, slots, nodes} = samples.select(n * UNITS[unit]);
-    for (const button of buttons) button.setAttribute('aria-pressed', button.value === range);
-    note.textContent = t('chart_note', {
-      interval: everyMs < UNITS.min ? t('s', {n: everyMs / 1000}) : t('min', {n: everyMs / UNITS.min}),
-    });
-    if (slots.length < 2) {
-      missing.textContent = '';
-      fill(grid, t('nonumbers'));
-      return;
-    }
-    const absent = (state.pulse?.brokers ?? []).map(({id}) => id).filter(id => !nodes.includes(id));
+    onInterval?.(everyMs);
+    const absent = (state.pulse?.brokers ?? [])
+      .filter(({id, live}) => isIncluded(id) && !nodes.includes(id) && (slots.length > 1 || !live))
+      .map(({id}) => id);
     missing.textContent = absent.length ? t('chart_missing', {list: absent.join(', ')}) : '';
-    if (!grid.firstElementChild)
-      fill(
-        grid,
-        plots.map(({element}) => element),
-      );
+    if (slots.length < 2) return arrange(grid, absent.length ? [] : [waiting]);
+    // Brokers of earlier releases do not report every column.
+    const reported = plots.filter((_, i) => slots.some(slot => charts[i].lines[0][0] in slot.sum));
+    arrange(
+      grid,
+      reported.map(({element}) => element),
+    );
     for (const each of plots) each.draw(slots, everyMs);
     mark();
   }
 
   return {
+    missing,
+    grid,
     async beat() {
-      if (!state.silent && Date.now() - asked > EVERY_MS - 200) await load();
+      if (state.silent || Date.now() - asked < EVERY_MS - 200) return;
+      asked = Date.now();
+      try {
+        samples.add((await get('numbers', {since: samples.since()})).nodes.filter(({node}) => isIncluded(node)));
+        draw();
+      } catch (failure) {
+        missing.textContent = t('failed', {why: failure.message});
+      }
     },
-    turn(to) {
-      range = rangeOf(to.values);
+    show(name) {
+      range = name;
       draw();
-      return true;
     },
     close: () => resizes.disconnect(),
   };
+}
+
+/** Like chartGrid, with buttons that keep the range in the URL below `path`. */
+export function rangedCharts(state, path, values, options) {
+  const charts = chartGrid(state, options);
+  const buttons = Object.entries(RANGES).map(([name, [n, unit]]) =>
+    h('button', {value: name, onclick: () => location.assign(`#/${path}?range=${name}`)}, t(unit, {n})),
+  );
+  function turn(to) {
+    for (const button of buttons) button.setAttribute('aria-pressed', button.value === rangeOf(to.values));
+    charts.show(rangeOf(to.values));
+    return true;
+  }
+  turn({values});
+  return {...charts, turn, ranges: h('div', {class: 'ranges', role: 'group', 'aria-label': t('chart_range')}, buttons)};
+}
+
+export function open(main, {values, state}) {
+  const note = h('p', {class: 'soft'});
+  const onInterval = ms => {
+    const interval = ms < UNITS.min ? t('s', {n: ms / 1000}) : t('min', {n: ms / UNITS.min});
+    note.textContent = t('chart_note', {interval});
+  };
+  const charts = rangedCharts(state, 'charts', values, {onInterval});
+  const head = h('div', {class: 'head'}, h('h1', {}, t('charts')), h('span', {class: 'grow'}), charts.ranges);
+  main.append(head, note, charts.missing, charts.grid);
+  return charts;
 }

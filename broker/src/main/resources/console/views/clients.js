@@ -1,7 +1,8 @@
 // The clients view: the metrics that clients push (KIP-714) if a subscription requests them.
 
 import {h, renew, count} from '../dom.js';
-import {get, inTurn} from '../net.js';
+import {actionDialog, commandLine} from '../dialog.js';
+import {get, post, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {blockTable} from './blocks.js';
 import {age} from './lag.js';
@@ -20,7 +21,7 @@ function told(labels, which) {
     .map(([name, value]) => name + ' ' + value);
 }
 
-export function open(main) {
+export function open(main, {state}) {
   const body = h('div', {class: 'stack'}, t('loading'));
   let filter = '';
   let asked = 0;
@@ -51,6 +52,20 @@ export function open(main) {
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }
   });
+
+  function subscription() {
+    const command = ['config', 'set', 'client-metrics', 'all', 'metrics=org.apache.kafka.', 'interval.ms=10000'];
+    const onclick = () =>
+      actionDialog({
+        title: t('collect'),
+        fields: h('p', {}, t('collecthint')),
+        command: () => command,
+        submit: () => post('clients/subscribe', {}),
+      });
+    return state.pulse?.may.configure
+      ? h('button', {class: 'main', onclick}, t('collect'))
+      : h('code', {}, commandLine(command));
+  }
 
   function list({nodes, most}) {
     const all = nodes.flatMap(({node, clients}) => clients.map(c => ({...c, node})));
@@ -95,7 +110,7 @@ export function open(main) {
               ]),
             ),
           )
-        : h('p', {class: 'empty'}, t(filter ? 'noclientmatch' : 'noclients')),
+        : h('div', {class: 'card empty'}, filter ? t('noclientmatch') : [h('p', {}, t('noclients')), subscription()]),
       nodes.some(({clients}) => clients.length >= most) ? h('p', {class: 'soft'}, t('mostclients', {n: most})) : null,
     );
   }

@@ -2,10 +2,38 @@
 
 import {h, renew} from '../dom.js';
 import {get} from '../net.js';
-import {t, currentLanguage} from '../words.js';
+import {silentBroker} from '../outage.js';
+import {t, tn, currentLanguage} from '../words.js';
 
 const EVERY_MS = 3000;
 const KIND = {HIGH: 'bad', MEDIUM: 'warn', LOW: 'good'};
+
+export const problemsOf = ({findings}) => (findings ?? []).filter(f => f.severity !== 'LOW');
+
+/** Returns the state of the cluster as [good, warn or bad; text]. It is good only if it is known. */
+export function summary(state) {
+  const p = state.pulse;
+  if (state.silent) return ['bad', state.silent.status ? t('outdated') : silentBroker(p)];
+  if (!p) return ['warn', t('loading')];
+  const away = p.brokers.filter(b => !b.live).map(b => b.id);
+  if (p.waitsFor.length && !p.brokers.length) return ['warn', t('starting')];
+  if (p.offline) return ['bad', tn('offline', p.offline)];
+  if (!p.quorum || p.quorum.leader < 0) return ['bad', t('nocontroller')];
+  if (away.length) return ['warn', tn('away', away.length, {list: away.join(', ')})];
+  if (p.behind) return ['warn', tn('behind', p.behind)];
+  const problems = problemsOf(state);
+  if (problems.length) return [KIND[problems[0].severity], tn('problems', problems.length)];
+  if (p.may.cluster && !state.findings) return ['warn', t('unchecked')];
+  if (p.moving) return ['good', tn('moving', p.moving)];
+  return ['good', t('well')];
+}
+
+/** Returns the severity, the description and the remedy of a finding. */
+export const findingOf = f => [
+  h('span', {class: 'pill ' + KIND[f.severity]}, t(f.severity)),
+  h('b', {}, f[currentLanguage()].what),
+  h('p', {class: 'soft'}, f[currentLanguage()].remedy),
+];
 
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
@@ -19,15 +47,7 @@ export function open(main) {
     renew(
       body,
       findings.length
-        ? findings.map(f =>
-            h(
-              'div',
-              {class: 'finding'},
-              h('span', {class: 'pill ' + KIND[f.severity]}, t(f.severity)),
-              h('p', {}, h('b', {}, f[currentLanguage()].what)),
-              h('p', {class: 'soft'}, f[currentLanguage()].remedy),
-            ),
-          )
+        ? findings.map(f => h('div', {class: 'finding'}, findingOf(f)))
         : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))),
       h('p', {class: 'soft'}, t('checked')),
     );

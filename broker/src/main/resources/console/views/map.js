@@ -1,15 +1,18 @@
 // The live map: one box per broker and one tile per replica, at the same position in every box. A filled tile is a leader,
 // and an outlined tile is a follower. A leader change is animated by moving the filled tile.
 
-import {h, fill, hueOf, count} from '../dom.js';
+import {h, fill, hueOf, count, shortName} from '../dom.js';
 import {get, inTurn} from '../net.js';
 import {t} from '../words.js';
 import {feed} from './events.js';
 import {listState} from './listing.js';
 import {legend} from './map-legend.js';
+import {cell, trouble} from './map-totals.js';
 import {pager} from './pager.js';
 
 const TRAVEL_MS = 900;
+/** Above this number of topics, the boxes would be longer than a screen or two, so a table of totals is shown. */
+const DETAIL_TOPICS = 12;
 const NOTHING = {leads: 0, copies: 0, behind: 0};
 
 export function open(main, {values, state}) {
@@ -21,20 +24,21 @@ export function open(main, {values, state}) {
 
   const listing = listState('map', values, () => load());
   const boxes = h('div', {class: 'brokers'});
-  const cells = h('div', {class: 'wide all'}); // shown below the boxes if there are too many partitions for tiles
+  const cells = h('div', {class: 'card wide all'}); // shown below the boxes if there are too many partitions for tiles
   const note = h('p', {class: 'soft note'});
   const told = h('p', {class: 'told', id: 'told', 'aria-live': 'off'}, t('maphint'));
+  const tileLegend = legend();
   const pages = h('div', {});
-  const news = h('aside', {class: 'card feed', 'aria-label': t('recent')});
+  const news = feed(15);
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('map')), h('span', {class: 'grow'}), listing.filter, listing.internal),
-    h('div', {class: 'mapgrid'}, h('div', {}, note, boxes, pages, told, legend()), news),
+    h('div', {class: 'mapgrid'}, h('div', {}, note, boxes, pages, told, tileLegend), news.element),
   );
 
   const load = inTurn(async () => {
     if (!state.pulse) return;
     try {
-      draw(await get('map', {...listing.values(), topic: chosen}));
+      draw(await get('map', {...listing.values(), topic: chosen, problemsFirst: true, detailTopics: DETAIL_TOPICS}));
       stale = false;
     } catch (failure) {
       fill(note, t('failed', {why: failure.message}));
@@ -49,10 +53,12 @@ export function open(main, {values, state}) {
         ? map.topics.length
           ? ''
           : t(listing.values().filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')
-        : t('sums', {partitions: count(map.partitions)}),
+        : t('sums'),
     );
     turning(map);
     told.hidden = !map.detail;
+    tileLegend.hidden = !map.detail && !chosen;
+    news.element.hidden = !map.detail || !state.pulse.may.cluster;
     if (map.detail) detailed(map);
     else sums(map);
   }
@@ -116,7 +122,7 @@ export function open(main, {values, state}) {
         box(
           broker,
           map.topics.map(topic => [
-            h('div', {class: 'topicname', hue: hueOf(topic.name), title: topic.name}, h('b', {}, topic.name)),
+            h('div', {class: 'topicname', hue: hueOf(topic.name)}, h('b', {}, shortName(topic.name))),
             h(
               'div',
               {
@@ -361,7 +367,6 @@ export function open(main, {values, state}) {
     }
     before = null;
     state.pulse.brokers.forEach(broker => head(broker));
-    const most = Math.max(1, ...map.topics.flatMap(x => (x.sums ?? []).map(s => s.copies)));
     const rows = map.topics.map(topic =>
       h(
         'tr',
@@ -373,30 +378,24 @@ export function open(main, {values, state}) {
             'button',
             {
               class: 'plain',
+              'aria-label': topic.name,
               'aria-expanded': String(topic.name === chosen),
               onclick: () => {
                 chosen = topic.name === chosen ? '' : topic.name;
                 load();
               },
             },
-            topic.name,
+            shortName(topic.name),
           ),
+          trouble(topic),
         ),
-        h('td', {class: 'num'}, count(topic.count)),
-        topic.sums
-          ? ids.map(id =>
-              cell(
-                topic,
-                topic.sums.find(s => s.broker === id),
-                most,
-              ),
-            )
-          : h('td', {colspan: ids.length}, strips(topic)),
+        h('td', {class: 'num minor'}, count(topic.count)),
+        topic.sums ? ids.map(id => cell(topic, id)) : h('td', {colspan: ids.length}, strips(topic)),
       ),
     );
     const table = h(
       'table',
-      {class: 'card'},
+      {class: 'totals'},
       h(
         'thead',
         {},
@@ -404,37 +403,13 @@ export function open(main, {values, state}) {
           'tr',
           {},
           h('th', {scope: 'col'}, t('topic')),
-          h('th', {scope: 'col', class: 'num'}, t('partitions')),
-          state.pulse.brokers.map(b =>
-            h('th', {scope: 'col'}, t('broker', {id: b.id}) + (b.live ? '' : ' · ' + t('gone'))),
-          ),
+          h('th', {scope: 'col', class: 'num minor'}, t('partitions')),
+          state.pulse.brokers.map(b => h('th', {scope: 'col', class: !b.live && 'badtext'}, t('broker', {id: b.id}))),
         ),
       ),
       h('tbody', {}, rows),
     );
     fill(cells, table);
-  }
-
-  function cell(topic, s, most) {
-    if (!s || !s.copies) return h('td', {class: 'soft'}, '·');
-    const follows = s.copies - s.leads - s.behind;
-    return h(
-      'td',
-      {hue: hueOf(topic.name)},
-      h(
-        'div',
-        {class: 'bar', 'aria-hidden': 'true', 'width%': Math.max(12, (100 * s.copies) / most)},
-        h('i', {'width%': (100 * s.leads) / s.copies}),
-        h('i', {class: 'copies', 'width%': (100 * Math.max(0, follows)) / s.copies}),
-        h('i', {class: 'behind', 'width%': (100 * s.behind) / s.copies}),
-      ),
-      h(
-        'small',
-        {class: 'soft'},
-        `${count(s.leads)} ${t('leads')}, ${count(s.copies - s.leads)} ${t('follows')}` +
-          (s.behind ? `, ${count(s.behind)} ${t('late')}` : ''),
-      ),
-    );
   }
 
   /** Renders the partitions of one topic as a row of tiles per broker. */
@@ -466,16 +441,11 @@ export function open(main, {values, state}) {
       );
   }
 
-  let drawnEvents = null;
   return {
     turn: listing.turn,
 
     async beat(_, changed) {
-      if (state.events !== drawnEvents) {
-        drawnEvents = state.events;
-        news.hidden = !state.pulse?.may.cluster;
-        if (!news.hidden) feed(news, state, 30);
-      }
+      await news.beat(state);
       if (changed || stale) await load();
     },
 

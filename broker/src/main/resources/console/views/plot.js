@@ -11,14 +11,17 @@ const STEPS = {ArrowLeft: -1, ArrowRight: 1, PageUp: -10, PageDown: 10, Home: -I
 const value = (slot, [name, how]) => slot[how][name] ?? 0;
 const color = i => (i === 0 ? 'a' : 'b');
 
-function nice(top) {
-  if (top <= 0) return 1;
-  const unit = 10 ** Math.floor(Math.log10(top));
-  return unit * [1, 2, 5, 10].find(k => unit * k >= top);
+/** Returns the top of an axis, such that it and its half are round numbers in the unit in which they are shown. */
+function nice(most, {binary, least = 0}) {
+  const top = Math.max(most, least) || 1;
+  const prefix = binary ? 1024 ** Math.floor(Math.log(top * 1.25) / Math.log(1024)) : 1;
+  const unit = prefix * 10 ** Math.floor(Math.log10(top / prefix));
+  return unit * ([1, 2, 4, 6, 8].find(k => unit * k >= top) ?? 10);
 }
 
 /**
- * @param chart the title key, the lines as [column, 'sum' or 'max', label key], and the format of a value
+ * @param chart the title key, the lines as [column, 'sum' or 'max', label key], the format of a value, whether
+ *     its units are `binary`, and the `least` top of its axis
  * @param select called with the time of the sample that the user selects, or with null
  */
 export function plot(chart, select) {
@@ -84,7 +87,7 @@ export function plot(chart, select) {
   function draw(shown, everyMs) {
     slots = shown;
     width = Math.max(240, area.clientWidth); // one unit is one pixel, so text is not distorted
-    top = nice(Math.max(0, ...slots.flatMap(slot => chart.lines.map(line => value(slot, line)))));
+    top = nice(Math.max(0, ...slots.flatMap(slot => chart.lines.map(line => value(slot, line)))), chart);
     const runs = [];
     slots.forEach((slot, i) =>
       i > 0 && slot.t - slots[i - 1].t <= 3 * everyMs ? runs.at(-1).push(slot) : runs.push([slot]),

@@ -35,6 +35,8 @@ addWords({
     sec_noacls: 'No ACLs.',
     sec_onlyuser: 'ACLs of {user}',
     sec_showall: 'Show all ACLs',
+    sec_nologins:
+      'This broker has no listener with password authentication. To create users, add a SASL listener or start the cluster with --secure.',
     sec_disabled:
       'ACLs are disabled, so every client has all permissions. To enable them, set authorizer.class.name on every broker.',
     sec_permission: 'Permission',
@@ -131,6 +133,8 @@ addWords({
     sec_noacls: 'ACL이 없습니다.',
     sec_onlyuser: '{user}의 ACL',
     sec_showall: '모든 ACL 보기',
+    sec_nologins:
+      '이 브로커에는 비밀번호 인증을 사용하는 리스너가 없습니다. 사용자를 만들려면 SASL 리스너를 추가하거나 --secure 옵션으로 클러스터를 시작하세요.',
     sec_disabled:
       'ACL이 비활성화되어 있어 모든 클라이언트가 모든 권한을 갖습니다. 활성화하려면 모든 브로커에 authorizer.class.name을 설정하세요.',
     sec_permission: '권한',

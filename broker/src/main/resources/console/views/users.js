@@ -9,10 +9,12 @@ import {taskFields, taskOptions, taskValues, preview} from './acl-dialogs.js';
 
 export const empty = 'sec_nousers';
 export const isOffered = may => may.describe;
-export const hint = () => t('sec_usershint');
+export const hint = ({may}) => t(may.logins ? 'sec_usershint' : 'sec_nologins');
 
 export function buttons(context) {
-  return context.may.alter ? h('button', {class: 'main', onclick: () => create(context)}, t('sec_createuser')) : null;
+  return context.may.alter && context.may.logins
+    ? h('button', {class: 'main', onclick: () => create(context)}, t('sec_createuser'))
+    : null;
 }
 
 export function list(users, context) {

@@ -1,0 +1,204 @@
+// The brokers view: the broker list, and a single broker with its charts, settings and maintenance actions.
+
+import {h, fill, count, bytes} from '../dom.js';
+import {actionDialog, confirmationField} from '../dialog.js';
+import {get, post} from '../net.js';
+import {t, tn, addWords} from '../words.js';
+import {rangedCharts} from './charts.js';
+import {listTable, reloading} from './listing.js';
+
+addWords({
+  en: {
+    br_online: 'online',
+    br_unreachable: 'not responding',
+    br_drained: 'drained',
+    br_decommissioned: 'decommissioned',
+    br_address: 'Address',
+    br_rack: 'Rack',
+    br_version: 'Version',
+    br_leaders: 'Leaders',
+    br_data: 'Data',
+    br_free: '{size} free',
+    br_unknown: 'Broker {id} is not registered.',
+    br_defaults: 'Settings with default values ({n})',
+    br_drain: 'Drain',
+    br_drainhint:
+      'All leaders move from broker {id} to other brokers. It keeps its replicas, and receives no new ones until you return it to service.',
+    br_undrain: 'Return to service',
+    br_undrainhint: 'Broker {id} receives leaders and replicas again.',
+    br_decommission: 'Decommission',
+    br_decommissionhint:
+      'All replicas ({n}) move from broker {id} to other brokers. It is unregistered once it is empty, no longer a voter, and stopped.',
+    br_remaining_1: 'Only 1 other broker is in service, so each partition will have a single replica.',
+    br_remaining: '{n} other brokers are in service, so no partition will have more than {n} replicas.',
+    br_confirm: 'Type the broker ID to confirm',
+  },
+  ko: {
+    br_online: '온라인',
+    br_unreachable: '응답 없음',
+    br_drained: '드레인됨',
+    br_decommissioned: '폐기 대상',
+    br_address: '주소',
+    br_rack: '랙',
+    br_version: '버전',
+    br_leaders: '리더',
+    br_data: '데이터',
+    br_free: '여유 {size}',
+    br_unknown: '{id}번 브로커는 등록되어 있지 않습니다.',
+    br_defaults: '기본값을 사용하는 설정({n}개)',
+    br_drain: '드레인',
+    br_drainhint:
+      '{id}번 브로커의 모든 리더를 다른 브로커로 옮깁니다. 복제본은 유지되며, 서비스에 복귀할 때까지 새 복제본을 받지 않습니다.',
+    br_undrain: '서비스 복귀',
+    br_undrainhint: '{id}번 브로커가 다시 리더와 복제본을 받습니다.',
+    br_decommission: '폐기',
+    br_decommissionhint:
+      '{id}번 브로커의 복제본 {n}개를 모두 다른 브로커로 옮깁니다. 복제본이 없고 투표자가 아닌 상태에서 중지되면 등록이 해제됩니다.',
+    br_remaining: '서비스 중인 다른 브로커가 {n}개이므로 파티션의 복제본은 최대 {n}개가 됩니다.',
+    br_confirm: '확인하려면 브로커 ID를 입력하세요',
+  },
+});
+
+const EVERY_MS = 5000;
+const FULL_PERCENT = 85;
+const CHARTS = ['c_records', 'c_bytes', 'c_disk', 'c_produce'];
+
+/** Returns the brokers of the pulse with their details. */
+export async function loadBrokers(state) {
+  const {mayAlter, brokers} = await get('brokers');
+  return {mayAlter, brokers: state.pulse.brokers.map(b => ({...b, ...brokers.find(({id}) => id === b.id)}))};
+}
+
+function stateOf(b, {quorum}) {
+  const tag = (key, kind = '') => h('span', {class: 'tag ' + kind}, t(key));
+  return h(
+    'span',
+    {class: 'tags'},
+    !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('br_unreachable', 'warn'),
+    b.mode && b.mode !== 'open' && tag('br_' + b.mode, 'warn'),
+    b.live && quorum?.leader === b.id && tag('controller', 'quiet'),
+  );
+}
+
+export function diskOf({disk}) {
+  if (!disk?.totalBytes) return h('span', {class: 'soft'}, t('unknown'));
+  const percent = Math.round(100 - (100 * disk.usableBytes) / disk.totalBytes);
+  const fullness = disk.low ? 'bad' : percent >= FULL_PERCENT ? 'behind' : null;
+  return h(
+    'span',
+    {class: 'meter', title: disk.path},
+    h('span', {class: 'bar', 'aria-hidden': 'true'}, h('i', {class: fullness, 'width%': percent})),
+    h('span', {}, percent + '%', h('span', {class: 'soft'}, ' · ' + t('br_free', {size: bytes(disk.usableBytes)}))),
+  );
+}
+
+export const brokerLink = b => h('a', {href: '#/brokers/' + b.id}, t('broker', b));
+
+/** The facts about a broker by text key, as [value, class of the column]. */
+const FACTS = {
+  broker_: [brokerLink],
+  state: [stateOf],
+  br_address: [b => h('code', {}, b.address), 'minor'],
+  br_rack: [b => b.rack || '–', 'minor'],
+  br_version: [b => h('span', {title: b.version}, b.version?.split(' ')[0] ?? '–'), 'minor'],
+  br_leaders: [b => count(b.leads), 'num'],
+  replicas: [b => count(b.copies), 'num'],
+  late: [b => h('span', {class: b.behind > 0 && 'warntext'}, count(b.behind)), 'num'],
+  br_data: [b => (b.load ? bytes(b.load.bytes) : '–'), 'num'],
+  disk: [diskOf],
+};
+const title = key => t(key).replace(/^./, first => first.toUpperCase());
+
+export const brokerTable = (brokers, pulse, keys = Object.keys(FACTS)) =>
+  listTable(
+    keys.map(key => [title(key), FACTS[key][1]]),
+    brokers.map(b => keys.map(key => FACTS[key][0](b, pulse))),
+  );
+
+export function open(main, {argument, values, state}) {
+  if (argument) return one(main, argument, values, state);
+  const body = h('div', {class: 'card'}, t('loading'));
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('brokers'))), body);
+  const draw = ({brokers}) => brokerTable(brokers, state.pulse);
+  return reloading(body, EVERY_MS, () => loadBrokers(state), draw);
+}
+
+function one(main, id, values, state) {
+  const actions = h('div', {class: 'row'});
+  const facts = h('section', {class: 'card row facts'}, t('loading'));
+  const settings = h('section', {class: 'card'}, t('loading'));
+  const charts = rangedCharts(state, 'brokers/' + encodeURIComponent(id), values, {keys: CHARTS, broker: Number(id)});
+  charts.grid.classList.add('pairs');
+  main.append(
+    h(
+      'div',
+      {class: 'head'},
+      h('a', {href: '#/brokers'}, t('brokers')),
+      h('span', {class: 'soft'}, '/'),
+      h('h1', {}, t('broker', {id})),
+      h('span', {class: 'grow'}),
+      actions,
+    ),
+    h('div', {class: 'stack'}, facts, charts.ranges, charts.missing, charts.grid, settings),
+  );
+
+  function drawFacts({mayAlter, brokers}) {
+    const broker = brokers.find(b => String(b.id) === id);
+    const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
+    const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers)}, t('br_' + name));
+    fill(actions, buttons?.map(button));
+    if (!broker) return t('br_unknown', {id});
+    return Object.entries(FACTS)
+      .slice(1)
+      .map(([key, [of]]) => h('div', {}, h('div', {class: 'soft'}, title(key)), of(broker, state.pulse)));
+  }
+
+  function drawSettings({settings: all}) {
+    const table = rows =>
+      listTable(
+        [[t('setting')], [t('value')], [t('source')]],
+        rows.map(s => [h('code', {}, s.name), h('span', {title: s.value}, s.formatted || '–'), t('src_' + s.source)]),
+      );
+    const defaults = all.filter(s => s.source === 'DEFAULT');
+    const open = settings.querySelector('details')?.open;
+    return [
+      h('h2', {}, t('settings')),
+      table(all.filter(s => s.source !== 'DEFAULT')),
+      h('details', {open}, h('summary', {}, t('br_defaults', {n: defaults.length})), table(defaults)),
+    ];
+  }
+
+  const parts = [
+    reloading(facts, EVERY_MS, () => loadBrokers(state), drawFacts),
+    reloading(settings, 60_000, () => get('broker/settings', {broker: id}), drawSettings),
+  ];
+  return {
+    async beat(_, changed) {
+      const isLive = state.pulse.brokers.some(b => String(b.id) === id && b.live);
+      settings.hidden = !isLive;
+      await Promise.all([charts.beat(), parts[0].beat(state, changed), isLive && parts[1].beat(state, changed)]);
+    },
+    turn: to => to.argument === id && charts.turn(to),
+    close: charts.close,
+  };
+}
+
+/** The actions that each mode offers. */
+const ACTIONS = {open: ['drain', 'decommission'], drained: ['undrain', 'decommission'], decommissioned: ['undrain']};
+
+function act(name, {id, copies}, brokers) {
+  const danger = name === 'decommission';
+  const others = brokers.filter(b => b.id !== id && b.live && b.mode === 'open').length;
+  actionDialog({
+    title: `${t('br_' + name)}: ${t('broker', {id})}`,
+    button: t('br_' + name),
+    danger,
+    fields: [
+      h('p', {}, t(`br_${name}hint`, {id, n: count(copies)})),
+      danger && others > 0 && h('p', {class: others < 3 && 'warntext'}, tn('br_remaining', others)),
+      danger && confirmationField(t('br_confirm')),
+    ],
+    command: () => ['broker', name, id, danger && '--no-wait'],
+    submit: data => post('broker/' + name, {broker: id, ...Object.fromEntries(data)}),
+  });
+}

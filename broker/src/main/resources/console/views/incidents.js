@@ -1,0 +1,58 @@
+// Groups events into incidents: the failure or return of a broker with its consequences, or a burst of similar events.
+
+/** The replicas and the controller can notice a failure before the broker is declared offline. */
+const LEAD_MS = 30_000;
+/** The longest pause within an incident, for an event that names its broker and for any other event. */
+const NAMED_MS = 10 * 60_000;
+const UNNAMED_MS = 15_000;
+
+/** For each event that opens an incident: the kinds of its consequences, and the fact in which they name the broker. */
+const ARRIVAL = {COPY_IN_STEP: 'to', LEADER_HOME: 'to', LEADER_MOVED: 'to', LEADER_FOUND: 'to'};
+const CONSEQUENCES = {
+  BROKER_AWAY: {
+    LEADER_DIED: 'from',
+    LEADER_MOVED: 'from',
+    LEADER_MISSING: 'from',
+    CONTROLLER_MOVED: 'from',
+    COPY_BEHIND: 'to',
+  },
+  BROKER_BACK: ARRIVAL,
+  BROKER_JOINED: {...ARRIVAL, MOVE_BEGUN: 'to', MOVE_DONE: 'to'},
+};
+/** These also follow from an incident of another broker. A problem of another broker is never folded. */
+const RECOVERY = ['LEADER_FOUND', 'COPY_IN_STEP', 'LEADER_HOME', 'LEADER_MOVED'];
+
+const names = (cause, event) =>
+  event.facts[CONSEQUENCES[cause.kind][event.kind]]?.split(', ').includes(cause.facts.broker);
+const pauseMs = (incident, event) => event.at - Math.max(incident.cause.at, incident.details.at(-1)?.at ?? 0);
+
+/** Returns the entries {cause, details} for events in order, newest first. A burst has no cause. */
+export function incidents(events) {
+  const ofBrokers = events.filter(e => e.kind in CONSEQUENCES).map(cause => ({cause, details: []}));
+  const entries = [];
+  /** The latest incident of each broker, the newest first. */
+  let current = [];
+  let next = 0;
+  for (const event of events) {
+    if (event === ofBrokers[next]?.cause) {
+      current = [ofBrokers[next], ...current.filter(({cause}) => cause.facts.broker !== event.facts.broker)];
+      entries.push(ofBrokers[next++]);
+      continue;
+    }
+    const isAnnounced = ({cause}) => cause.kind === 'BROKER_AWAY' && cause.at - event.at < LEAD_MS;
+    const incident =
+      current.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
+      ofBrokers.slice(next).find(it => isAnnounced(it) && names(it.cause, event)) ??
+      current.find(it => RECOVERY.includes(event.kind) && pauseMs(it, event) < UNNAMED_MS);
+    const burst = entries.at(-1)?.cause ? null : entries.at(-1)?.details;
+    if (incident) incident.details.push(event);
+    else if (burst && isSimilar(burst.at(-1), event)) burst.push(event);
+    else entries.push({details: [event]});
+  }
+  return entries.reverse();
+}
+
+function isSimilar(last, event) {
+  const family = ({kind}) => (kind.startsWith('MOVE_') ? 'MOVE' : kind);
+  return family(last) === family(event) && event.at - last.at < UNNAMED_MS;
+}

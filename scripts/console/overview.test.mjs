@@ -1,0 +1,127 @@
+// The Overview, Brokers and Map views, incidents, focus and contrast. Failures and large clusters are supplied by the test.
+/* global document, getComputedStyle -- used by functions that run in the page */
+
+const LONG_NAME = 'enrichment-KSTREAM-AGGREGATE-STATE-STORE-0000000017-' + 'KTABLE-FK-JOIN-SUBSCRIPTION-'.repeat(5) + 'changelog';
+
+/** Runs in the page. Returns the texts whose contrast is below 4.5, including tiles of every kind and hue. */
+function faintTexts() {
+  const samples = document.querySelector('main').appendChild(document.createElement('div'));
+  samples.className = 'broker';
+  const kinds = ['leader', 'follower', 'behind', 'adding', 'removing', 'gone', 'orphan'].map((kind) => 'tile ' + kind);
+  for (let hue = 0; hue < 360; hue += 15) {
+    for (const className of [...kinds, 'warntext', 'goodtext', 'badtext', 'soft', 'tag', 'tag warn', 'tag bad', 'topicname']) {
+      const sample = samples.appendChild(Object.assign(document.createElement('div'), {className}));
+      sample.style.setProperty('--hue', hue);
+      sample.appendChild(document.createElement('b')).textContent = `${className} ${hue}`;
+    }
+  }
+  const canvas = document.createElement('canvas').getContext('2d', {willReadFrequently: true});
+  const paint = (color) => {
+    canvas.fillStyle = color;
+    canvas.fillRect(0, 0, 1, 1);
+  };
+  const luminance = () => [...canvas.getImageData(0, 0, 1, 1).data.slice(0, 3)].map((byte) => byte / 255)
+    .map((c) => c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4).reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0.05);
+  const faint = [...document.querySelectorAll('body *')].filter((element) => {
+    if (!element.checkVisibility() || ![...element.childNodes].some((node) => node.nodeType === 3)) return false;
+    const styles = [];
+    for (let at = element; at; at = at.parentElement) styles.unshift(getComputedStyle(at));
+    styles.forEach((style) => paint(style.backgroundColor));
+    const background = luminance();
+    canvas.globalAlpha = styles.reduce((alpha, style) => alpha * style.opacity, 1);
+    paint(styles.at(-1).color);
+    canvas.globalAlpha = 1;
+    return Math.max(luminance() / background, background / luminance()) < 4.5;
+  }).map((element) => element.textContent);
+  samples.remove();
+  return faint;
+}
+
+/** The events of a controller's failure and return, with an unrelated problem in between. */
+const EVENTS = [
+  [0, 'COPY_BEHIND', {to: '1', count: '2'}],
+  [1, 'CONTROLLER_MOVED', {from: '1', to: '2'}],
+  [3, 'BROKER_AWAY', {broker: '1'}],
+  [3, 'LEADER_DIED', {from: '1', to: '2', count: '20'}],
+  [3, 'LEADER_DIED', {from: '1', to: '3', count: '20'}],
+  [4, 'COPY_IN_STEP', {to: '3', count: '5'}],
+  [5, 'COPY_BEHIND', {to: '2', count: '1'}],
+  [20, 'BROKER_BACK', {broker: '1'}],
+  [90, 'COPY_IN_STEP', {to: '1', count: '2'}],
+  [95, 'LEADER_HOME', {from: '2', to: '1', count: '40'}],
+  [99, 'TOPIC_CREATED', {topic: 'one', count: '1'}],
+].map(([seconds, kind, facts], i) => ({id: i + 1, at: Date.UTC(2030, 0) + 1000 * seconds, kind, facts: {partitions: 'a-0', ...facts}}));
+
+export default async function ({page, startBroker, check, until, capture}) {
+  const broker = await startBroker('overview');
+  const shows = (what, locator) => until(what, () => locator.first().isVisible());
+  const dialog = page.locator('dialog');
+  const post = (path, form) => page.request.post(`${broker.url}/api/${path}`, {form, headers: {'X-Dure-Console': '1'}});
+  const isLegible = async (name) => {
+    for (const colorScheme of ['dark', 'light']) {
+      await page.emulateMedia({colorScheme, reducedMotion: 'reduce'});
+      const faint = await page.evaluate(faintTexts);
+      check(`${name} has a contrast of 4.5 in the ${colorScheme} theme ${faint}`, faint.length === 0);
+    }
+  };
+
+  await page.route('**/api/findings', (route) => route.fulfill({status: 503, json: {error: 'unavailable'}}));
+  await page.goto(broker.url);
+  await shows('the first page shows the disk usage', page.locator('#disks').getByText('free'));
+  check('a failed health check is not shown as healthy', await page.locator('#findings').innerText() === 'health not checked' && await page.locator('#summary').innerText() === 'health not checked');
+  const finding = {code: 'X', severity: 'MEDIUM', en: {what: 'A group is stuck.', remedy: 'Restart it.'}};
+  await page.route('**/api/findings', (route) => route.fulfill({json: {findings: [finding]}}));
+  await page.route('**/api/pulse*', async (route) => {
+    const response = await page.request.get(route.request().url()).catch(() => null);
+    await route.fulfill({json: {...await response?.json(), events: EVENTS}}).catch(() => {});
+  });
+  await page.reload();
+  await page.getByText('A group is stuck.').click();
+  await shows('a problem unfolds to its remedy', page.getByText('Restart it.'));
+  check('the header counts the problem', await page.locator('#summary').innerText() === '1 problem');
+  const entries = (await page.locator('.events > li > div').allInnerTexts()).map((text) => text.trim().replace(/\s+/g, ' '));
+  check('each incident is one entry: ' + entries, entries.join('|') === [
+    'Topic one was created with 1 partition.',
+    'Broker 1 is back online. 2 replicas caught up, 40 leaders changed',
+    'The replica of a-0 on broker 2 is out of sync.',
+    'Broker 1 went offline. 2 replicas fell out of sync, the controller moved, 40 leaders changed',
+  ].join('|'));
+  await isLegible('the overview');
+  await capture('first');
+  await page.unrouteAll({behavior: 'ignoreErrors'});
+
+  await page.locator('#broker-list a', {hasText: 'Broker 1'}).click();
+  await shows('a broker has its version', page.locator('.facts').getByText(/^\d+\.\d+\.\d+$/));
+  await shows('a broker has its startup settings', page.locator('tr', {hasText: 'log.dirs'}).getByText(broker.directory));
+  await page.locator('#decommission').click();
+  check('the dialog shows the command', await dialog.locator('.command code').textContent() === './dure broker decommission 1 --no-wait');
+  await dialog.locator('[name=confirm]').fill('1');
+  await page.keyboard.press('Enter');
+  await shows('the last broker cannot be decommissioned', dialog.getByText('no other broker is available'));
+  await page.keyboard.press('Escape');
+  for (const [action, next] of [['drain', 'undrain'], ['undrain', 'drain']]) {
+    await page.locator('#' + action).click();
+    await dialog.locator('button.main').click();
+    await until(`after ${action}, the focus is on ${next}`, () => page.evaluate((id) => document.activeElement.id === id, next));
+  }
+  await capture('broker');
+
+  check('the focus stays on a link whose target and text change', await page.evaluate(async () => {
+    const {h, fill} = await import('/dom.js');
+    const links = (offset) => [h('a', {href: '#a'}, 'a'), h('a', {href: '#' + offset}, String(offset))];
+    const box = document.querySelector('main').appendChild(h('div', {}, links(1)));
+    box.lastChild.focus();
+    fill(box, links(2));
+    return document.activeElement === box.lastChild;
+  }));
+
+  for (const topic of [LONG_NAME, ...Array.from({length: 12}, (_, i) => 'enrichment-' + i)]) await post('topics', {topic, partitions: 1});
+  await page.goto(broker.url + '/#/map?filter=enrichment');
+  await until('many topics are shown as totals', async () => await page.locator('.totals tbody tr').count() === 13);
+  check('a long name pushes no broker out', await page.locator('.all').evaluate((all) => all.scrollWidth <= all.clientWidth));
+  await capture('totals');
+  await page.getByLabel('Filter').fill('changelog');
+  await shows('a filter brings the tiles back', page.locator('#broker-1 .tile.leader'));
+  await isLegible('the map');
+  await capture('tiles');
+}
