@@ -243,7 +243,7 @@ class ConsoleLoginTest {
             "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false,\"configure\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
         .contains(
-            "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true}");
+            "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true,\"configure\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
         .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())

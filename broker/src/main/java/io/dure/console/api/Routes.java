@@ -75,7 +75,7 @@ final class Routes {
     get("broker/settings", brokers::settings);
     post("broker/drain", brokers::drain);
     post("broker/undrain", brokers::undrain);
-    post("broker/decommission", brokers::decommission);
+    post("broker/decommission", ALTER, brokers::decommission);
     post("clients/subscribe", new ClientApi(node)::subscribe);
 
     var visibleGroups = new VisibleGroups(lag.monitor(), permissions);
