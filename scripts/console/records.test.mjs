@@ -308,6 +308,16 @@ async function schemas(test, broker) {
   await capture('schema');
   await page.getByRole('button', {name: 'hex'}).last().click();
   await sees('hex shows the stored bytes', '00 00 00 00 07 06 62 6f 62 54');
+  await page.getByRole('button', {name: 'Send again'}).click();
+  const edited = page.getByLabel('Value (encoded with schema 7)');
+  await edited.fill((await edited.inputValue()).replace('"amount"', '"amuont"'));
+  await page.getByLabel('Target topic').press('Enter');
+  await sees('a misspelled field is rejected', 'the field amuont is not in the schema; did you mean amount?');
+  await edited.fill((await edited.inputValue()).replace('"amuont": 42', '"amount": 43'));
+  await capture('correct');
+  await page.getByLabel('Target topic').press('Enter');
+  await sees('the corrected record is sent', 'Written to rec-avro, partition 0, offset 3.');
+  check('it has the original schema', (await api.get('record?topic=rec-avro&partition=0&offset=3')).value === avro(7, 'bob', 43).toString('base64'));
   const shown = JSON.stringify(await api.get('records?topic=rec-avro')) + fs.readFileSync(broker.directory + '.log', 'utf8');
   check('the password is in neither the responses nor the log', shown.includes('valueSchemaError') && !shown.includes(SECRET));
 }

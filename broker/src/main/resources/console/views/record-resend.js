@@ -1,12 +1,63 @@
-// The dialog that writes a copy of a record to a topic. The broker copies the bytes; they do not pass through the browser.
+// The dialog that writes a copy of a record to a topic. Only a key or value that the user changes passes through the
+// browser; the broker copies all other bytes, and encodes a change with the record's schema.
 
 import {h, fill} from '../dom.js';
-import {actionDialog, commandLine} from '../dialog.js';
+import {actionDialog, commandLine, shellWord} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
-import {t} from '../words.js';
+import {t, addWords} from '../words.js';
+import {bytesOf, contentOf} from './content.js';
+import {hasMembers, jsonOf, membersOf} from './json.js';
+import {recordLoader} from './record-io.js';
+
+addWords({
+  en: {
+    resend_schema: '{part} (encoded with schema {id})',
+    resend_fixed: '{part}: copied unchanged, because it is binary, not decoded, or too large to edit here.',
+  },
+  ko: {
+    resend_schema: '{part} (스키마 {id} 적용)',
+    resend_fixed: '{part}: 바이너리이거나 디코딩되지 않았거나 너무 커서 편집할 수 없으므로 그대로 복사합니다.',
+  },
+});
+
+const MAX_EDITED_BYTES = 64 << 10;
+
+function indented(json, margin = '\n') {
+  if (!hasMembers(json)) return json;
+  const inner = margin + '  ';
+  const members = [...membersOf(json)].map(
+    ([name, member]) => inner + (json[0] === '{' ? JSON.stringify(name) + ': ' : '') + indented(member, inner),
+  );
+  return json[0] + members.join(',') + margin + json.at(-1);
+}
+
+/** Returns the field for the key or the value. `changed()` returns its text if the user has changed it. */
+function editor(record, part) {
+  const id = record[part + 'Schema'];
+  const field = id === undefined ? part : part + 'Decoded';
+  const {text, schema} = record[field + 'Size'] <= MAX_EDITED_BYTES ? contentOf(bytesOf(record[field] ?? '')) : {};
+  // A text area would remove carriage returns.
+  if (text === undefined || schema !== undefined || text.includes('\r'))
+    return {element: h('p', {class: 'soft'}, t('resend_fixed', {part: t(part)})), changed: () => undefined};
+  const json = id !== undefined && jsonOf(text);
+  const shown = json ? indented(json) : text;
+  const rows = Math.min(12, Math.max(part === 'key' ? 1 : 3, shown.split('\n').length));
+  const area = h('textarea', {rows, spellcheck: 'false'}, shown);
+  const title = id === undefined ? t(part) : t('resend_schema', {part: t(part), id});
+  return {
+    part,
+    element: h('label', {class: 'field'}, h('span', {}, title), area),
+    changed: () => (area.value === shown ? undefined : area.value),
+    jq: () =>
+      `${json ? '--argjson' : '--arg'} v ${shellWord(area.value.replace(json ? /\n */g : /^/, ''))} '.${field} = $v'`,
+  };
+}
 
 /** @param done called with the topic, partition and offset of the new record */
 export function resendDialog({topic, partition, offset}, done) {
+  let editors = [];
+  const changes = () => editors.filter(it => it.changed() !== undefined);
+  const content = h('div', {class: 'stack'});
   const names = h('datalist', {id: 'resend-topics'});
   const suggest = inTurn(async () => {
     try {
@@ -43,9 +94,13 @@ export function resendDialog({topic, partition, offset}, done) {
           h('input', {name: 'partition', type: 'number', min: 0, placeholder: t('anypartition')}),
         ),
       ),
+      content,
     ],
     command: data =>
       commandLine('consume', topic, '--partition', partition, '--offset', offset, '-n', 1, '-o', 'json') +
+      changes()
+        .map(it => ' | jq ' + it.jq())
+        .join('') +
       ' | ' +
       commandLine(
         'produce',
@@ -61,10 +116,27 @@ export function resendDialog({topic, partition, offset}, done) {
         source: topic,
         sourcePartition: partition,
         sourceOffset: offset,
+        ...Object.fromEntries(changes().map(it => [it.part, it.changed()])),
       });
       done({topic: data.get('topic'), ...written});
     },
   });
   target.select();
   suggest();
+  recordLoader(
+    {topic, partition, offset},
+    text => fill(content, text),
+    () => content.isConnected,
+  )
+    .piece(0)
+    .then(
+      record => {
+        editors = ['key', 'value'].map(part => editor(record, part));
+        fill(
+          content,
+          editors.map(it => it.element),
+        );
+      },
+      failure => fill(content, h('p', {class: 'badtext'}, failure.message)),
+    );
 }

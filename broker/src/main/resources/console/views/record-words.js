@@ -95,7 +95,7 @@ addWords({
     rec_resend: 'Send again',
     rec_target: 'Target topic',
     rec_resendhint:
-      'Writes a new record with the exact key, value and headers of {name}, offset {offset}. The new record has the current time.',
+      'Writes a new record with the key, value and headers of {name}, offset {offset}. You can correct the key and the value. The new record has the current time.',
     rec_resent: 'Written to {topic}, partition {partition}, offset {offset}.',
   },
   ko: {
@@ -166,7 +166,7 @@ addWords({
     rec_resend: '다시 보내기',
     rec_target: '대상 토픽',
     rec_resendhint:
-      '{name}, 오프셋 {offset} 레코드와 키, 값, 헤더가 똑같은 새 레코드를 기록합니다. 새 레코드의 시각은 현재 시각입니다.',
+      '{name}, 오프셋 {offset} 레코드의 키, 값, 헤더로 새 레코드를 기록합니다. 키와 값은 고칠 수 있습니다. 새 레코드의 시각은 현재 시각입니다.',
     rec_resent: '{topic} 토픽의 파티션 {partition}, 오프셋 {offset}에 기록했습니다.',
   },
 });

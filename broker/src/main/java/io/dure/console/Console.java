@@ -20,6 +20,7 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.History;
 import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
+import io.dure.console.records.RecordEditor;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.security.AclOperation;
@@ -43,6 +44,7 @@ public final class Console implements AutoCloseable {
   private final Events events;
   private final History history;
   private final GroupLag lag;
+  private final RecordEditor editor;
   private final ConsoleRpcHandler consoleRpcHandler;
   private Optional<HttpGateway> gateway = Optional.empty();
 
@@ -53,6 +55,7 @@ public final class Console implements AutoCloseable {
     this.events = new Events(nodeView::wallMs);
     this.history = new History(nodeView);
     this.lag = new GroupLag(nodeView, clients.clientOf(Optional.empty()));
+    this.editor = new RecordEditor(records.decoder());
     this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
   }
 
@@ -88,6 +91,7 @@ public final class Console implements AutoCloseable {
                 clients.clientOf(Optional.of(user)),
                 events,
                 lag,
+                editor,
                 new UserPermissions(user, accounts),
                 opened.mayWrite()));
     var metrics = new MetricsPage(nodeView, events, lag);

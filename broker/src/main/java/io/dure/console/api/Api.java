@@ -10,6 +10,7 @@ import io.dure.console.node.ClusterReader;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
+import io.dure.console.records.RecordEditor;
 import java.io.IOException;
 
 /**
@@ -29,12 +30,20 @@ public final class Api implements Page {
       ClusterClient client,
       Events events,
       GroupLag lag,
+      RecordEditor editor,
       UserPermissions permissions,
       boolean mayWrite) {
     NodeView visible = permissions.allowsAll() ? nodeView : new VisibleNode(nodeView, permissions);
     this.client = client;
     this.routes =
-        new Routes(visible, new ClusterReader(visible, client), events, lag, permissions, mayWrite);
+        new Routes(
+            visible,
+            new ClusterReader(visible, client),
+            events,
+            lag,
+            editor,
+            permissions,
+            mayWrite);
   }
 
   Routes routes() {

@@ -7,6 +7,7 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.records.RecordEditor;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 
 /** Writes new records and copies of stored records. */
-record RecordWriteApi(NodeView nodeView, RecordAccess records) {
+record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor editor) {
   /** The approximate size of a single-record batch, excluding key, value and headers. */
   private static final int BATCH_OVERHEAD_BYTES = 70;
 
@@ -68,7 +69,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records) {
   /**
    * Writes the exact key, value and headers of the record at {@code source}, {@code
    * sourcePartition} and {@code sourceOffset}. Requires the READ permission on the source, and
-   * counts against the consume quota.
+   * counts against the consume quota. {@code key} and {@code value} replace those of the record.
    */
   Response resend(Query query, ClusterClient client) {
     TopicImage target = TopicApi.topic(nodeView, query);
@@ -80,6 +81,11 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records) {
     long offset = query.requiredNumber("sourceOffset", Long.MAX_VALUE - 1);
     RecordContent record = new RecordApi(nodeView).content(name, index, offset);
     records.count(BATCH_OVERHEAD_BYTES + record.sizeBytes());
+    try {
+      record = editor.edit(record, query.given("key"), query.given("value"));
+    } catch (IllegalArgumentException e) {
+      throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
+    }
     return append(client, target, partition, record);
   }
 

@@ -17,6 +17,7 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.TopicStatistics;
+import io.dure.console.records.RecordEditor;
 import io.dure.console.security.AclApi;
 import io.dure.console.security.QuotaApi;
 import io.dure.console.security.SecurityApi;
@@ -52,6 +53,7 @@ final class Routes {
       ClusterReader reader,
       Events events,
       GroupLag lag,
+      RecordEditor editor,
       UserPermissions permissions,
       boolean mayWrite) {
     this.permissions = permissions;
@@ -103,7 +105,7 @@ final class Routes {
     post("deleted/purge", deleted::purge);
 
     var records = new RecordApi(node);
-    var writes = new RecordWriteApi(node, recordAccess);
+    var writes = new RecordWriteApi(node, recordAccess, editor);
     get("messages", recordAccess.reading(records::messages));
     get("records", recordAccess.reading(records::page));
     get("record", recordAccess.reading(records::one));

@@ -9,6 +9,8 @@ import io.dure.console.node.ClusterClient;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
+import io.dure.console.records.RecordEditor;
+import io.dure.schema.SchemaDecoder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +38,15 @@ public final class ApiClient {
       NodeView node, ClusterClient.Factory clients, UserPermissions permissions, boolean mayWrite) {
     var lag = new GroupLag(node, clients.clientOf(Optional.empty()));
     ClusterClient client = clients.clientOf(Optional.of(permissions.user()));
-    api = new Api(node, client, new Events(node::wallMs), lag, permissions, mayWrite);
+    api =
+        new Api(
+            node,
+            client,
+            new Events(node::wallMs),
+            lag,
+            new RecordEditor(SchemaDecoder.NONE),
+            permissions,
+            mayWrite);
   }
 
   String get(String path, String parameters) {

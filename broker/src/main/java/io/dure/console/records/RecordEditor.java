@@ -1,0 +1,79 @@
+package io.dure.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dure.rpc.RecordContent;
+import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaEncoder;
+import io.dure.schema.SchemaId;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces the key or the value of a record, and keeps its schema. Thread-safe. */
+public final class RecordEditor {
+  /** With one record at a time, this limits the memory for encoding. */
+  private static final int MAX_ENCODED_CHARS = 256 << 10;
+
+  private final SchemaDecoder decoder;
+  private final Semaphore encoding = new Semaphore(1);
+
+  public RecordEditor(SchemaDecoder decoder) {
+    this.decoder = decoder;
+  }
+
+  /**
+   * Applies the given texts. May block while it fetches a schema.
+   *
+   * @throws IllegalArgumentException with a message for the user if a text cannot be applied
+   */
+  public RecordContent edit(RecordContent record, Optional<String> key, Optional<String> value) {
+    HeaderLookup headers =
+        name ->
+            array(
+                record.headers().reversed().stream()
+                    .filter(header -> header.key().equals(name))
+                    .findFirst()
+                    .flatMap(RecordContent.Header::value));
+    return new RecordContent(
+        key.map(text -> encode(RecordPart.KEY, record.key(), headers, text)).or(record::key),
+        value
+            .map(text -> encode(RecordPart.VALUE, record.value(), headers, text))
+            .or(record::value),
+        record.headers());
+  }
+
+  private ByteBuffer encode(
+      RecordPart part, Optional<ByteBuffer> field, HeaderLookup headers, String text) {
+    byte[] original = array(field);
+    if (original == null || SchemaId.of(part, original, headers).isEmpty()) {
+      return ByteBuffer.wrap(text.getBytes(UTF_8));
+    }
+    if (Math.max(original.length, text.length()) > MAX_ENCODED_CHARS) {
+      throw new IllegalArgumentException(
+          "the console encodes at most 256 KiB; use the command line");
+    }
+    if (!encoding.tryAcquire()) {
+      throw new IllegalArgumentException("another record is being encoded; try again");
+    }
+    try {
+      return ByteBuffer.wrap(
+          SchemaEncoder.like(decoder, part, original, headers)
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "the %s has a schema ID, but this broker cannot decode it; check schema.registry.url"
+                          .formatted(part.label)))
+              .encode(text));
+    } finally {
+      encoding.release();
+    }
+  }
+
+  private static byte @Nullable [] array(Optional<ByteBuffer> field) {
+    return field.map(Utils::toArray).orElse(null);
+  }
+}
