@@ -46,6 +46,15 @@ public final class ExactJson {
     }
   }
 
+  /** Returns the content of a string, or the JSON text of any other value. */
+  public static String text(JsonNode json) {
+    try {
+      return json.isTextual() ? json.asText() : MAPPER.writeValueAsString(json);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(problem(e), e);
+    }
+  }
+
   /** Describes a syntax error without the parser's names of classes and options. */
   public static String problem(JsonProcessingException e) {
     return "invalid JSON: "

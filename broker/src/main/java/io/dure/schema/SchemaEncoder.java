@@ -75,7 +75,7 @@ public final class SchemaEncoder {
     return attempt(
         "cannot decode the original " + part.label + " with schema " + id.number(),
         () ->
-            switch (decoder.decode(part, data, headers, Runtime.getRuntime().maxMemory() / 8)) {
+            switch (decoder.decode(part, data, headers, Runtime.getRuntime().maxMemory() / 16)) {
               case SchemaDecoder.Undecodable failed -> throw new DecodingException(failed.reason());
               case SchemaDecoder.Decoded decoded when decoder instanceof RegistryDecoder registry ->
                   Optional.of(

@@ -42,6 +42,11 @@ public record SchemaId(Kind kind, int number, int prefixBytes) {
       contentIdHeader = header("contentId");
     }
 
+    /** Returns whether a header is one of those in which Apicurio describes this part. */
+    public boolean isDescribedBy(String headerName) {
+      return headerName.startsWith(header(""));
+    }
+
     /** Returns the name of one of Apicurio's headers. */
     String header(String suffix) {
       return "apicurio." + label + "." + suffix;

@@ -46,8 +46,8 @@ public final class FailureText {
     }
     for (String limit : List.of("max.request.size", "buffer.memory")) {
       if (cause instanceof RecordTooLargeException && message.contains(limit)) {
-        return ("%s%nTo raise this limit of the client, add %s=BYTES to a file with your connection"
-                + " settings, if any, and pass it with --command-config FILE.")
+        return ("%s%nRaise the topic's max.message.bytes, or this limit of the client with %s=BYTES"
+                + " in the --command-config file or with -X of produce.")
             .formatted(message, limit);
       }
     }

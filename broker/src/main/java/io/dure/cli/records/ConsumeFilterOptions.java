@@ -1,17 +1,14 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.CommandException;
-import io.dure.cli.terminal.TerminalOutput;
-import io.dure.schema.RegistryDecoder;
-import io.dure.schema.RegistrySettings;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.RecordFilter;
 import io.dure.search.SearchedRecord.Decoding;
 import io.dure.text.DataType;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code dure consume} that decode and filter records. */
@@ -59,13 +56,7 @@ final class ConsumeFilterOptions {
       description = "Read values as " + DataType.NAMES + ", without a schema registry.")
   Optional<String> valueType = Optional.empty();
 
-  @Option(
-      names = "--schema-registry",
-      paramLabel = "URL",
-      description =
-          "Decode Avro, Protobuf and JSON Schema records with this registry (default:"
-              + " schema.registry.url in the client settings).")
-  Optional<String> registry = Optional.empty();
+  @Mixin RegistryOption registry = new RegistryOption();
 
   @Option(names = "--raw", description = "Do not decode records with a schema registry.")
   boolean raw;
@@ -102,24 +93,6 @@ final class ConsumeFilterOptions {
   }
 
   SchemaDecoder decoder(Map<String, String> clientSettings) {
-    String configured = clientSettings.getOrDefault(RegistrySettings.URL, "");
-    if (raw || (registry.isEmpty() && configured.isBlank())) {
-      return SchemaDecoder.NONE;
-    }
-    var given = new HashMap<>(clientSettings);
-    if (!configured.isBlank() && !registry.orElse(configured).equals(configured)) {
-      // The credentials for the configured registry must not be sent to another one.
-      given
-          .keySet()
-          .removeIf(name -> !name.startsWith(RegistrySettings.PREFIX + "ssl.truststore."));
-    }
-    given.put(RegistrySettings.URL, registry.orElse(configured));
-    try {
-      RegistrySettings settings = RegistrySettings.of(given);
-      settings.warning().ifPresent(text -> TerminalOutput.standardError().line("warning: " + text));
-      return new RegistryDecoder(settings);
-    } catch (IllegalArgumentException e) {
-      throw new CommandException(String.valueOf(e.getMessage()));
-    }
+    return raw ? SchemaDecoder.NONE : registry.decoder(clientSettings);
   }
 }

@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -65,6 +66,8 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin ProduceInputOptions input = new ProduceInputOptions();
   @Mixin ProduceDelayOptions delay = new ProduceDelayOptions();
+  @Mixin ProduceSettings producerSettings = new ProduceSettings();
+  @Mixin RegistryOption registry = new RegistryOption();
 
   @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
   String topic = "";
@@ -74,14 +77,6 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       paramLabel = "N",
       description = "Partition to write to.")
   Optional<Integer> partition = Optional.empty();
-
-  @Option(
-      names = {"-z", "--compression"},
-      paramLabel = "CODEC",
-      defaultValue = "none",
-      description =
-          "Compression codec: none, gzip, snappy, lz4, or zstd (default: ${DEFAULT-VALUE}).")
-  String compression = "none";
 
   @Option(names = "--create", description = "Create the topic if it does not exist.")
   boolean create;
@@ -98,7 +93,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
 
   private final TerminalOutput terminalOutput = TerminalOutput.standard();
   private final ProduceTally tally = new ProduceTally();
-  private int deliveryMs;
+  private long deliveryMs;
 
   /** Adds the delivery time to the headers of a record. */
   private UnaryOperator<List<Header>> withDeliveryTime = UnaryOperator.identity();
@@ -134,30 +129,29 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   @Override
   public Integer call() throws Exception {
     input.validate();
+    producerSettings.validate();
     withDeliveryTime = delay.headers(InstantSource.system());
     if (partition.isPresent() && input.keepPartitions) {
       throw new CommandException("use only one of --partition and --keep-partitions");
     }
+    ProduceInput records = records();
     var settings = cluster.client();
     cluster.requireMajority();
     try (Admin admin = Admin.create(settings)) {
-      var target = new ProduceTopic(admin, topic);
+      var target = new ProduceTopic(admin, topic, OptionalDetails.timeoutMs(cluster));
       topicMissing = target.isMissing();
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
         target.createOrWarn(create);
       }
+      producerSettings.apply(
+          settings,
+          cluster.timeoutMs,
+          target.setting("max.message.bytes").filter(it -> !it.isEmpty()).map(Integer::valueOf));
     }
-    settings.remove("default.api.timeout.ms");
-    settings.put("acks", "all");
-    settings.put("linger.ms", 5);
-    settings.put("compression.type", compression);
-    settings.put("max.block.ms", cluster.timeoutMs);
-    // The producer requires this to exceed the sum of linger.ms and request.timeout.ms.
-    deliveryMs = Math.max(cluster.timeoutMs, Math.min(cluster.timeoutMs, 5_000) + 100);
-    settings.put("delivery.timeout.ms", deliveryMs);
-    resultMs = (long) deliveryMs + TIMEOUT_MARGIN_MS;
+    deliveryMs = ProduceSettings.millis(settings, "delivery.timeout.ms");
+    resultMs = deliveryMs + TIMEOUT_MARGIN_MS;
     if (!settings.containsKey("partitioner.class")) {
       rotation = Optional.of(new ProduceRotation());
     }
@@ -166,7 +160,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       if (partition.isPresent()) {
         ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), partition.get());
       }
-      Thread.ofPlatform().daemon().name("produce-input").start(() -> send(producer));
+      Thread.ofPlatform().daemon().name("produce-input").start(() -> sendAll(records, producer));
       handleResults(producer);
     }
     String written = "; " + Plural.count(tally.acknowledged(), "record") + " acknowledged";
@@ -183,13 +177,22 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     return 0;
   }
 
+  private ProduceInput records() {
+    try {
+      return new ProduceInput(
+          input,
+          () -> registry.decoder(cluster.connection()),
+          TerminalOutput.standardError()::line);
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(String.valueOf(e.getMessage()));
+    }
+  }
+
   /** Sends the input records until a record fails. */
-  private void send(KafkaProducer<byte[], byte[]> producer) {
+  private void sendAll(ProduceInput records, KafkaProducer<byte[], byte[]> producer) {
     try {
       try {
-        new ProduceInput(
-                input, record -> send(producer, record), TerminalOutput.standardError()::line)
-            .read(System.in);
+        records.read(System.in, record -> send(producer, record));
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         // The main thread would otherwise wait for the end of the input forever.
         inputError = Optional.of("cannot read the input: " + FailureText.message(e));

@@ -3,14 +3,21 @@ package io.dure.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.terminal.InputLines;
+import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaId.RecordPart;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -23,21 +30,52 @@ final class ProduceInput {
     boolean accept(ProduceRecord record) throws InterruptedException;
   }
 
+  private static final int MAX_WARNINGS = 100;
+
   private final ProduceInputOptions options;
-  private final Sink sink;
   private final Consumer<String> warnings;
   private final byte @Nullable [] key;
   private final Optional<byte[]> separator;
   private final List<Header> headers;
+  private final ProduceCodec keys;
+  private final ProduceCodec values;
+  private final Set<String> warned = new HashSet<>();
+  private @Nullable SchemaDecoder registry;
   private boolean separatorWarningShown;
 
-  ProduceInput(ProduceInputOptions options, Sink sink, Consumer<String> warnings) {
+  /**
+   * Fetches the schemas that the options name.
+   *
+   * @param registrySource called at most once, and only if a schema is needed
+   * @throws IllegalArgumentException with a message for the user if the options cannot be applied
+   */
+  ProduceInput(
+      ProduceInputOptions options,
+      Supplier<SchemaDecoder> registrySource,
+      Consumer<String> warnings) {
     this.options = options;
-    this.sink = sink;
     this.warnings = warnings;
-    key = options.key.map(text -> text.getBytes(UTF_8)).orElse(null);
+    Supplier<SchemaDecoder> once = () -> registry(registrySource);
+    keys = new ProduceCodec(RecordPart.KEY, options.keyType, options.keySchema, once, this::warn);
+    values =
+        new ProduceCodec(
+            RecordPart.VALUE, options.valueType, options.valueSchema, once, this::warn);
+    key = options.key.map(text -> text.getBytes(UTF_8)).map(keys::fromText).orElse(null);
     separator = options.separator.map(text -> text.replace("\\t", "\t").getBytes(UTF_8));
     headers = options.headers.stream().map(ProduceInput::header).toList();
+  }
+
+  private SchemaDecoder registry(Supplier<SchemaDecoder> source) {
+    if (registry == null) {
+      registry = source.get();
+    }
+    return registry;
+  }
+
+  private void warn(String text) {
+    if (warned.size() < MAX_WARNINGS && warned.add(text)) {
+      warnings.accept("warning: " + text);
+    }
   }
 
   private static Header header(String text) {
@@ -51,97 +89,127 @@ final class ProduceInput {
    *
    * @throws IOException with a message for the user if the input is unreadable or malformed
    */
-  void read(InputStream standardInput) throws IOException, InterruptedException {
+  void read(InputStream standardInput, Sink sink) throws IOException, InterruptedException {
     if (options.tombstone) {
-      emit(key, null);
+      sink.accept(new ProduceRecord(key, null, headers, null, null));
     } else if (!options.messages.isEmpty()) {
       long number = 0;
       for (String message : options.messages) {
-        if (!line(message.getBytes(UTF_8), "message ", ++number)) {
+        byte[] bytes = message.getBytes(UTF_8);
+        String location = "message " + ++number;
+        if (!(options.isJson()
+            ? json(new ByteArrayInputStream(bytes), location + ", line ", sink)
+            : sink.accept(line(bytes, () -> location)))) {
           return;
         }
       }
-    } else if (options.files.isEmpty()) {
-      lines(standardInput, "line ");
-    } else {
+    } else if (!options.files.isEmpty()) {
       for (Path file : options.files) {
-        if (!file(file)) {
+        if (!file(file, sink)) {
           return;
         }
       }
+    } else if (options.isJson()) {
+      json(standardInput, "line ", sink);
+    } else {
+      lines(new InputLines(standardInput), sink);
     }
   }
 
-  private boolean file(Path file) throws IOException, InterruptedException {
+  private boolean file(Path file, Sink sink) throws IOException, InterruptedException {
     try (InputStream input = Files.newInputStream(file)) {
       if (options.isJson()) {
-        return lines(input, file + ", line ");
+        return json(input, file + ", line ", sink);
       }
       byte[] value = input.readNBytes(InputLines.MAX_LINE_BYTES);
       if (input.read() >= 0) {
         throw new IOException(file + " is too large for one record");
       }
-      return emit(key, value);
+      return sink.accept(record(null, values.converts() ? asText(value) : value, file::toString));
     }
   }
 
-  private boolean lines(InputStream input, String label) throws IOException, InterruptedException {
-    var lines = new InputLines(input);
-    long number = 0;
+  /** Removes a byte order mark, Windows line endings and the last line ending. */
+  private static byte[] asText(byte[] file) throws IOException {
+    var lines = new InputLines(new ByteArrayInputStream(file));
+    var text = new ByteArrayOutputStream();
     for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
-      if (!line(line.get(), label, ++number)) {
-        return false;
+      text.writeBytes(line.get());
+      text.write('\n');
+    }
+    return Arrays.copyOf(text.toByteArray(), Math.max(0, text.size() - 1));
+  }
+
+  private void lines(InputLines lines, Sink sink) throws IOException, InterruptedException {
+    long count = 0;
+    for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
+      long number = ++count;
+      // A blank line is no number and no JSON value.
+      boolean skipped =
+          values.converts() && !options.emptyAsTombstone && new String(line.get(), UTF_8).isBlank();
+      if (skipped) {
+        warn("blank lines are not written");
+      } else if (!sink.accept(line(line.get(), () -> "line " + number))) {
+        return;
       }
     }
-    return true;
   }
 
-  private boolean line(byte[] line, String label, long number)
-      throws IOException, InterruptedException {
-    if (options.isJson()) {
-      return line.length == 0 || json(line, label + number);
-    }
+  private ProduceRecord line(byte[] line, Supplier<String> location) throws IOException {
     if (separator.isEmpty()) {
-      return emit(key, line);
+      return record(null, line, location);
     }
     int at = indexOf(line, separator.get());
     if (at >= 0) {
-      return emit(
+      return record(
           Arrays.copyOf(line, at),
-          Arrays.copyOfRange(line, at + separator.get().length, line.length));
+          Arrays.copyOfRange(line, at + separator.get().length, line.length),
+          location);
     }
     if (key == null && !separatorWarningShown) {
       separatorWarningShown = true;
-      warnings.accept(
-          "warning: %s%d does not contain the key separator; such records are written without a key"
-              .formatted(label, number));
+      warn(
+          location.get()
+              + " does not contain the key separator; such records are written without a key");
     }
-    return emit(key, line);
+    return record(null, line, location);
   }
 
-  private boolean json(byte[] line, String location) throws IOException, InterruptedException {
-    ProduceRecord parsed;
+  private ProduceRecord record(byte @Nullable [] ownKey, byte[] value, Supplier<String> location)
+      throws IOException {
     try {
-      parsed = ProduceJson.parse(line, options.keepPartitions, options.keepTimestamps);
+      return new ProduceRecord(
+          ownKey == null ? key : keys.fromText(ownKey),
+          options.emptyAsTombstone && value.length == 0 ? null : values.fromText(value),
+          headers,
+          null,
+          null);
     } catch (IllegalArgumentException e) {
-      throw new IOException(location + ": " + e.getMessage(), e);
+      throw new IOException(location.get() + ": " + e.getMessage(), e);
     }
-    return sink.accept(
-        new ProduceRecord(
-            key == null ? parsed.key() : key,
-            valueOrTombstone(parsed.value()),
-            Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
-            parsed.partition(),
-            parsed.timestampMs()));
   }
 
-  private boolean emit(byte @Nullable [] recordKey, byte @Nullable [] value)
-      throws InterruptedException {
-    return sink.accept(new ProduceRecord(recordKey, valueOrTombstone(value), headers, null, null));
-  }
-
-  private byte @Nullable [] valueOrTombstone(byte @Nullable [] value) {
-    return options.emptyAsTombstone && value != null && value.length == 0 ? null : value;
+  private boolean json(InputStream input, String label, Sink sink)
+      throws IOException, InterruptedException {
+    var reader = new ProduceJsonReader(new InputLines(input));
+    var format = new ProduceJson(options, keys, values, this::warn);
+    try {
+      for (var json = reader.next(); json.isPresent(); json = reader.next()) {
+        ProduceRecord parsed = format.parse(json.get());
+        if (!sink.accept(
+            new ProduceRecord(
+                key == null ? parsed.key() : key,
+                parsed.value(),
+                Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
+                parsed.partition(),
+                parsed.timestampMs()))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IllegalArgumentException e) {
+      throw new IOException(label + reader.line() + ": " + e.getMessage(), e);
+    }
   }
 
   private static int indexOf(byte[] line, byte[] wanted) {

@@ -1,6 +1,7 @@
 package io.dure.cli.records;
 
 import io.dure.cli.terminal.CommandException;
+import io.dure.text.DataType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +60,8 @@ final class ProduceInputOptions {
   @Option(
       names = "--input",
       paramLabel = "FORMAT",
-      description = "Input format: text, or json as printed by consume -o json (default: text).")
+      description =
+          "Input format: text, or json as printed by consume -o json or kcat -J (default: text).")
   Format format = Format.TEXT;
 
   @Option(
@@ -71,6 +73,31 @@ final class ProduceInputOptions {
       names = "--keep-timestamps",
       description = "With --input json, write each record with its original timestamp.")
   boolean keepTimestamps;
+
+  @Option(
+      names = "--key-type",
+      paramLabel = "TYPE",
+      description = "Write keys as " + DataType.NAMES + " (default: string).")
+  DataType keyType = DataType.STRING;
+
+  @Option(
+      names = "--key-schema",
+      paramLabel = "ID|SUBJECT",
+      description = "Encode JSON keys with this schema. Append #NAME to select a Protobuf message.")
+  Optional<String> keySchema = Optional.empty();
+
+  @Option(
+      names = "--value-type",
+      paramLabel = "TYPE",
+      description = "Write values as " + DataType.NAMES + " (default: string).")
+  DataType valueType = DataType.STRING;
+
+  @Option(
+      names = "--value-schema",
+      paramLabel = "ID|SUBJECT",
+      description =
+          "Encode JSON values with this schema. Append #NAME to select a Protobuf message.")
+  Optional<String> valueSchema = Optional.empty();
 
   boolean isJson() {
     return format == Format.JSON;

@@ -2,92 +2,170 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.dure.cli.terminal.InputLines;
-import java.io.IOException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dure.schema.ExactJson;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.text.SimilarName;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a record in the format of {@link RecordJson}. Unknown fields are ignored. */
-final class ProduceJson {
-  private static final ObjectMapper JSON =
-      new ObjectMapper(
-              JsonFactory.builder()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxStringLength(InputLines.MAX_LINE_BYTES)
-                          .build())
-                  .build())
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+/** Converts an object in the format of {@link RecordJson} or of {@code kcat -J} to a record. */
+record ProduceJson(
+    ProduceInputOptions options,
+    ProduceCodec keys,
+    ProduceCodec values,
+    Consumer<String> warnings) {
+  private static final Set<String> FIELDS =
+      Stream.concat(
+              Stream.of("topic", "partition", "offset", "timestamp", "headers"),
+              Stream.of("", "Base64", "Schema", "Decoded", "Text", "TypeError", "Payload")
+                  .flatMap(suffix -> Stream.of("key" + suffix, "value" + suffix)))
+          .collect(Collectors.toUnmodifiableSet());
+  private static final Set<String> HEADER_FIELDS = Set.of("key", "value", "valueBase64");
 
-  private ProduceJson() {}
+  /** The times from 1973 to 5138 in seconds, which in milliseconds are all before 1974. */
+  private static final long MIN_SECONDS = 100_000_000L;
+
+  private static final long MAX_SECONDS = 99_999_999_999L;
 
   /**
-   * Parses one line.
-   *
-   * @throws IllegalArgumentException with a message for the user if the line is not a record
+   * @throws IllegalArgumentException with a message for the user if the object is not a record
    */
-  static ProduceRecord parse(byte[] line, boolean keepPartition, boolean keepTimestamp) {
-    JsonNode json;
-    try {
-      json = JSON.readTree(line);
-    } catch (IOException e) {
-      throw new IllegalArgumentException("expected one JSON object per line", e);
+  ProduceRecord parse(JsonNode json) {
+    if (json instanceof ObjectNode kcat && isKcat(json)) {
+      kcat.set("value", kcat.remove("payload"));
+      Optional.ofNullable(kcat.remove("ts")).ifPresent(time -> kcat.set("timestamp", time));
+      kcat.remove(List.of("tstype", "broker"));
     }
     // Arbitrary JSON must not become a tombstone, which deletes its key from a compacted topic.
-    if (!json.has("value") && !json.hasNonNull("valueBase64")) {
+    if (!json.has("value") && !json.hasNonNull("valueBase64") && !json.has("valueDecoded")) {
       throw new IllegalArgumentException(
-          "the field \"value\" is missing; to write the line itself, remove --input json");
+          "the field \"value\" is missing; to write each line as a value, remove --input json");
     }
+    checkFields(json, FIELDS);
+    List<Header> headers = headers(json.path("headers"));
+    HeaderLookup lookup =
+        name ->
+            headers.reversed().stream()
+                .filter(header -> header.key().equals(name))
+                .findFirst()
+                .map(Header::value)
+                .orElse(null);
+    boolean tombstone =
+        options.emptyAsTombstone
+            && Arrays.equals(bytes(json, "value"), new byte[0])
+            && !json.has("valueDecoded");
+    byte[] key = options.key.isPresent() ? null : keys.fromJson(json, lookup);
+    byte[] value = tombstone ? null : values.fromJson(json, lookup);
+    // Apicurio's headers would make readers decode the new data with the old schema.
+    headers.removeIf(header ->
+        (keys.part.isDescribedBy(header.key()) && (keys.converts() || options.key.isPresent()))
+            || (values.part.isDescribedBy(header.key()) && values.converts()));
     return new ProduceRecord(
-        bytes(json, "key"),
-        bytes(json, "value"),
-        headers(json.path("headers")),
-        keepPartition ? (int) number(json, "partition", Integer.MAX_VALUE) : null,
-        keepTimestamp ? number(json, "timestamp", Long.MAX_VALUE) : null);
+        key,
+        value,
+        headers,
+        options.keepPartitions ? (int) number(json, "partition", Integer.MAX_VALUE) : null,
+        options.keepTimestamps ? timestampMs(json) : null);
   }
 
-  private static List<Header> headers(JsonNode json) {
+  /** Connect's envelope also has a payload, but no position. */
+  private static boolean isKcat(JsonNode json) {
+    return json.has("payload") && !json.has("value") && (json.has("offset") || json.has("key"));
+  }
+
+  private void checkFields(JsonNode json, Set<String> known) {
+    json.fieldNames()
+        .forEachRemaining(name -> {
+          if (known.contains(name)) {
+            return;
+          }
+          Optional<String> meant = SimilarName.of(name, known);
+          if (meant.isPresent()) {
+            throw new IllegalArgumentException(
+                "unknown field \"%s\"; did you mean \"%s\"?".formatted(name, meant.get()));
+          }
+          warnings.accept("the unknown field \"%s\" is not written".formatted(name));
+        });
+  }
+
+  /** Reads a list of objects, an object, or kcat's list of alternating names and values. */
+  private List<Header> headers(JsonNode json) {
     String invalid = "\"headers\" must be an array of objects with \"key\" and \"value\"";
-    if (!json.isArray() && !json.isMissingNode() && !json.isNull()) {
+    if (json.isValueNode() && !json.isNull()) {
       throw new IllegalArgumentException(invalid);
     }
     var headers = new ArrayList<Header>();
-    for (JsonNode header : json) {
-      if (!header.path("key").isTextual()) {
+    json.properties()
+        .forEach(it -> headers.add(new ProduceRecord.NamedValue(it.getKey(), text(it.getValue()))));
+    for (int i = 0; json.isArray() && i < json.size(); i++) {
+      JsonNode header = json.get(i);
+      if (header.isTextual() && i + 1 < json.size()) {
+        headers.add(new ProduceRecord.NamedValue(header.asText(), text(json.get(++i))));
+      } else if (header.path("key").isTextual()) {
+        checkFields(header, HEADER_FIELDS);
+        headers.add(
+            new ProduceRecord.NamedValue(header.path("key").asText(), bytes(header, "value")));
+      } else {
         throw new IllegalArgumentException(invalid);
       }
-      headers.add(
-          new ProduceRecord.NamedValue(header.path("key").asText(), bytes(header, "value")));
     }
     return headers;
   }
 
-  private static byte @Nullable [] bytes(JsonNode json, String name) {
-    String base64 = text(json, name + "Base64");
-    if (base64 == null) {
-      String text = text(json, name);
-      return text == null ? null : text.getBytes(UTF_8);
+  /** Returns the bytes of a field, which are those of its Base64 form if it has one. */
+  static byte @Nullable [] bytes(JsonNode json, String name) {
+    JsonNode base64 = json.path(name + "Base64");
+    if (!json.hasNonNull(name + "Base64")) {
+      return text(json.path(name));
     }
+    byte[] bytes;
     try {
-      return Base64.getDecoder().decode(base64);
+      bytes = Base64.getDecoder().decode(base64.isTextual() ? base64.asText() : "?");
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("\"" + name + "Base64\" is not valid Base64", e);
     }
+    if (json.has(name) && !new String(bytes, UTF_8).equals(json.path(name).textValue())) {
+      throw new IllegalArgumentException(
+          "\"%1$s\" and \"%1$sBase64\" differ; remove one of them".formatted(name));
+    }
+    return bytes;
   }
 
-  private static @Nullable String text(JsonNode json, String name) {
-    if (json.hasNonNull(name) && !json.path(name).isTextual()) {
-      throw new IllegalArgumentException("\"" + name + "\" must be a string or null");
+  private static byte @Nullable [] text(JsonNode json) {
+    return json.isNull() || json.isMissingNode() ? null : ExactJson.text(json).getBytes(UTF_8);
+  }
+
+  private static long timestampMs(JsonNode json) {
+    try {
+      if (json.path("timestamp").isTextual()) {
+        return OffsetDateTime.parse(json.path("timestamp").asText()).toInstant().toEpochMilli();
+      }
+    } catch (DateTimeParseException | ArithmeticException e) {
+      throw new IllegalArgumentException(
+          "\"timestamp\" must be a number of milliseconds or a time such as 2026-01-31T08:00:00Z",
+          e);
     }
-    return json.path(name).textValue();
+    long timeMs = number(json, "timestamp", Long.MAX_VALUE);
+    if (timeMs >= MIN_SECONDS && timeMs <= MAX_SECONDS) {
+      throw new IllegalArgumentException(
+          ("\"timestamp\" %d seems to be in seconds; use milliseconds, or a time such as"
+                  + " 2026-01-31T08:00:00Z")
+              .formatted(timeMs));
+    }
+    return timeMs;
   }
 
   private static long number(JsonNode json, String name, long max) {

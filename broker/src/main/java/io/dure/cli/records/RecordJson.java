@@ -1,5 +1,6 @@
 package io.dure.cli.records;
 
+import io.dure.schema.ExactJson;
 import io.dure.schema.SchemaDecoder;
 import io.dure.search.RecordData;
 import io.dure.search.SearchedRecord.RecordHeader;
@@ -79,7 +80,13 @@ final class RecordJson {
         }
       }
       case SchemaDecoder.Decoded(int id, String format, String decoded) ->
-          json.object(name + "Schema", schema -> schema.put("id", id).put("format", format))
+          json.object(
+                  name + "Schema",
+                  schema ->
+                      schema
+                          .put("id", id)
+                          .put("format", format)
+                          .put("checksum", ExactJson.checksum(decoded)))
               .raw(name + "Decoded", decoded);
       case SchemaDecoder.Undecodable(int id, String reason) ->
           json.object(name + "Schema", schema -> schema.put("id", id).put("error", reason));

@@ -4,12 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.cli.terminal.InputLines;
+import io.dure.schema.FakeRegistry;
+import io.dure.schema.RegistryDecoder;
+import io.dure.schema.RegistrySettings;
+import io.dure.schema.SchemaDecoder;
+import io.dure.search.SearchedRecord.Decoding;
 import java.io.ByteArrayInputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.api.Test;
@@ -53,13 +67,167 @@ class ProduceInputTest {
         List.of(
             "text",
             "{\"key\":\"a\"}",
-            "{\"value\":{}}",
+            "42",
+            "{\"value\":1,\"value\":2}",
             "{\"valueBase64\":\"!\"}",
-            "{\"value\":\"\",\"headers\":{\"a\":\"b\"}}",
-            "{\"value\":\"\"}{\"value\":\"\"}")) {
+            "{\"value\":\"edited\",\"valueBase64\":\"/w==\"}",
+            "{\"value\":\"\",\"headers\":[\"a\"]}",
+            "{\"schema\":{},\"payload\":{}}",
+            "[{\"value\":\"\"}")) {
       assertThatThrownBy(() -> read("{\"value\":\"\"}\n" + line, "--input", "JSON"))
           .hasMessageStartingWith("line 2: ");
     }
+  }
+
+  @Test
+  void jsonMayBeIndentedInArraysOrHaveJsonValues() throws Exception {
+    String input =
+        """
+        {"value": "a"} {"value": "b"}
+        \s\s
+        \ufeff[
+          {
+            "key": 42,
+            "value": {"id": 1, "total": 0.10, "big": 12345678901234567890},
+            "headers": {"try": 2}
+          }
+        ]
+        """;
+
+    assertThat(read(input, "--input", "JSON"))
+        .containsExactly(
+            "null|a", "null|b", "42|{\"id\":1,\"total\":0.10,\"big\":12345678901234567890}|try:2");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void jsonRecordIsSentBeforeTheNextLineIsRead() throws Exception {
+    var input = new PipedInputStream();
+    try (var typed = new PipedOutputStream(input)) {
+      typed.write("{\"value\":1}\n".getBytes(UTF_8));
+      var reader = new ProduceJsonReader(new InputLines(input));
+
+      assertThat(reader.next()).isPresent();
+    }
+  }
+
+  @Test
+  void outputOfKcatIsRead() throws Exception {
+    String line =
+        """
+        {"topic":"t","partition":0,"offset":3,"tstype":"create","ts":1767225600000,"broker":1,\
+        "headers":["a","1","b",null],"key":"k","payload":"v"}
+        """;
+
+    assertThat(read(line, "--input", "JSON")).containsExactly("k|v|a:1|b:null");
+    assertThat(timestampOf(line)).isEqualTo(1767225600000L);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void jsonInAnotherEncodingIsNamed() {
+    for (String charset : List.of("x-windows-949", "windows-1252")) {
+      byte[] input = "{\"value\":1}\n{\"value\":\"§ 값\"}".getBytes(Charset.forName(charset));
+
+      assertThatThrownBy(() -> read(input, "--input", "JSON"))
+          .hasMessageStartingWith("line 2: the text is not UTF-8");
+    }
+  }
+
+  @Test
+  void timestampInSecondsIsRejected() throws Exception {
+    assertThatThrownBy(() -> timestampOf("{\"value\":1,\"timestamp\":1767225600}"))
+        .hasMessageContaining("in seconds");
+    assertThat(timestampOf("{\"value\":1,\"timestamp\":\"2026-01-01T09:00:00+09:00\"}"))
+        .isEqualTo(1767225600000L);
+  }
+
+  private Long timestampOf(String line) throws Exception {
+    return records(
+            line.getBytes(UTF_8),
+            SchemaDecoder.NONE,
+            warnings::add,
+            "--input",
+            "JSON",
+            "--keep-timestamps")
+        .getFirst()
+        .timestampMs();
+  }
+
+  @Test
+  void unknownFieldIsNamedOnceAndMisspelledFieldIsRejected() throws Exception {
+    assertThat(read("{\"value\":1,\"note\":1}".repeat(2), "--input", "JSON")).hasSize(2);
+    assertThat(warnings).singleElement().asString().contains("\"note\" is not written");
+    assertThatThrownBy(() -> read("{\"value\":1,\"Key\":1}", "--input", "JSON"))
+        .hasMessageContaining("did you mean \"key\"");
+  }
+
+  @Test
+  void typesEncodeKeysAndValues() throws Exception {
+    assertThat(read("61:2\n", "-K", ":", "--key-type", "HEX", "--value-type", "INT"))
+        .containsExactly("a|\0\0\0\2");
+    assertThat(read("{\"key\":1,\"value\":null}", "--input", "JSON", "--key-type", "INT"))
+        .containsExactly("\0\0\0\1|null");
+    assertThatThrownBy(() -> read("1\nx", "--value-type", "LONG"))
+        .hasMessageStartingWith("line 2: ");
+  }
+
+  @Test
+  void changedTextOfATypeIsEncodedOrRejected() throws Exception {
+    String line = "{\"value\":\"\\u0000\\u0000\\u0000\\u0002\",\"valueText\":\"2\"}";
+    String changed = line.replace("\"2\"", "\"3\"");
+
+    assertThat(read(line, "--input", "JSON")).containsExactly("null|\0\0\0\2");
+    assertThat(read(changed, "--input", "JSON", "--value-type", "INT"))
+        .containsExactly("null|\0\0\0\3");
+    assertThatThrownBy(() -> read(changed, "--input", "JSON")).hasMessageContaining("--value-type");
+  }
+
+  @Test
+  void changedDecodedValueIsEncodedAndNeedsARegistry() throws Exception {
+    try (var registry = new FakeRegistry()) {
+      var decoder =
+          new RegistryDecoder(RegistrySettings.of(Map.of(RegistrySettings.URL, registry.url())));
+      byte[] order = registry.record("avro");
+      var record = new ConsumerRecord<byte[], byte[]>("t", 0, 0, null, order);
+      String line =
+          RecordJson.of(
+              ConsumedRecord.decode(
+                  record, new Decoding(decoder, Optional.empty(), Optional.empty())),
+              false);
+      String changed = line.replace("\"total\":12.34", "\"total\":5");
+
+      assertThat(value(line.replace("12.34", "12.340"), SchemaDecoder.NONE)).isEqualTo(order);
+      assertThat(decoder.decode(value(changed, decoder)).toString()).contains("\"total\":5.00");
+      assertThatThrownBy(() -> value(changed, SchemaDecoder.NONE))
+          .hasMessageContaining("\"valueDecoded\" was changed");
+      assertThat(warnings).isEmpty();
+      // Earlier releases print no checksum.
+      assertThat(value(changed.replace("checksum", "x"), SchemaDecoder.NONE)).isEqualTo(order);
+      assertThat(warnings).singleElement().asString().contains("\"valueDecoded\" is ignored");
+    }
+  }
+
+  private byte[] value(String line, SchemaDecoder registry) throws Exception {
+    return records(line.getBytes(UTF_8), registry, warnings::add, "--input", "JSON")
+        .getFirst()
+        .value();
+  }
+
+  @Test
+  void producerSettingsFollowTheTopicAndTheOptions() {
+    var settings = new HashMap<String, Object>(Map.of("transactional.id", "app"));
+
+    CommandLine.populateCommand(new ProduceSettings(), "-X", "acks=1", "-X", "linger.ms=2000")
+        .apply(settings, 1_000, Optional.of(10_000_000));
+
+    assertThat(settings)
+        .doesNotContainKey("transactional.id")
+        .containsEntry("acks", "1")
+        .containsEntry("delivery.timeout.ms", 2_000)
+        .containsEntry("max.request.size", 10_000_000);
+    assertThatThrownBy(CommandLine.populateCommand(new ProduceSettings(), "-X", "ack=1")::validate)
+        .hasMessageContaining("did you mean acks?");
   }
 
   @Test
@@ -83,11 +251,23 @@ class ProduceInputTest {
   }
 
   private List<String> read(String input, String... args) throws Exception {
+    return read(input.getBytes(UTF_8), args);
+  }
+
+  private List<String> read(byte[] input, String... args) throws Exception {
+    return records(input, SchemaDecoder.NONE, warnings::add, args).stream()
+        .map(ProduceInputTest::describe)
+        .toList();
+  }
+
+  static List<ProduceRecord> records(
+      byte[] input, SchemaDecoder registry, Consumer<String> warnings, String... args)
+      throws Exception {
     ProduceInputOptions options = CommandLine.populateCommand(new ProduceInputOptions(), args);
     options.validate();
-    var records = new ArrayList<String>();
-    new ProduceInput(options, record -> records.add(describe(record)), warnings::add)
-        .read(new ByteArrayInputStream(input.getBytes(UTF_8)));
+    var records = new ArrayList<ProduceRecord>();
+    new ProduceInput(options, () -> registry, warnings)
+        .read(new ByteArrayInputStream(input), records::add);
     return records;
   }
 

@@ -36,7 +36,7 @@ class RecordJsonTest {
   }
 
   @Test
-  void printedJsonIsParsedToTheSameBytes() {
+  void printedJsonIsParsedToTheSameBytes() throws Exception {
     var random = new Random(1);
     List<byte[]> samples = new ArrayList<>();
     samples.add(null);
@@ -50,7 +50,10 @@ class RecordJsonTest {
       var record = new ConsumerRecord<>("t", 0, 0L, bytes, bytes);
       record.headers().add("h", bytes).add("h", utf8("again"));
 
-      ProduceRecord parsed = ProduceJson.parse(utf8(json(record)), false, false);
+      ProduceRecord parsed =
+          ProduceInputTest.records(
+                  utf8(json(record)), SchemaDecoder.NONE, _ -> {}, "--input", "JSON")
+              .getFirst();
 
       assertThat(parsed.key()).isEqualTo(bytes);
       assertThat(parsed.value()).isEqualTo(bytes);

@@ -1,0 +1,134 @@
+package io.dure.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dure.schema.ExactJson;
+import io.dure.schema.RegistryDecoder;
+import io.dure.schema.SchemaDecoder;
+import io.dure.schema.SchemaEncoder;
+import io.dure.schema.SchemaId;
+import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.schema.SchemaId.RecordPart;
+import io.dure.text.DataType;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the keys or the values of {@code dure produce} to bytes. Input that cannot be converted
+ * causes an {@link IllegalArgumentException} with a message for the user.
+ */
+final class ProduceCodec {
+  private static final String SET_REGISTRY = "add --schema-registry or set schema.registry.url";
+
+  final RecordPart part;
+  private final DataType type;
+  private final Optional<SchemaEncoder> schema;
+  private final Supplier<SchemaDecoder> registry;
+  private final Consumer<String> warnings;
+
+  ProduceCodec(
+      RecordPart part,
+      DataType type,
+      Optional<String> schemaName,
+      Supplier<SchemaDecoder> registry,
+      Consumer<String> warnings) {
+    this.part = part;
+    this.type = type;
+    this.registry = registry;
+    this.warnings = warnings;
+    if (schemaName.isPresent() && type != DataType.STRING) {
+      throw new IllegalArgumentException(
+          "use only one of --%1$s-type and --%1$s-schema".formatted(part.label));
+    }
+    schema =
+        schemaName.map(name -> {
+          if (registry.get() instanceof RegistryDecoder decoder) {
+            return SchemaEncoder.named(decoder, part, name);
+          }
+          throw new IllegalArgumentException(
+              "--%s-schema requires a registry; %s".formatted(part.label, SET_REGISTRY));
+        });
+  }
+
+  /** Returns whether an option gives the data another encoding than that of the input. */
+  boolean converts() {
+    return schema.isPresent() || type != DataType.STRING;
+  }
+
+  byte[] fromText(byte[] text) {
+    return converts() ? fromText(ProduceJsonReader.utf8(text)) : text;
+  }
+
+  private byte[] fromText(String text) {
+    return schema.isPresent() ? schema.get().encode(text) : type.parse(text);
+  }
+
+  /** Rejects changes to the fields that {@code consume} derives from the others. */
+  private void requireUnchanged(JsonNode typed, JsonNode payload, byte[] bytes) {
+    if (typed.isValueNode()
+        && Arrays.stream(DataType.values())
+            .noneMatch(it -> it.format(bytes).equals(Optional.of(typed.asText())))) {
+      throw new IllegalArgumentException(
+          "\"%1$sText\" was changed; add --%1$s-type to encode it".formatted(part.label));
+    }
+    if (payload.isTextual() && !new String(bytes, UTF_8).contains(payload.asText())) {
+      throw new IllegalArgumentException(
+          "\"%1$sPayload\" differs from the %1$s and is not written; remove it"
+              .formatted(part.label));
+    }
+  }
+
+  /** Converts the fields of a JSON record that describe this part. */
+  byte @Nullable [] fromJson(JsonNode record, HeaderLookup headers) {
+    String name = part.label + "Decoded";
+    JsonNode decoded = record.path(name);
+    byte[] bytes = ProduceJson.bytes(record, part.label);
+    JsonNode typed = record.path(part.label + "Text");
+    if (typed.isValueNode() && converts()) {
+      return fromText(ExactJson.text(typed));
+    }
+    byte[] shown = decoded.isMissingNode() ? bytes : ExactJson.text(decoded).getBytes(UTF_8);
+    requireUnchanged(
+        typed, record.path(part.label + "Payload"), shown == null ? new byte[0] : shown);
+    if (decoded.isMissingNode()) {
+      if (converts() && record.hasNonNull(part.label + "Base64")) {
+        throw new IllegalArgumentException(
+            "\"%1$sBase64\" is already encoded; remove --%1$s-type and --%1$s-schema"
+                .formatted(part.label));
+      }
+      return bytes == null ? null : fromText(bytes);
+    }
+    if (converts()) {
+      return schema.isPresent()
+          ? schema.get().encode(decoded)
+          : type.parse(ExactJson.text(decoded));
+    }
+    JsonNode about = record.path(part.label + "Schema");
+    int id = SchemaId.of(part, bytes, headers).map(SchemaId::number).orElse(0);
+    if (id == 0 || about.path("id").asInt(id) != id) {
+      throw new IllegalArgumentException(
+          "\"%1$s\" does not have the schema of \"%2$s\"; add --%1$s-schema, or remove \"%2$s\""
+              .formatted(part.label, name));
+    }
+    // The checksum makes a registry unnecessary for copying records.
+    String checksum = about.path("checksum").asText();
+    if (checksum.equals(ExactJson.checksum(decoded))) {
+      return bytes;
+    }
+    Optional<SchemaEncoder> original = SchemaEncoder.like(registry.get(), part, bytes, headers);
+    if (original.isPresent()) {
+      return original.get().encode(decoded);
+    }
+    if (!checksum.isEmpty()) {
+      throw new IllegalArgumentException(
+          "\"%s\" was changed, and encoding it requires schema %d; %s"
+              .formatted(name, id, SET_REGISTRY));
+    }
+    warnings.accept("\"%s\" is ignored; to apply changes to it, %s".formatted(name, SET_REGISTRY));
+    return bytes;
+  }
+}

@@ -1,0 +1,90 @@
+package io.dure.cli.records;
+
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.text.SimilarName;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import picocli.CommandLine.Option;
+
+/** The options of {@code dure produce} that configure the producer. */
+final class ProduceSettings {
+  private static final String REQUEST_SIZE = ProducerConfig.MAX_REQUEST_SIZE_CONFIG;
+  private static final String TRANSACTIONAL_ID = ProducerConfig.TRANSACTIONAL_ID_CONFIG;
+  private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
+  private static final int DEFAULT_BUFFER_BYTES = 32 << 20;
+
+  @Option(
+      names = {"-z", "--compression"},
+      paramLabel = "CODEC",
+      defaultValue = "none",
+      description =
+          "Compression codec: none, gzip, snappy, lz4, or zstd (default: ${DEFAULT-VALUE}).")
+  String compression = "none";
+
+  @Option(
+      names = {"-X", "--producer-setting"},
+      paramLabel = "KEY=VALUE",
+      description = "Setting of Kafka's Java producer, such as acks=1. May be repeated.")
+  Map<String, String> given = Map.of();
+
+  void validate() {
+    for (String key : given.keySet()) {
+      if (key.matches("(bootstrap|security|sasl|ssl)\\..*")) {
+        throw new CommandException(
+            "-X cannot set " + key + "; use --bootstrap, --command-config or --profile");
+      }
+      if (key.matches("transaction.*|(key|value)\\.serializer")) {
+        throw new CommandException(
+            "-X cannot set " + key + ", because produce uses no transactions and no serializers");
+      }
+      if (!ProducerConfig.configNames().contains(key)) {
+        throw new CommandException(
+            "-X %s is not a setting of Kafka's Java producer%s"
+                .formatted(
+                    key,
+                    SimilarName.of(key, ProducerConfig.configNames())
+                        .map(name -> "; did you mean " + name + "?")
+                        .orElse("")));
+      }
+    }
+  }
+
+  /**
+   * Turns a client's settings into the producer's.
+   *
+   * @param topicLimitBytes the topic's {@code max.message.bytes}; if it is unknown, the broker
+   *     decides about all records that fit the producer's buffer
+   */
+  void apply(Map<String, Object> settings, int timeoutMs, Optional<Integer> topicLimitBytes) {
+    if (settings.remove(TRANSACTIONAL_ID) != null) {
+      // Using an application's ID would also fence that application.
+      TerminalOutput.standardError()
+          .line(
+              "warning: " + TRANSACTIONAL_ID + " is ignored, because produce uses no transactions");
+    }
+    settings.remove("default.api.timeout.ms");
+    settings.put("acks", "all");
+    settings.put("linger.ms", 5);
+    settings.put("compression.type", compression);
+    settings.put("max.block.ms", timeoutMs);
+    int limitBytes = Math.max(DEFAULT_REQUEST_BYTES, topicLimitBytes.orElse(DEFAULT_BUFFER_BYTES));
+    settings.putIfAbsent(REQUEST_SIZE, limitBytes);
+    settings.putIfAbsent("buffer.memory", Math.clamp(limitBytes, DEFAULT_BUFFER_BYTES, 512 << 20));
+    settings.putAll(given);
+    // The producer requires this to exceed the sum of linger.ms and request.timeout.ms.
+    long leastMs =
+        Math.max(100, millis(settings, "linger.ms")) + millis(settings, "request.timeout.ms");
+    if (!given.containsKey("delivery.timeout.ms")) {
+      settings.put("delivery.timeout.ms", Math.clamp(leastMs, timeoutMs, Integer.MAX_VALUE));
+    }
+  }
+
+  static long millis(Map<String, Object> settings, String key) {
+    return ((Number)
+            ConfigDef.parseType(key, settings.getOrDefault(key, 0).toString(), ConfigDef.Type.LONG))
+        .longValue();
+  }
+}
