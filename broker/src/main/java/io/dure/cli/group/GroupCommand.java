@@ -34,14 +34,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     mixinStandardHelpOptions = true,
-    description = "List, describe, reset, and delete consumer groups.",
+    description = "List, describe, export, reset, and delete consumer groups.",
     subcommands = {
       GroupCommand.ListAll.class,
       GroupCommand.Describe.class,
+      GroupExportCommand.class,
       GroupResetCommand.class,
       GroupCommand.Delete.class
     },
-    synopsisSubcommandLabel = "(list | describe | reset | delete)")
+    synopsisSubcommandLabel = "(list | describe | export | reset | delete)")
 public final class GroupCommand {
   private GroupCommand() {}
 

@@ -22,17 +22,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /** Plans and commits changes to the offsets of one group, and records them for undo. */
@@ -57,6 +58,19 @@ final class GroupOffsets {
     this.warnings = warnings;
     committed.putAll(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
     committed.values().removeIf(Objects::isNull);
+  }
+
+  /** Returns a group's committed offsets in order, and fails if it has none. */
+  static Map<TopicPartition, Long> of(Admin admin, String group)
+      throws ExecutionException, InterruptedException {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(GroupView.PARTITION_ORDER);
+    for (var it : GroupView.read(admin, List.of(group)).getFirst().partitionStates()) {
+      it.committed().ifPresent(offset -> offsets.put(it.partition(), offset));
+    }
+    if (offsets.isEmpty()) {
+      throw new CommandException("group " + group + " has no committed offsets");
+    }
+    return offsets;
   }
 
   /** Returns the existing topics for which the group has committed offsets. */
@@ -85,9 +99,48 @@ final class GroupOffsets {
             .add(
                 OffsetReset.to(
                     Positions.requireInRange(to), previous.map(OffsetAndMetadata::offset)));
-        plan.changes().add(new Change(to.partition(), id(topic), previous, to.offset()));
+        plan.changes()
+            .add(new Change(to.partition(), id(topic), previous, Optional.of(to.offset())));
       }
     }
+    return plan;
+  }
+
+  /**
+   * @param offsets an empty one deletes the committed offset
+   * @param clamp whether an offset that is out of range is replaced with the nearest one
+   */
+  Plan planOffsets(Map<TopicPartition, Optional<Long>> offsets, boolean clamp)
+      throws ExecutionException, InterruptedException {
+    var plan = new Plan(new ArrayList<>(), new ArrayList<>());
+    var outOfRange = new ArrayList<String>();
+    Map<String, List<Integer>> topics = new TreeMap<>();
+    for (TopicPartition it : offsets.keySet()) {
+      topics.computeIfAbsent(it.topic(), _ -> new ArrayList<>()).add(it.partition());
+    }
+    for (var indexes : topics.entrySet()) {
+      TopicDescription topic = Topics.describe(admin, indexes.getKey());
+      List<TopicPartition> partitions = Topics.partitions(topic, indexes.getValue());
+      for (var log : Positions.resolve(admin, new Position.Latest(), partitions)) {
+        TopicPartition at = log.partition();
+        Optional<Long> wanted = Objects.requireNonNull(offsets.get(at));
+        Optional<Long> offset = wanted.map(it -> Math.clamp(it, log.start(), log.end()));
+        if (!offset.equals(wanted)) {
+          outOfRange.add(
+              new Position.Resolved<>(at, log.start(), log.end(), wanted.orElseThrow())
+                  .outOfRange(at.toString()));
+        }
+        Optional<Long> previous = committed(at).map(OffsetAndMetadata::offset);
+        plan.resets().add(new OffsetReset<>(at, log.start(), log.end(), previous, offset));
+        plan.changes().add(new Change(at, id(topic), committed(at), offset));
+      }
+    }
+    if (!clamp && !outOfRange.isEmpty()) {
+      throw new CommandException(
+          String.join("\n", outOfRange)
+              + "\nNo changes were made. Add --clamp to use the nearest offsets.");
+    }
+    outOfRange.forEach(it -> warnings.accept(it + "; the nearest offset is used"));
     return plan;
   }
 
@@ -95,19 +148,54 @@ final class GroupOffsets {
   boolean reset(Plan plan) throws ExecutionException, InterruptedException, IOException {
     Optional<Reset> earlier = readableHistory();
     boolean isRecorded = earlier.filter(it -> isRepeatedBy(it, plan)).isPresent() || record(plan);
-    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    plan.changes().forEach(it -> offsets.put(it.partition(), new OffsetAndMetadata(it.offset())));
-    AlterConsumerGroupOffsetsResult result = admin.alterConsumerGroupOffsets(group, offsets);
-    // A reset that certainly changed nothing must not replace the one before it.
-    if (isRecorded && isRejected(result, offsets.keySet())) {
-      if (earlier.isPresent()) {
-        history.write(earlier.get());
-      } else {
-        history.delete();
+    Map<TopicPartition, Optional<OffsetAndMetadata>> offsets = new HashMap<>();
+    plan.changes()
+        .forEach(it -> offsets.put(it.partition(), it.offset().map(OffsetAndMetadata::new)));
+    var results = new ArrayList<KafkaFuture<Void>>();
+    try {
+      commit(offsets, results);
+    } finally {
+      // A reset that certainly changed nothing must not replace the one before it.
+      if (isRecorded && isRejected(results)) {
+        if (earlier.isPresent()) {
+          history.write(earlier.get());
+        } else {
+          history.delete();
+        }
       }
     }
-    await(result.all());
     return isRecorded;
+  }
+
+  /** Deletes and commits offsets, and adds the result of each attempted partition to a list. */
+  private void commit(
+      Map<TopicPartition, Optional<OffsetAndMetadata>> offsets, List<KafkaFuture<Void>> results)
+      throws ExecutionException, InterruptedException {
+    var requests = OffsetUndo.of(offsets, committed.keySet());
+    if (!requests.removed().isEmpty()) {
+      var result = admin.deleteConsumerGroupOffsets(group, requests.removed());
+      requests.removed().forEach(it -> results.add(result.partitionResult(it)));
+      await(result.all());
+    }
+    if (!requests.restored().isEmpty()) {
+      var result = admin.alterConsumerGroupOffsets(group, requests.restored());
+      requests.restored().keySet().forEach(it -> results.add(result.partitionResult(it)));
+      await(result.all());
+    }
+  }
+
+  private static boolean isRejected(List<KafkaFuture<Void>> results) throws InterruptedException {
+    for (KafkaFuture<Void> result : results) {
+      try {
+        result.get();
+        return false;
+      } catch (ExecutionException e) {
+        if (!hasMembers(e) && !(e.getCause() instanceof AuthorizationException)) {
+          return false;
+        }
+      }
+    }
+    return !results.isEmpty();
   }
 
   /** Returns whether the plan only repeats a reset, as a retry after a timeout does. */
@@ -137,7 +225,7 @@ final class GroupOffsets {
       return true;
     } catch (IOException e) {
       warnings.accept(
-          "this reset cannot be undone: %s; set XDG_STATE_HOME to a writable directory"
+          "this reset cannot be undone with --undo: %s; set XDG_STATE_HOME to a writable directory"
               .formatted(FailureText.message(e)));
     }
     try {
@@ -146,22 +234,6 @@ final class GroupOffsets {
       // An earlier reset may remain. Undo shows its time.
     }
     return false;
-  }
-
-  private static boolean isRejected(
-      AlterConsumerGroupOffsetsResult result, Set<TopicPartition> partitions)
-      throws InterruptedException {
-    for (TopicPartition partition : partitions) {
-      try {
-        result.partitionResult(partition).get();
-        return false;
-      } catch (ExecutionException e) {
-        if (!hasMembers(e) && !(e.getCause() instanceof AuthorizationException)) {
-          return false;
-        }
-      }
-    }
-    return true;
   }
 
   /** Returns the changes that undo a reset, except in topics that were deleted since. */
@@ -212,13 +284,7 @@ final class GroupOffsets {
   void undo(Plan plan) throws ExecutionException, InterruptedException, IOException {
     var previous =
         plan.changes().stream().collect(Collectors.toMap(Change::partition, Change::previous));
-    var undo = OffsetUndo.of(previous, committed.keySet());
-    if (!undo.removed().isEmpty()) {
-      await(admin.deleteConsumerGroupOffsets(group, undo.removed()).all());
-    }
-    if (!undo.restored().isEmpty()) {
-      await(admin.alterConsumerGroupOffsets(group, undo.restored()).all());
-    }
+    commit(previous, new ArrayList<>());
     history.delete();
   }
 
@@ -243,6 +309,7 @@ final class GroupOffsets {
 
   private static boolean hasMembers(ExecutionException failure) {
     return failure.getCause() instanceof UnknownMemberIdException
+        || failure.getCause() instanceof GroupSubscribedToTopicException
         || failure.getCause() instanceof GroupNotEmptyException;
   }
 

@@ -13,6 +13,7 @@ import io.dure.cli.group.GroupOffsets.Plan;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.MissingName;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -20,9 +21,12 @@ import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -50,13 +54,12 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
 
   @Mixin ResetOptions options = new ResetOptions();
 
-  @Option(names = "--to", paramLabel = "POSITION", description = ResetOptions.POSITION)
-  Optional<String> to = Optional.empty();
+  @Mixin ResetTarget target = new ResetTarget();
 
   @Option(
-      names = "--undo",
-      description = "Return to the offsets before the last reset that you ran on this machine.")
-  boolean undo;
+      names = "--clamp",
+      description = "Replace a listed or copied offset that is out of range with the nearest one.")
+  boolean clamp;
 
   @Option(names = "--create", description = "Create the group if it does not exist.")
   boolean create;
@@ -64,7 +67,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Override
   public RequiredAccess requiredAccess() {
     var grants = new ArrayList<>(options.grants(group));
-    if (undo) {
+    if (target.undo || target.delete || !target.listed.isEmpty()) {
       grants.add(RequiredAccess.grant("delete group", group));
     }
     return new RequiredAccess(cluster, grants);
@@ -73,11 +76,13 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Override
   public Integer call() throws Exception {
     checkOptions();
-    Optional<Position> position = to.map(Positions::parse);
+    Optional<Position> position = target.to.map(Positions::parse);
     try (Admin admin = cluster.majorityAdmin()) {
       Optional<ConsumerGroupDescription> existing = describe(admin);
       int members = existing.map(found -> found.members().size()).orElse(0);
-      if (members > 0 && !options.dryRun) {
+      // An active group may drop the offsets of a topic to which it does not subscribe.
+      boolean isBlocked = members > 0 && !target.delete;
+      if (isBlocked && !options.dryRun) {
         throw new CommandException("offsets were not reset: " + GroupOffsets.activeMembers(group));
       }
       var history =
@@ -86,12 +91,20 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
               String.valueOf(admin.describeCluster().clusterId().get()),
               group);
       var offsets = new GroupOffsets(admin, group, history, GroupResetCommand::warn);
-      if (position.isPresent()) {
-        reset(admin, offsets, position.get(), existing.isPresent(), members);
-      } else {
+      if (target.undo) {
         undo(offsets, history, members);
+      } else {
+        boolean isUnexpected = existing.isEmpty() && !create;
+        Plan plan =
+            position.isPresent()
+                ? plan(admin, offsets, position.get(), isUnexpected)
+                : offsets.planOffsets(selectedOffsets(admin), clamp || target.shift.isPresent());
+        if (isUnexpected) {
+          confirmCreation(admin);
+        }
+        reset(offsets, plan, members);
       }
-      if (members > 0) {
+      if (isBlocked) {
         warn("the reset would be rejected: " + GroupOffsets.activeMembers(group));
       }
       return 0;
@@ -99,15 +112,20 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   }
 
   private void checkOptions() {
-    if (undo
-        && (to.isPresent()
-            || !options.topics.isEmpty()
-            || !options.partitions.isEmpty()
-            || create)) {
-      throw usageError("--undo cannot be combined with --to, --topic, --partition or --create");
+    if (target.given() != 1) {
+      throw usageError(
+          (target.given() == 0 ? "Missing required option: " : "These options cannot be combined: ")
+              + "--shift-by, --from-file, --from-group, --offsets, --delete-offsets,"
+              + " '--to=POSITION' or '--undo'");
     }
-    if (!undo && to.isEmpty()) {
-      throw usageError("Missing required option: '--to=POSITION' or '--undo'");
+    if (target.undo && (!options.topics.isEmpty() || !options.partitions.isEmpty() || create)) {
+      throw usageError("--undo cannot be combined with --topic, --partition or --create");
+    }
+    if (clamp && (target.undo || target.to.isPresent())) {
+      throw usageError("--clamp cannot be combined with --to or --undo");
+    }
+    if (target.delete && options.topics.isEmpty()) {
+      throw usageError("--delete-offsets requires --topic");
     }
   }
 
@@ -116,28 +134,66 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     return new ParameterException(command.commandLine(), message);
   }
 
-  private void reset(
-      Admin admin, GroupOffsets offsets, Position position, boolean exists, int members)
-      throws ExecutionException, InterruptedException, IOException {
-    if (options.topics.isEmpty() && !exists && !create) {
+  private Plan plan(Admin admin, GroupOffsets offsets, Position position, boolean isUnexpected)
+      throws ExecutionException, InterruptedException {
+    if (options.topics.isEmpty() && isUnexpected) {
       throw GroupView.missing(admin, group);
     }
     options.select(
         options.topics.isEmpty() ? offsets.topics() : options.topics,
         position,
         "group " + group + " has no committed offsets");
-    Plan plan = offsets.planReset(options.topics, options.partitions, position);
-    if (!exists && !create) {
-      confirmCreation(admin);
+    return offsets.planReset(options.topics, options.partitions, position);
+  }
+
+  /** Returns the new offsets of the selected topics and partitions, each of which must have one. */
+  private Map<TopicPartition, Optional<Long>> selectedOffsets(Admin admin)
+      throws ExecutionException, InterruptedException, IOException {
+    var offsets = target.offsets(admin, group, GroupResetCommand::warn);
+    Set<TopicPartition> partitions = offsets.keySet();
+    options.select(
+        options.topics.isEmpty()
+            ? partitions.stream().map(TopicPartition::topic).sorted().toList()
+            : options.topics,
+        new Position.Latest(),
+        "there are no offsets");
+    var selected = new HashSet<TopicPartition>();
+    for (String topic : options.topics) {
+      if (partitions.stream().noneMatch(it -> it.topic().equals(topic))) {
+        throw new CommandException("there are no offsets for topic " + topic);
+      }
+      options.partitions.forEach(index -> selected.add(new TopicPartition(topic, index)));
     }
+    partitions.removeIf(it ->
+        !options.topics.contains(it.topic()) || !(selected.isEmpty() || selected.contains(it)));
+    selected.removeAll(partitions);
+    if (!selected.isEmpty()) {
+      throw new CommandException("there is no offset for " + Plural.list("partition", selected));
+    }
+    return offsets;
+  }
+
+  private void reset(GroupOffsets offsets, Plan plan, int members)
+      throws ExecutionException, InterruptedException, IOException {
     boolean canUndo = !options.dryRun && offsets.reset(plan);
-    show(plan, members, (options.dryRun ? "would reset" : "reset") + " the offsets of " + group);
-    if (canUndo && !cluster.json()) {
-      TerminalOutput.standard()
-          .line(
-              "To undo this reset: %s group reset --undo %s%s"
-                  .formatted(DURE, cluster.selectionOptions(), CommandWords.last(group)));
+    String verb = target.delete ? "delete" : "reset";
+    String done = target.delete ? "deleted" : "reset";
+    show(plan, members, (options.dryRun ? "would " + verb : done) + " the offsets of " + group);
+    if (!options.dryRun && !cluster.json()) {
+      if (canUndo) {
+        TerminalOutput.standard().line("To undo this reset: " + command("--undo"));
+      }
+      TerminalOutput.standard().line("To undo it from any machine: " + undoCommand(plan));
     }
+  }
+
+  private String undoCommand(Plan plan) {
+    return command(ResetTarget.undoOptions(plan.resets()) + (target.delete ? " --create" : ""));
+  }
+
+  private String command(String arguments) {
+    return "%s group reset %s %s%s"
+        .formatted(DURE, arguments, cluster.selectionOptions(), CommandWords.last(group));
   }
 
   private void undo(GroupOffsets offsets, ResetHistory history, int members)
@@ -200,10 +256,16 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
       output.line(
           Json.write(
               object(
-                  "group", group,
-                  "dryRun", options.dryRun,
-                  "partitions", rows,
-                  "members", members)));
+                  "group",
+                  group,
+                  "dryRun",
+                  options.dryRun,
+                  "partitions",
+                  rows,
+                  "members",
+                  members,
+                  "undoCommand",
+                  undoCommand(plan))));
       return;
     }
     output.line(options.dryRun ? heading + " (dry run)" : heading);

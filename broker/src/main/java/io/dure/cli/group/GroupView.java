@@ -36,6 +36,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 /** A snapshot of a consumer group's members and offsets, as reported by the Admin client. */
 record GroupView(
     String id, String state, String type, int members, List<PartitionState> partitionStates) {
+  static final Comparator<TopicPartition> PARTITION_ORDER =
+      Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
   /**
    * A partition that is assigned to the group or has a committed offset.
@@ -153,9 +155,7 @@ record GroupView(
       var reader = new Member(member.consumerId(), member.clientId(), member.host());
       member.assignment().topicPartitions().forEach(p -> readers.put(p, reader));
     }
-    Map<TopicPartition, PartitionState> partitionStates =
-        new TreeMap<>(
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+    Map<TopicPartition, PartitionState> partitionStates = new TreeMap<>(PARTITION_ORDER);
     Set<TopicPartition> known = new HashSet<>(readers.keySet());
     committed.forEach((partition, offset) -> {
       if (offset != null) {

@@ -32,13 +32,13 @@ final class ResetHistory {
   /**
    * @param topicId distinguishes the topic from a later one with the same name
    * @param previous the committed offset before the reset, if any
-   * @param offset the offset that the reset committed
+   * @param offset the offset that the reset committed; empty if it deleted the offset
    */
   record Change(
       TopicPartition partition,
       String topicId,
       Optional<OffsetAndMetadata> previous,
-      long offset) {}
+      Optional<Long> offset) {}
 
   private final Path file;
   private final String clusterId;
@@ -90,7 +90,9 @@ final class ResetHistory {
             : Optional.of(
                 new OffsetAndMetadata(
                     Long.parseLong(previous), required(values, prefix + "metadata"))),
-        Long.parseLong(required(values, prefix + "offset")));
+        Optional.of(required(values, prefix + "offset"))
+            .filter(it -> !it.equals(NO_OFFSET))
+            .map(Long::valueOf));
   }
 
   private static String required(Map<String, String> values, String key) {
@@ -109,7 +111,7 @@ final class ResetHistory {
       values.put(i + ".topic", change.partition().topic());
       values.put(i + ".partition", String.valueOf(change.partition().partition()));
       values.put(i + ".topicId", change.topicId());
-      values.put(i + ".offset", String.valueOf(change.offset()));
+      values.put(i + ".offset", change.offset().map(String::valueOf).orElse(NO_OFFSET));
       values.put(
           i + ".previous",
           change.previous().map(it -> String.valueOf(it.offset())).orElse(NO_OFFSET));
