@@ -50,6 +50,19 @@ export default async function ({page, broker, check, until, capture}) {
   await submit('Undo the reset');
   await until('Undo restores the previous offsets', async () => await column('Committed offset') === '2');
 
+  await page.locator('#lags td[data-label="Committed offset"] a').focus();
+  await post('group/reset', {group: GROUP, topic: 'groups-orders', partition: 0, to: 'earliest'});
+  await until('the committed offset is refreshed', async () => await column('Committed offset') === '0');
+  check('the focus stays on the committed offset', await page.evaluate(() => document.activeElement.textContent) === '0');
+
+  await page.locator('#to-audit').click();
+  await page.getByLabel('Resource').fill(GROUP);
+  await click('Search');
+  await shows('the audit log is filtered', "dure audit --resource 'groups <b>'");
+  check('the audit log shows the newest reset first', /console.*set the offsets of group groups <b>.*0=0/s.test(await page.locator('tbody tr').first().innerText()));
+  await capture('audit');
+  await page.goBack();
+
   const consumer = spawn(process.env.DURE, ['consume', 'groups-orders', '-g', GROUP, '-b', broker.address, '--timeout', '60000'], {stdio: 'ignore'});
   const exited = new Promise((done) => consumer.once('exit', done));
   try {

@@ -17,6 +17,7 @@ import * as health from './views/health.js';
 import * as denials from './views/denials.js';
 import * as security from './views/security.js';
 import * as mirrors from './views/mirrors.js';
+import * as audit from './views/audit.js';
 import * as login from './views/login.js';
 
 const VIEWS = {
@@ -32,6 +33,7 @@ const VIEWS = {
   clients,
   denials,
   security,
+  audit,
   mirrors,
 };
 /** The views that require DESCRIBE on the cluster. */
@@ -54,7 +56,7 @@ let enter = null;
 function offered() {
   const may = state.pulse?.may;
   return Object.keys(VIEWS).filter(name =>
-    ['denials', 'security', 'mirrors'].includes(name)
+    ['denials', 'security', 'audit', 'mirrors'].includes(name)
       ? may?.[name]
       : may?.cluster !== false || !OF_CLUSTER.includes(name),
   );

@@ -4,7 +4,7 @@ import {h, fill, count} from '../dom.js';
 import {get} from '../net.js';
 import {t} from '../words.js';
 import {deleteGroup, resetOffsets, undoReset} from './group-actions.js';
-import {age, diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
+import {age, badgeOf, diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
 import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 import {queueView} from './queue.js';
@@ -30,7 +30,7 @@ export function groupsOf(body, topic, values) {
 function list(body, path, values, topic) {
   const listing = listState(path, values, () => load());
   const row = g => [
-    g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id,
+    [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, badgeOf(g)],
     g.described ? h('b', {}, lagOf(g)) : '–',
     g.type === 'share' ? '–' : age(g.seconds),
     trendOf(g.trend),
@@ -139,7 +139,12 @@ function one(main, group) {
                 h('b', {}, count(l.lag)),
                 age(l.seconds),
                 owner(l),
-                h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)),
+                // The ID keeps the focus when the offset changes.
+                h(
+                  'a',
+                  {id: `committed-${l.topic}-${l.partition}`, href: unread(l), title: t('seeunread')},
+                  count(l.committed),
+                ),
                 count(l.end),
               ]),
             ),
@@ -185,7 +190,7 @@ function summary(g) {
       {class: 'row facts'},
       fact(t('lag'), lagOf(g)),
       fact(t('seconds'), age(g.seconds)),
-      fact(t('lag_diagnosis'), diagnosisOf(g)),
+      fact(t('lag_diagnosis'), [diagnosisOf(g), ' ', badgeOf(g)]),
       fact(t('state'), g.state),
       fact(t('type'), g.type),
       fact(t('coordinator'), String(g.coordinator)),

@@ -23,6 +23,9 @@ addWords({
     lag_FALLING_BEHIND: 'falling behind',
     lag_CATCHING_UP: 'catching up',
     lag_CONSUMING: 'consuming',
+    lagbadge_STUCK: 'stuck',
+    lagbadge_FAR_BEHIND: 'far behind',
+    lagbadge_STOPPED: 'stopped',
     lag_more: '{list} and {n} more',
     laghint_NO_MEMBERS: 'The group has no active consumers. Start them, or delete the group if it is no longer used.',
     laghint_REBALANCING:
@@ -57,6 +60,9 @@ addWords({
     lag_FALLING_BEHIND: '지연 증가 중',
     lag_CATCHING_UP: '따라잡는 중',
     lag_CONSUMING: '소비 중',
+    lagbadge_STUCK: '멈춤',
+    lagbadge_FAR_BEHIND: '크게 뒤처짐',
+    lagbadge_STOPPED: '중지됨',
     lag_more: '{list} 외 {n}개',
     laghint_NO_MEMBERS:
       '이 그룹에 참여한 컨슈머가 없습니다. 컨슈머를 시작하거나, 더 이상 사용하지 않는 그룹이면 삭제하세요.',
@@ -101,6 +107,9 @@ export function lagOf(g) {
   if (g.unmeasured) return g.lag ? t('atleast', {n: count(g.lag)}) : t('unknown');
   return count(g.lag);
 }
+
+/** Marks a group that Health lists as a finding. */
+export const badgeOf = g => g.problem && h('span', {class: 'tag bad'}, t('lagbadge_' + g.problem));
 
 export function diagnosisOf(g) {
   if (!g.diagnosis) return '–';

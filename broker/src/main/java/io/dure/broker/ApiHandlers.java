@@ -19,6 +19,7 @@ import io.dure.base.Rng;
 import io.dure.broker.admin.AdminApi;
 import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.admin.DeletedTopicRequests;
+import io.dure.broker.admin.ObservationRequests;
 import io.dure.broker.audit.AuditTrail;
 import io.dure.broker.audit.ConfigChanges;
 import io.dure.broker.audit.GroupChanges;
@@ -85,6 +86,7 @@ import io.dure.broker.txn.AddPartitionsToTxnHandler;
 import io.dure.broker.txn.DescribeProducersHandler;
 import io.dure.broker.txn.DescribeTransactionsHandler;
 import io.dure.broker.txn.EndTxnHandler;
+import io.dure.broker.txn.FencingAudit;
 import io.dure.broker.txn.InitProducerIdHandler;
 import io.dure.broker.txn.ListTransactionsHandler;
 import io.dure.broker.txn.ProducerIds;
@@ -161,6 +163,7 @@ public record ApiHandlers(
     new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking())
         .addTo(table);
     new DeletedTopicRequests(cluster, settings).addTo(table);
+    new ObservationRequests(cluster).addTo(table);
     // Records
     table
         .traffic(
@@ -270,7 +273,7 @@ public record ApiHandlers(
             transaction(WRITE)
                 .when("if transactional")
                 .and(cluster(IDEMPOTENT_WRITE).or(topic(WRITE)).when("otherwise; any topic")),
-            new InitProducerIdHandler(transactions, ids))
+            new FencingAudit(new InitProducerIdHandler(transactions, ids), transactions, audit))
         .traffic(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             transaction(WRITE)

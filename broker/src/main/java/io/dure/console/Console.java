@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.admin.LagDiagnosis;
 import io.dure.base.Endpoint;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.api.Api;
@@ -22,6 +23,8 @@ import io.dure.console.node.LocalNode;
 import io.dure.console.records.NodeRecords;
 import io.dure.console.records.RecordEditor;
 import io.dure.metadata.ClusterImage;
+import io.dure.rpc.AdminRequest.DescribeLagHistory;
+import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.security.AclOperation;
 import java.io.IOException;
@@ -46,7 +49,7 @@ public final class Console implements AutoCloseable {
   private final GroupLag lag;
   private final RecordEditor editor;
   private final ConsoleRpcHandler consoleRpcHandler;
-  private Optional<HttpGateway> gateway = Optional.empty();
+  private volatile Optional<HttpGateway> gateway = Optional.empty();
 
   public Console(LocalNode nodeView, ClusterClient.Factory clients, NodeRecords records) {
     this.nodeView = nodeView;
@@ -70,6 +73,23 @@ public final class Console implements AutoCloseable {
    */
   public <R> Optional<R> handle(ConsoleRequest<R> request) {
     return consoleRpcHandler.handle(request);
+  }
+
+  /** Returns the observations of a group's lag. May block. */
+  public DescribeLagHistory.Response lagHistory(DescribeLagHistory request) {
+    return lag.monitor().describe(request);
+  }
+
+  /** Returns the problems of all consumer groups. May block. */
+  public ListLagProblems.Response lagProblems() {
+    lag.monitor().start();
+    ListLagProblems.Response found = lag.problems();
+    if (gateway.isPresent() || lag.monitor().observedMs() >= LagDiagnosis.STUCK_MS) {
+      return found;
+    }
+    // Without pages, the first request has started the observation, however old the broker is.
+    int undecided = lag.suspects().size() - found.problems().size();
+    return new ListLagProblems.Response(found.problems(), Math.max(0, undecided));
   }
 
   /**

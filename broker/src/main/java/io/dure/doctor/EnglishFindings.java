@@ -320,6 +320,23 @@ final class EnglishFindings {
               "Resume it before the source deletes records that have not been copied: "
                   + DURE
                   + " mirror resume {mirror}");
+      case GROUP_STUCK ->
+          new FindingText(
+              "Group {group} has been stuck on partition {partition} for {time}.",
+              "Check the partition's consumer, its next record, and open transactions: {command}");
+      case GROUP_FAR_BEHIND ->
+          new FindingText(
+              "Group {group} is {time} behind on partition {partition}.",
+              "Unless it is catching up, add consumers or reduce the processing time: {command}");
+      case GROUP_STOPPED ->
+          new FindingText(
+              "Group {group} has no members and is {time} behind on partition {partition}.",
+              "Records are arriving. Start its consumers, or delete the group if it is no longer used.");
+      case GROUPS_UNEXAMINED ->
+          new FindingText(
+              "{count} lagging {count:group was|groups were} not examined.",
+              "Check again in a minute, or see: " + DURE + " group list");
+      case LAG_UNKNOWN -> new FindingText("The consumer groups were not examined.", "{why}");
       case QUEUE_PROBLEM ->
           new FindingText(
               "Share group {group} has a problem on partition {partition}.", "{problem}");

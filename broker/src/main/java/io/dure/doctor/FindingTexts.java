@@ -4,6 +4,7 @@ import io.dure.doctor.Finding.Code;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +18,7 @@ public enum FindingTexts {
   KOREAN;
 
   private static final Pattern AGREEMENT = Pattern.compile("\\{(\\w+):([^|}]*)\\|([^}]*)}");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
   /** The facts that list broker IDs. All other facts that select a form are counts. */
   private static final Set<String> LISTS = Set.of("brokers", "voters");
@@ -45,10 +47,10 @@ public enum FindingTexts {
 
   private static String fill(String template, Map<String, String> facts) {
     String text = AGREEMENT.matcher(template).replaceAll(match -> form(match, facts));
-    for (Map.Entry<String, String> fact : facts.entrySet()) {
-      text = text.replace("{" + fact.getKey() + "}", fact.getValue());
-    }
-    return text;
+    // One pass, because a name that a client chose may look like a placeholder.
+    return PLACEHOLDER
+        .matcher(text)
+        .replaceAll(it -> Matcher.quoteReplacement(facts.getOrDefault(it.group(1), it.group())));
   }
 
   private static String form(MatchResult match, Map<String, String> facts) {

@@ -281,6 +281,23 @@ final class KoreanFindings {
           new FindingText(
               "{mirror} 미러가 일시 중지되어 있습니다.",
               "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
+      case GROUP_STUCK ->
+          new FindingText(
+              "{group} 그룹이 {partition} 파티션에서 {time} 동안 멈춰 있습니다.",
+              "파티션의 컨슈머, 다음 레코드, 열린 트랜잭션을 확인하세요: {command}");
+      case GROUP_FAR_BEHIND ->
+          new FindingText(
+              "{group} 그룹이 {partition} 파티션에서 {time} 뒤처져 있습니다.",
+              "따라잡는 중이 아니라면 컨슈머를 추가하거나 처리 시간을 줄이세요: {command}");
+      case GROUP_STOPPED ->
+          new FindingText(
+              "{group} 그룹에 멤버가 없으며 {partition} 파티션에서 {time} 뒤처져 있습니다.",
+              "레코드가 계속 들어오고 있습니다. 컨슈머를 시작하거나, 사용하지 않는 그룹이면 삭제하세요.");
+      case GROUPS_UNEXAMINED ->
+          new FindingText(
+              "지연된 그룹 {count}개를 검사하지 못했습니다.",
+              "1분 후에 다시 검사하거나 다음 명령으로 확인하세요: " + DURE + " group list");
+      case LAG_UNKNOWN -> new FindingText("컨슈머 그룹을 검사하지 못했습니다.", "{why}");
       case QUEUE_PROBLEM ->
           new FindingText("공유 그룹 {group}의 파티션 {partition}에 문제가 있습니다.", "{problem}");
       case QUEUE_RECORDS_DELETED ->

@@ -4,9 +4,12 @@ import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
+import io.dure.model.LagPoint;
+import io.dure.model.LagProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The administrative requests that Kafka's protocol lacks. A client may send any of them to any
@@ -15,6 +18,9 @@ import java.util.Optional;
 public sealed interface AdminRequest<R> extends TypedRequest<R>
     permits MirrorAdminRequest,
         AdminRequest.NodeRequest,
+        AdminRequest.DescribeLagHistory,
+        AdminRequest.ListLagProblems,
+        AdminRequest.ReadAuditLog,
         AdminRequest.DescribeQueue,
         AdminRequest.RedriveRecords,
         AdminRequest.DescribeDeadRecords,
@@ -71,6 +77,64 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
      * @param truncated whether only the {@value #MAX_PRODUCERS} busiest producers are listed
      */
     public record Response(List<TopicProducer> producers, boolean truncated) {}
+  }
+
+  /** Requests what the broker has observed of a consumer group's lag on these topics. */
+  @Id(131)
+  record DescribeLagHistory(String groupId, List<String> topics)
+      implements AdminRequest<DescribeLagHistory.Response> {
+    /**
+     * @param observedMs how long the broker has been observing the groups
+     */
+    public record Response(List<LagPoint> trend, List<Waiting> waiting, long observedMs) {}
+
+    /** How long a committed offset has not changed while records were waiting. */
+    public record Waiting(String topic, int partition, long offset, long durationMs) {}
+  }
+
+  /** Requests the problems of the consumer groups and topics that the client may describe. */
+  @Id(133)
+  record ListLagProblems() implements AdminRequest<ListLagProblems.Response> {
+    /**
+     * @param unexamined the number of lagging groups that could not be examined in time
+     */
+    public record Response(List<LagProblem> problems, int unexamined) {
+      public Response filter(Predicate<LagProblem> isVisible) {
+        return new Response(problems.stream().filter(isVisible).toList(), unexamined);
+      }
+    }
+  }
+
+  /**
+   * Requests the newest matching entries in the audit logs of all nodes.
+   *
+   * @param sinceMs inclusive
+   * @param untilMs exclusive
+   * @param resource a name that the change must contain
+   */
+  @Id(135)
+  record ReadAuditLog(
+      long sinceMs, long untilMs, Optional<String> user, Optional<String> resource, int limit)
+      implements AdminRequest<ReadAuditLog.Response> {
+    public static final int MAX_ENTRIES = 5_000;
+
+    public ReadAuditLog {
+      if (limit < 1 || limit > MAX_ENTRIES) {
+        throw new IllegalArgumentException("the limit must be between 1 and " + MAX_ENTRIES);
+      }
+    }
+
+    /**
+     * @param entries oldest first
+     * @param truncated whether older matching entries are omitted
+     * @param missingBrokers the nodes that did not respond or do not support the request
+     */
+    public record Response(List<Line> entries, boolean truncated, List<Integer> missingBrokers) {}
+
+    /**
+     * @param client empty if the line is damaged
+     */
+    public record Line(long timeMs, int broker, String client, String change) {}
   }
 
   /** Requests the oldest records that a share group has not completed. */

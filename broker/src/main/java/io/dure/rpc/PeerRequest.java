@@ -30,6 +30,11 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     public record Response(ByteBuffer body) {}
   }
 
+  /** Requests the part of the result that is in the node's own audit log. */
+  @Id(71)
+  record ReadAuditFile(AdminRequest.ReadAuditLog query)
+      implements PeerRequest<AdminRequest.ReadAuditLog.Response> {}
+
   /** Requests the epochs that the node's replicas have adopted. */
   @Id(2)
   record AdoptedEpochs(List<PartitionId> partitions)

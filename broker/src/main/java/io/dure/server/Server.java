@@ -17,6 +17,7 @@ import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
+import io.dure.rpc.PeerRequest.ReadAuditFile;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
@@ -368,6 +369,10 @@ final class Server {
     apis.registerWith(fresh.brokerHandlers());
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
+    fresh
+        .brokerHandlers()
+        .register(
+            ReadAuditFile.class, (it, done) -> audit.search(it.query(), identity.node(), done));
     security.registerWith(fresh.brokerHandlers(), certificates::reloadNow);
     fresh.setStorageUpgradeGate(upgrade ->
         post(() -> {

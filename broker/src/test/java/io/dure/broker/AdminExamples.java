@@ -20,6 +20,7 @@ import io.dure.broker.request.Access;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.model.LagProblem;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
@@ -104,6 +105,12 @@ final class AdminExamples {
         of(_ -> new AdminRequest.ListUnflushedTopics(SELF), describe),
         of(_ -> new AdminRequest.DescribeReplicas(SELF, List.of()), describe),
         of(_ -> new AdminRequest.ListTopicProducers(SELF, TOPIC), describe, topic(DESCRIBE)),
+        of(AdminExamples::lagHistory, group(DESCRIBE), topic(DESCRIBE)),
+        new Example(
+            AdminExamples::lagProblems,
+            Set.of(describe, group(DESCRIBE), topic(DESCRIBE)),
+            Optional.of("STUCK")),
+        of(_ -> new AdminRequest.ReadAuditLog(0, 1, Optional.empty(), Optional.empty(), 1), alter),
         of(_ -> new AdminRequest.DescribeBalance(), describe),
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
         of(_ -> new AdminRequest.ListJoinTokens(), alter),
@@ -255,5 +262,26 @@ final class AdminExamples {
     var request = SharePermissions.alterOffsets();
     request.topics().forEach(topic -> topic.partitions().getFirst().setPartitionIndex(1));
     fixture.call(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, request);
+  }
+
+  private static AdminRequest<?> lagHistory(AuthorizationFixture fixture) {
+    var history = new AdminRequest.DescribeLagHistory.Response(List.of(), List.of(), 0);
+    fixture
+        .cluster
+        .handlersOf(SELF)
+        .register(
+            AdminRequest.DescribeLagHistory.class, (_, done) -> done.accept(Optional.of(history)));
+    return new AdminRequest.DescribeLagHistory(GROUP, List.of(TOPIC));
+  }
+
+  private static AdminRequest<?> lagProblems(AuthorizationFixture fixture) {
+    var stuck = new LagProblem(GROUP, LagProblem.Kind.STUCK, TOPIC, 0, 60_000);
+    var problems = new AdminRequest.ListLagProblems.Response(List.of(stuck), 0);
+    fixture
+        .cluster
+        .handlersOf(SELF)
+        .register(
+            AdminRequest.ListLagProblems.class, (_, done) -> done.accept(Optional.of(problems)));
+    return new AdminRequest.ListLagProblems();
   }
 }

@@ -130,6 +130,9 @@ class ConsoleRoutesTest {
             .offeredBy("GET pulse", "configure"),
         ofCluster("GET findings"),
         ofCluster("GET denials"),
+        sample("GET audit")
+            .and(ResourcePermission.onCluster(AclOperation.ALTER))
+            .offeredBy("GET pulse", "audit"),
         ofCluster("GET clients"),
         ofCluster("GET mirrors"),
         ofCluster("GET mirror?mirror=old"),

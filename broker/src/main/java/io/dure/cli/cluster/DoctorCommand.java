@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
+import io.dure.cli.client.FailureText;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
 import io.dure.cli.terminal.Plural;
@@ -15,8 +16,10 @@ import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.FindingTexts;
+import io.dure.doctor.LagCheck;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -220,6 +224,9 @@ public final class DoctorCommand implements Callable<Integer> {
               Plural.count(seen.brokers().size(), "broker")
                   + ", "
                   + Plural.count(seen.partitions().size(), "partition")));
+      if (controlled) {
+        checkGroups();
+      }
       probe.ifPresent(this::probe);
     } catch (TimeoutException | ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -234,6 +241,15 @@ public final class DoctorCommand implements Callable<Integer> {
               : String.valueOf(cause.getMessage());
       steps.add(new Step("cluster", false, why));
       addConnectionFinding(Code.METADATA_SILENT, reached, why);
+    }
+  }
+
+  private void checkGroups() throws ExecutionException, InterruptedException {
+    try {
+      var groups = cluster.dureAdmin().call(new ListLagProblems());
+      findings.addAll(LagCheck.of(groups.problems(), groups.unexamined()));
+    } catch (KafkaException e) {
+      findings.add(Finding.of(Code.LAG_UNKNOWN, Severity.LOW, "why", FailureText.message(e)));
     }
   }
 

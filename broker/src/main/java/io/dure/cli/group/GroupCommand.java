@@ -123,9 +123,12 @@ public final class GroupCommand {
         List<GroupView> groups = GroupView.read(admin, names);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
-          terminalOutput.line(
-              Json.write(
-                  groups.stream().map(it -> it.details(TimeLags.read(cluster, it))).toList()));
+          var details = new ArrayList<GroupView.Details>();
+          for (GroupView group : groups) {
+            TimeLags timeLags = TimeLags.read(cluster, group);
+            details.add(group.details(timeLags, GroupDiagnosis.of(cluster, group, timeLags)));
+          }
+          terminalOutput.line(Json.write(details));
           return 0;
         }
         for (GroupView group : groups) {
@@ -154,6 +157,7 @@ public final class GroupCommand {
                     "PARTITION", "COMMITTED", "END OFFSET", "LAG", "CLIENT ID", "HOST", "TIME LAG"),
                 rows(group, timeLags));
           }
+          terminalOutput.line("diagnosis: " + GroupDiagnosis.of(cluster, group, timeLags).text());
           terminalOutput.blank();
         }
         return 0;

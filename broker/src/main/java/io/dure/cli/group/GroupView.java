@@ -208,15 +208,19 @@ record GroupView(
   /** The JSON fields that {@code list} and {@code describe} have in common. */
   record Summary(String id, String state, String type, int members, OptionalLong lag) {}
 
-  record Details(@Inline Summary summary, List<?> partitions, Optional<Long> timeLagMs) {}
+  record Details(
+      @Inline Summary summary,
+      List<?> partitions,
+      Optional<Long> timeLagMs,
+      GroupDiagnosis diagnosis) {}
 
   Summary summary() {
     return new Summary(id, state, type, members, lag());
   }
 
-  Details details(TimeLags timeLags) {
+  Details details(TimeLags timeLags, GroupDiagnosis diagnosis) {
     var partitions = partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList();
-    return new Details(summary(), partitions, timeLags.max(this));
+    return new Details(summary(), partitions, timeLags.max(this), diagnosis);
   }
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {

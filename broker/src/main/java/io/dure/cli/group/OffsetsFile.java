@@ -92,6 +92,9 @@ final class OffsetsFile {
     if (line.indexOf('\0') >= 0 || line.indexOf('\ufffd') >= 0) {
       throw invalid("the text is not UTF-8; save the file as CSV UTF-8");
     }
+    if (line.matches("sep=.")) {
+      return; // a hint for Excel
+    }
     if (columns.isEmpty()) {
       separator =
           Stream.of('\t', ';', '|', ',')

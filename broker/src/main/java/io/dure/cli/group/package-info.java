@@ -1,4 +1,4 @@
-/** The {@code group} commands. */
+/** The {@code group} and {@code transaction} commands. */
 @NullMarked
 package io.dure.cli.group;
 

@@ -100,7 +100,8 @@ final class ClusterApi {
         boolean denials,
         boolean mirrors,
         boolean security,
-        boolean configure) {}
+        boolean configure,
+        boolean audit) {}
     var may =
         new May(
             seesCluster,
@@ -108,7 +109,8 @@ final class ClusterApi {
             seesCluster && !permissions.allowsAll(),
             seesCluster && !image.mirrors().all().isEmpty(),
             SecurityApi.isOffered(permissions),
-            mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS));
+            mayWrite && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS),
+            permissions.showsOnCluster(AclOperation.ALTER));
     return Response.json(
         new JsonWriter()
             .begin()

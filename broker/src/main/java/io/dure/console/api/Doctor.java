@@ -3,15 +3,18 @@ package io.dure.console.api;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.Events;
+import io.dure.console.node.GroupLag;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
+import io.dure.doctor.LagCheck;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.memory.MemoryUse;
@@ -19,9 +22,12 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.LagProblem;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.text.QuotaWait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -43,12 +49,16 @@ final class Doctor {
 
   private final NodeView nodeView;
   private final Events events;
+  private final GroupLag lag;
+  private final UserPermissions permissions;
   private List<Finding> found = List.of();
   private long foundAtMs;
 
-  Doctor(NodeView nodeView, Events events) {
+  Doctor(NodeView nodeView, Events events, GroupLag lag, UserPermissions permissions) {
     this.nodeView = nodeView;
     this.events = events;
+    this.lag = lag;
+    this.permissions = permissions;
   }
 
   Response list(Query query) {
@@ -76,10 +86,18 @@ final class Doctor {
   private synchronized List<Finding> findings() {
     long nowMs = nodeView.wallMs();
     if (Math.abs(nowMs - foundAtMs) > CACHE_MS) {
-      found = Checkup.of(observe(nowMs));
+      var all = new ArrayList<>(Checkup.of(observe(nowMs)));
+      var groups = lag.problems().filter(this::isVisible);
+      all.addAll(LagCheck.of(groups.problems(), groups.unexamined()));
+      found = Checkup.sorted(all);
       foundAtMs = nodeView.wallMs();
     }
     return found;
+  }
+
+  private boolean isVisible(LagProblem problem) {
+    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, problem.group())
+        && permissions.showsTopic(problem.topic());
   }
 
   private Observations observe(long nowMs) {

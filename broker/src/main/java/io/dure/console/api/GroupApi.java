@@ -1,15 +1,16 @@
 package io.dure.console.api;
 
+import io.dure.admin.LagDiagnosis;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.GroupLag;
-import io.dure.console.node.GroupReader.Committed;
+import io.dure.console.node.GroupProgress;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Member;
-import io.dure.console.node.LagHistory.Point;
-import io.dure.console.node.LagMonitor;
 import io.dure.console.node.NodeView;
+import io.dure.model.LagPoint;
+import io.dure.model.LagProblem;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -19,14 +20,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Serves a consumer group with its members, its lag, and the trend and diagnosis of the lag. */
 record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MEMBERS_PER_PAGE = 100;
+  private static final int MAX_NAMED_PARTITIONS = 5;
 
   /** Returns the progress of a group on one topic, or on all topics that the user may describe. */
   GroupProgress progress(Group group, Optional<String> topic) {
@@ -47,22 +47,24 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
     json.put("topics", progress.map(known -> known.topics().size()).orElse(0))
         .put("lag", progress.map(GroupProgress::records).orElse(0L))
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
-    progress.ifPresent(known -> writeDiagnosis(json, group, known));
+    progress.ifPresent(known -> {
+      LagDiagnosis.Facts facts = known.facts(group, lag.monitor(), nodeView.wallMs());
+      write(json, facts.diagnosis(), facts.trend());
+      json.put("problem", facts.problem(group.id()).map(LagProblem::kind));
+    });
   }
 
-  private void writeDiagnosis(JsonWriter json, Group group, GroupProgress progress) {
-    LagMonitor monitor = lag.monitor();
-    Set<String> topics = Set.copyOf(progress.topics());
-    List<Point> trend = new ArrayList<>(monitor.history().of(group.id(), topics::contains));
-    if (!trend.isEmpty() && progress.lags().stream().allMatch(each -> each.records() >= 0)) {
-      trend.add(new Point(nodeView.wallMs(), progress.records()));
-    }
-
-    ToLongFunction<GroupLag.Lag> waitingMs =
-        it ->
-            monitor.waitingMs(
-                group.id(), new Committed(it.topic(), it.partition(), it.committed()));
-    LagDiagnosis.of(group.state(), progress, trend, waitingMs).write(json, trend);
+  /** Adds the members {@code trend} and {@code diagnosis} to a group's object. */
+  static void write(JsonWriter json, LagDiagnosis diagnosis, List<LagPoint> trend) {
+    record Diagnosis(LagDiagnosis.Kind kind, int total, List<TopicPartition> partitions) {}
+    var named =
+        diagnosis.partitions().stream()
+            .limit(MAX_NAMED_PARTITIONS)
+            .map(it -> new TopicPartition(it.topic(), it.partition()));
+    json.put("trend", trend.stream().map(it -> List.of(it.atMs(), it.lag())).toList());
+    json.put(
+        "diagnosis",
+        new Diagnosis(diagnosis.kind(), diagnosis.partitions().size(), named.toList()));
   }
 
   Response one(Group group, Query query) {

@@ -1,16 +1,17 @@
 package io.dure.console.api;
 
+import io.dure.admin.LagDiagnosis;
+import io.dure.admin.LagDiagnosis.Kind;
 import io.dure.admin.QueueTotals;
 import io.dure.config.Scope;
 import io.dure.console.access.UserPermissions;
-import io.dure.console.api.LagDiagnosis.Kind;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
-import io.dure.console.node.LagHistory.Point;
+import io.dure.model.LagPoint;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.AdminRequest.RedriveRecords;
@@ -78,9 +79,10 @@ record QueueApi(
     Group group = queue.group();
     QueueTotals totals = QueueTotals.of(queue.partitions());
     Set<String> topics = Set.copyOf(queue.topics());
-    List<Point> trend = new ArrayList<>(lag.monitor().history().of(group.id(), topics::contains));
+    List<LagPoint> trend =
+        new ArrayList<>(lag.monitor().history().of(group.id(), topics::contains));
     if (!trend.isEmpty() && totals.unmeasured() == 0) {
-      trend.add(new Point(queue.report().wallMs(), totals.lag()));
+      trend.add(new LagPoint(queue.report().wallMs(), totals.lag()));
     }
     json.begin()
         .put("id", group.id())
@@ -91,10 +93,10 @@ record QueueApi(
         .put("seconds", -1)
         .members(totals);
 
-    new LagDiagnosis(diagnose(queue, totals, trend), List.of()).write(json, trend);
+    GroupApi.write(json, new LagDiagnosis(diagnose(queue, totals, trend), List.of()), trend);
   }
 
-  private static Kind diagnose(Queue queue, QueueTotals totals, List<Point> trend) {
+  private static Kind diagnose(Queue queue, QueueTotals totals, List<LagPoint> trend) {
     if (!queue.problems().isEmpty()) {
       return Kind.PROBLEM;
     }

@@ -66,7 +66,8 @@ final class Routes {
     get("consoles", new ConsoleLinks(node)::list);
     get("moves", DESCRIBE, cluster::moves);
     get("numbers", DESCRIBE, cluster::numbers);
-    get("findings", DESCRIBE, new Doctor(node, events)::list);
+    get("findings", DESCRIBE, new Doctor(node, events, lag, permissions)::list);
+    get("audit", new AuditApi(reader)::list);
     get("denials", DESCRIBE, new DenialApi(node, permissions)::list);
     get("clients", DESCRIBE, new ClientApi(node)::list);
     get("mirrors", DESCRIBE, _ -> mirrors.list());

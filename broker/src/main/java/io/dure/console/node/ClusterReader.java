@@ -9,6 +9,7 @@ import io.dure.config.Settings;
 import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.wire.WireError;
@@ -169,6 +170,10 @@ public final class ClusterReader {
     } catch (Rejected _) {
       return Optional.empty();
     }
+  }
+
+  public ReadAuditLog.Response auditLog(ReadAuditLog query) {
+    return client.send(query, ClusterClient.RESPONSE_TIMEOUT_MS);
   }
 
   public ListDeletedTopics.Response deletedTopics() {

@@ -1,6 +1,9 @@
 package io.dure.console.node;
 
+import io.dure.admin.LagDiagnosis;
 import io.dure.base.NodeId;
+import io.dure.model.LagProblem;
+import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.Backlogs;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
@@ -25,7 +28,11 @@ public final class GroupLag {
   /** The maximum number of partitions in one request to a leader. */
   private static final int MAX_PARTITIONS_PER_REQUEST = 200;
 
+  /** The time after which the groups with the smallest lag are not examined for problems. */
+  private static final long PROBLEMS_TIMEOUT_MS = 2_000;
+
   private final NodeView nodeView;
+  private final CachedValue<ListLagProblems.Response> problems;
   private final GroupReader reader;
   private final LagMonitor monitor;
 
@@ -53,6 +60,7 @@ public final class GroupLag {
    */
   public GroupLag(NodeView nodeView, ClusterClient client) {
     this.nodeView = nodeView;
+    this.problems = new CachedValue<>(nodeView::wallMs);
     this.reader = new GroupReader(client);
     this.monitor = new LagMonitor(nodeView, reader, new ClusterReader(nodeView, client));
   }
@@ -77,6 +85,45 @@ public final class GroupLag {
       cached.keySet().removeIf(each -> each.id().equals(group.id()));
     }
     monitor.invalidate();
+    problems.invalidate();
+  }
+
+  /** Returns the consumer groups that are stuck or far behind. */
+  public ListLagProblems.Response problems() {
+    return problems.get(this::findProblems);
+  }
+
+  /** Returns the consumer groups that may have a problem, largest lag first. */
+  public List<GroupReader.Group> suspects() {
+    Map<String, Long> lags = new HashMap<>();
+    monitor
+        .current()
+        .forEach(
+            (group, topics) -> topics.forEach(it -> lags.merge(group, it.records(), Long::sum)));
+    return monitor.groups().stream()
+        .filter(it -> !it.isShare() && lags.getOrDefault(it.id(), 0L) > 1)
+        .filter(
+            it -> !it.isEmpty() || LagDiagnosis.isGrowing(monitor.history().of(it.id(), _ -> true)))
+        .sorted(Comparator.comparing(it -> -lags.getOrDefault(it.id(), 0L)))
+        .toList();
+  }
+
+  private ListLagProblems.Response findProblems() {
+    List<GroupReader.Group> suspects = suspects();
+    long nowMs = nodeView.wallMs();
+    var found = new ArrayList<LagProblem>();
+    int examined = 0;
+    for (int i = 0; i < suspects.size() && nodeView.wallMs() - nowMs < PROBLEMS_TIMEOUT_MS; i++) {
+      GroupReader.Group group = suspects.get(i);
+      try {
+        var facts = GroupProgress.of(group, this, _ -> true).facts(group, monitor, nowMs);
+        facts.problem(group.id()).ifPresent(found::add);
+        examined++;
+      } catch (ClusterClient.Rejected _) {
+        // The coordinator has moved, so the group is reported as not examined.
+      }
+    }
+    return new ListLagProblems.Response(found, suspects.size() - examined);
   }
 
   public List<GroupReader.Member> members(GroupReader.Group group) {

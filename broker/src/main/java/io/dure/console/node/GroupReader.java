@@ -50,6 +50,10 @@ public final class GroupReader {
    * @param type {@code classic}, {@code consumer} or {@code share}
    */
   public record Group(String id, String type, String state, String protocol, NodeId coordinator) {
+    boolean isEmpty() {
+      return state.equals("Empty");
+    }
+
     public boolean isShare() {
       return type.equals("share");
     }

@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.model.LagPoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,8 +19,6 @@ public final class LagHistory {
 
   /** The maximum number of pairs of group and topic. Further pairs have no history. */
   static final int MAX_SERIES = 5_000;
-
-  public record Point(long atMs, long lag) {}
 
   private static final class Series {
     /** The lag in each slot; negative if it was not measured. */
@@ -73,18 +72,18 @@ public final class LagHistory {
    * Returns the total lag of a group on the selected topics, oldest first. Samples in which one of
    * the topics was not measured are omitted.
    */
-  public synchronized List<Point> of(String group, Predicate<String> topics) {
+  public synchronized List<LagPoint> of(String group, Predicate<String> topics) {
     List<Series> selected =
         byGroup.getOrDefault(group, Map.of()).entrySet().stream()
             .filter(entry -> topics.test(entry.getKey()))
             .map(Map.Entry::getValue)
             .toList();
-    List<Point> points = new ArrayList<>();
+    List<LagPoint> points = new ArrayList<>();
     for (long i = Math.max(0, samples - MAX_SAMPLES); i < samples && !selected.isEmpty(); i++) {
       int slot = slot(i);
       if (selected.stream().allMatch(series -> series.lags[slot] >= 0)) {
         long lag = selected.stream().mapToLong(series -> series.lags[slot]).sum();
-        points.add(new Point(timesMs[slot], lag));
+        points.add(new LagPoint(timesMs[slot], lag));
       }
     }
     return points;

@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.metadata.BrokerImage;
+import io.dure.rpc.AdminRequest.DescribeLagHistory;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.rpc.QueueReport;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -57,6 +59,7 @@ public final class LagMonitor implements AutoCloseable {
   private final CachedValue<Map<String, List<TopicLag>>> cache;
   private volatile Map<Position, Long> waitingSinceMs = Map.of();
   private volatile Optional<Thread> sampler = Optional.empty();
+  private volatile OptionalLong startMs = OptionalLong.empty();
 
   LagMonitor(NodeView nodeView, GroupReader reader, ClusterReader cluster) {
     this.nodeView = nodeView;
@@ -65,8 +68,12 @@ public final class LagMonitor implements AutoCloseable {
     this.cache = new CachedValue<>(nodeView::wallMs);
   }
 
-  /** Starts the periodic measurements. Must be called at most once. */
-  public void start() {
+  /** Starts the periodic measurements, unless they were started before. */
+  public synchronized void start() {
+    if (startMs.isPresent()) {
+      return;
+    }
+    startMs = OptionalLong.of(nodeView.wallMs());
     Thread thread = Thread.ofVirtual().name("console-lag").unstarted(this::sampleLoop);
     sampler = Optional.of(thread);
     thread.start();
@@ -106,6 +113,30 @@ public final class LagMonitor implements AutoCloseable {
     return nowMs - waitingSinceMs.getOrDefault(new Position(group, committed), nowMs);
   }
 
+  /** Returns the observations of one group. A broker without a console starts them here. */
+  public DescribeLagHistory.Response describe(DescribeLagHistory request) {
+    start();
+    refresh();
+    long nowMs = nodeView.wallMs();
+    Set<String> topics = Set.copyOf(request.topics());
+    var waiting = new ArrayList<DescribeLagHistory.Waiting>();
+    waitingSinceMs.forEach((position, sinceMs) -> {
+      Committed at = position.committed();
+      if (position.group().equals(request.groupId()) && topics.contains(at.topic())) {
+        waiting.add(
+            new DescribeLagHistory.Waiting(
+                at.topic(), at.partition(), at.offset(), nowMs - sinceMs));
+      }
+    });
+    return new DescribeLagHistory.Response(
+        history.of(request.groupId(), topics::contains), waiting, observedMs());
+  }
+
+  /** Returns the time since {@link #start}. */
+  public long observedMs() {
+    return nodeView.wallMs() - startMs.orElseThrow();
+  }
+
   void invalidate() {
     cache.invalidate();
   }
@@ -132,13 +163,16 @@ public final class LagMonitor implements AutoCloseable {
     long nowMs = nodeView.wallMs();
     Map<String, List<TopicLag>> lags = new TreeMap<>();
     Map<Position, Long> waiting = new HashMap<>();
+    // Otherwise a group would be stuck from the moment at which its consumers start.
+    Set<String> idle =
+        groups.stream().filter(Group::isEmpty).map(Group::id).collect(Collectors.toSet());
     committed.forEach((group, offsets) -> {
       Map<String, TopicLag> topics = new TreeMap<>();
       for (Committed each : offsets) {
         Long end = ends.get(each.topicPartition());
         long lag = end == null ? 0 : Math.max(0, end - each.offset());
         topics.merge(each.topic(), new TopicLag(each.topic(), lag, end != null), TopicLag::plus);
-        if (lag > 0 && waiting.size() < MAX_WAITING) {
+        if (lag > 0 && !idle.contains(group) && waiting.size() < MAX_WAITING) {
           var position = new Position(group, each);
           waiting.put(position, waitingSinceMs.getOrDefault(position, nowMs));
         }

@@ -3,6 +3,8 @@ package io.dure.server.console;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.console.Console;
+import io.dure.rpc.AdminRequest.DescribeLagHistory;
+import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;
@@ -10,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,23 +56,30 @@ public final class ConsoleRpcClient {
       "unchecked") // the console responds to each request with that request's response type
   public void registerWith(RequestHandlers handlers, Console console) {
     for (Class<?> type : ConsoleRequest.class.getPermittedSubclasses()) {
-      handlers.register(
-          (Class<ConsoleRequest<Object>>) type,
-          (request, respond) -> {
-            if (permits.tryAcquire()) {
-              threads.execute(() -> handle(console, request, respond));
-            } else {
-              respond.accept(Optional.empty());
-            }
-          });
+      register(handlers, (Class<ConsoleRequest<Object>>) type, console::handle);
     }
+    register(handlers, DescribeLagHistory.class, it -> Optional.of(console.lagHistory(it)));
+    register(handlers, ListLagProblems.class, _ -> Optional.of(console.lagProblems()));
   }
 
-  private <R> void handle(
-      Console console, ConsoleRequest<R> request, Consumer<Optional<R>> respond) {
+  private <R, Q extends TypedRequest<R>> void register(
+      RequestHandlers handlers, Class<Q> type, Function<Q, Optional<R>> handler) {
+    handlers.register(
+        type,
+        (request, respond) -> {
+          if (permits.tryAcquire()) {
+            threads.execute(() -> handle(handler, request, respond));
+          } else {
+            respond.accept(Optional.empty());
+          }
+        });
+  }
+
+  private <Q, R> void handle(
+      Function<Q, Optional<R>> handler, Q request, Consumer<Optional<R>> respond) {
     Optional<R> response = Optional.empty();
     try {
-      response = console.handle(request);
+      response = handler.apply(request);
     } catch (RuntimeException e) {
       log.error("failed to handle console request {}", request, e);
     } finally {

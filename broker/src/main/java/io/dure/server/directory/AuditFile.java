@@ -2,13 +2,20 @@ package io.dure.server.directory;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.base.NodeId;
+import io.dure.base.StoredFile;
 import io.dure.broker.request.Audit;
+import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.text.PrintableText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -34,6 +41,9 @@ public final class AuditFile implements Audit {
   private final Disk disk;
   private final Clock clock;
   private final long maxFileBytes;
+
+  /** Allows one search at a time, which bounds their memory. */
+  private final Object searchLock = new Object();
 
   public AuditFile(Disk disk, Clock clock) {
     this(disk, clock, MAX_FILE_BYTES);
@@ -81,6 +91,33 @@ public final class AuditFile implements Audit {
         text.length() <= length
             ? text
             : text.substring(0, length / 2) + "..." + text.substring(text.length() - length / 2));
+  }
+
+  /** Searches the log on a new thread. The response is empty if the files cannot be read. */
+  public void search(
+      ReadAuditLog query, NodeId self, Consumer<Optional<ReadAuditLog.Response>> respond) {
+    Thread.startVirtualThread(() -> {
+      Optional<ReadAuditLog.Response> response = Optional.empty();
+      var files = new ArrayList<StoredFile>();
+      try {
+        synchronized (searchLock) {
+          openAll(files);
+          response = Optional.of(new AuditSearch(query, self.value()).in(files));
+        }
+      } catch (DiskException e) {
+        log.error("failed to read the audit log: {}", e.getMessage());
+      } finally {
+        respond.accept(response);
+        files.forEach(StoredFile::close);
+      }
+    });
+  }
+
+  /** Opens the files, newest first, while they cannot be renamed. */
+  private synchronized void openAll(List<StoredFile> into) {
+    for (int i = 0; i <= ROTATED_FILES; i++) {
+      disk.openStored(i == 0 ? NAME : NAME + "." + i).ifPresent(into::add);
+    }
   }
 
   private synchronized void append(String lines) {

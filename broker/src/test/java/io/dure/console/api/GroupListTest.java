@@ -64,6 +64,34 @@ class GroupListTest {
   }
 
   @Test
+  void stuckGroupIsAFindingForThoseWhoMayDescribeIt() {
+    assertThat(observe("90 90 90")).contains("\"problem\":\"STUCK\"");
+    assertThat(api.get("findings", ""))
+        .contains("Group billing has been stuck on partition orders-0 for 1m.");
+
+    var accounts = new FakeAccounts();
+    accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster");
+    accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
+    var ann = new ApiClient(node, accounts.of("ann"), true);
+    ann.get("groups", "");
+    node.advance(60_000);
+    assertThat(ann.get("findings", "")).contains("findings").doesNotContain("billing");
+    accounts.allow("ann", AclOperation.DESCRIBE, ResourceType.GROUP, "billing");
+    node.advance(60_000);
+    assertThat(ann.get("findings", "")).contains("billing");
+  }
+
+  @Test
+  void timeWithoutMembersDoesNotCountAsStuck() {
+    var active = node.groups;
+    node.groups = List.of(new Group("billing", "classic", "Empty", "consumer", node.self()));
+    observe("90 90 90");
+    node.groups = active;
+
+    assertThat(observe("90")).contains("CONSUMING");
+  }
+
+  @Test
   void partitionWithoutConsumerIsNotReportedAsStuck() {
     node.members = List.of(new Member("m-1", "app", "/127.0.0.1", Map.of()));
     assertThat(observe("90 90 90")).contains("UNASSIGNED");

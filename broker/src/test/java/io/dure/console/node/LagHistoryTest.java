@@ -2,8 +2,8 @@ package io.dure.console.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.console.node.LagHistory.Point;
 import io.dure.console.node.LagMonitor.TopicLag;
+import io.dure.model.LagPoint;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -22,7 +22,7 @@ class LagHistoryTest {
     add(0, true);
     add(1, false);
 
-    assertThat(history.of("new", _ -> true)).containsExactly(new Point(0, 7));
+    assertThat(history.of("new", _ -> true)).containsExactly(new LagPoint(0, 7));
   }
 
   @Test

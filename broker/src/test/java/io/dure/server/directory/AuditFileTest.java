@@ -3,12 +3,16 @@ package io.dure.server.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskFile;
+import io.dure.base.NodeId;
+import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +25,45 @@ class AuditFileTest {
       file.read(0, bytes);
       return new String(bytes.array(), StandardCharsets.UTF_8);
     }
+  }
+
+  private static ReadAuditLog.Response search(
+      AuditFile audit, String user, String resource, int limit) {
+    var query =
+        new ReadAuditLog(
+            0, Long.MAX_VALUE, Optional.ofNullable(user), Optional.ofNullable(resource), limit);
+    var response = new CompletableFuture<Optional<ReadAuditLog.Response>>();
+    audit.search(query, NodeId.of(1), response::complete);
+    return response.join().orElseThrow();
+  }
+
+  @Test
+  void searchReturnsTheNewestMatchesOfAllFiles() {
+    var audit = new AuditFile(disk, new SystemClock(), 100);
+    for (String name : List.of("a", "a-1", "ab", "b.a", "a:")) {
+      audit.write("User:ann, cli at h:1", "changed " + name);
+    }
+    audit.write("User:anna, User:ann, at h:1", "changed a");
+
+    assertThat(search(audit, "ann", "a", 3))
+        .matches(it -> !it.truncated())
+        .extracting(it -> it.entries().stream().map(ReadAuditLog.Line::change).toList())
+        .isEqualTo(List.of("changed a", "changed a-1", "changed a:"));
+    assertThat(search(audit, null, null, 3))
+        .matches(ReadAuditLog.Response::truncated)
+        .extracting(it -> it.entries().stream().map(ReadAuditLog.Line::change).toList())
+        .isEqualTo(List.of("changed b.a", "changed a:", "changed a"));
+  }
+
+  @Test
+  void searchResultIsBoundedInSize() {
+    var audit = new AuditFile(disk, new SystemClock());
+    audit.write("ann", "x".repeat(1 << 20));
+
+    var found = search(audit, null, null, 5_000);
+
+    assertThat(found.truncated()).isTrue();
+    assertThat(found.entries()).hasSizeBetween(100, 140);
   }
 
   @Test

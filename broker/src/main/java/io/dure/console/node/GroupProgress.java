@@ -1,15 +1,19 @@
-package io.dure.console.api;
+package io.dure.console.node;
 
-import io.dure.console.node.GroupLag;
+import io.dure.admin.LagDiagnosis;
 import io.dure.console.node.GroupLag.Lag;
 import io.dure.console.node.GroupLag.Uncommitted;
+import io.dure.console.node.GroupReader.Committed;
 import io.dure.console.node.GroupReader.Group;
 import io.dure.console.node.GroupReader.Member;
+import io.dure.model.LagPoint;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -19,12 +23,12 @@ import java.util.stream.Stream;
  * @param lags sorted by topic and partition
  * @param owners the member to which each partition is assigned
  */
-record GroupProgress(
+public record GroupProgress(
     List<Lag> lags,
     List<Uncommitted> uncommitted,
     List<Member> members,
     Map<TopicPartition, Member> owners) {
-  static GroupProgress of(Group group, GroupLag lag, Predicate<String> visible) {
+  public static GroupProgress of(Group group, GroupLag lag, Predicate<String> visible) {
     List<Member> members = lag.members(group);
     Map<TopicPartition, Member> owners = new HashMap<>();
     for (Member member : members) {
@@ -44,7 +48,7 @@ record GroupProgress(
         owners);
   }
 
-  List<String> topics() {
+  public List<String> topics() {
     return Stream.concat(
             lags.stream().map(Lag::topic), uncommitted.stream().map(Uncommitted::topic))
         .distinct()
@@ -52,7 +56,7 @@ record GroupProgress(
   }
 
   /** Returns the total lag of the partitions whose lag is known. */
-  long records() {
+  public long records() {
     return lags.stream().mapToLong(Lag::records).filter(records -> records > 0).sum();
   }
 
@@ -60,12 +64,29 @@ record GroupProgress(
    * Returns the number of partitions whose lag is unknown. A partition that has never had a record
    * has no lag.
    */
-  long unmeasured() {
+  public long unmeasured() {
     return lags.stream().filter(each -> each.records() < 0).count()
         + uncommitted.stream().filter(each -> each.end() != 0).count();
   }
 
-  boolean isAssigned(Lag lag) {
-    return owners.containsKey(new TopicPartition(lag.topic(), lag.partition()));
+  /** Adds what the monitor has observed over time. */
+  public LagDiagnosis.Facts facts(Group group, LagMonitor monitor, long nowMs) {
+    var trend = new ArrayList<>(monitor.history().of(group.id(), Set.copyOf(topics())::contains));
+    if (!trend.isEmpty() && lags.stream().allMatch(each -> each.records() >= 0)) {
+      trend.add(new LagPoint(nowMs, records()));
+    }
+    var partitions =
+        lags.stream()
+            .map(it ->
+                new LagDiagnosis.Lag(
+                    it.topic(),
+                    it.partition(),
+                    it.records(),
+                    owners.containsKey(new TopicPartition(it.topic(), it.partition())),
+                    monitor.waitingMs(
+                        group.id(), new Committed(it.topic(), it.partition(), it.committed())),
+                    (long) (it.seconds() * 1_000)));
+    return new LagDiagnosis.Facts(
+        group.state(), !members.isEmpty(), partitions.toList(), unmeasured(), trend);
   }
 }

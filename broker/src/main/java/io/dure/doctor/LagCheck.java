@@ -1,0 +1,55 @@
+package io.dure.doctor;
+
+import static io.dure.text.ProgramName.DURE;
+
+import io.dure.doctor.Finding.Code;
+import io.dure.doctor.Finding.Severity;
+import io.dure.model.LagProblem;
+import io.dure.text.PrintableText;
+import io.dure.text.ShellWord;
+import io.dure.text.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Reports the consumer groups that are stuck or far behind. */
+public final class LagCheck {
+  private LagCheck() {}
+
+  /**
+   * @param unexamined the number of groups that may have a problem as well
+   */
+  public static List<Finding> of(List<LagProblem> problems, int unexamined) {
+    var findings = new ArrayList<>(problems.stream().map(LagCheck::of).toList());
+    if (unexamined > 0) {
+      findings.add(
+          Finding.of(Code.GROUPS_UNEXAMINED, Severity.LOW, "count", String.valueOf(unexamined)));
+    }
+    return findings;
+  }
+
+  public static Finding of(LagProblem problem) {
+    String group = problem.group();
+    Code code =
+        switch (problem.kind()) {
+          case STUCK -> Code.GROUP_STUCK;
+          case FAR_BEHIND -> Code.GROUP_FAR_BEHIND;
+          case STOPPED -> Code.GROUP_STOPPED;
+        };
+    return new Finding(
+        code,
+        Severity.MEDIUM,
+        Map.of(
+            "group",
+            PrintableText.escape(group),
+            "partition",
+            problem.topic() + "-" + problem.partition(),
+            "time",
+            Units.formatDuration(problem.durationMs() / 60_000 * 60_000),
+            "command",
+            DURE
+                + " group describe "
+                + (group.startsWith("-") ? "-- " : "")
+                + ShellWord.quote(group)));
+  }
+}
