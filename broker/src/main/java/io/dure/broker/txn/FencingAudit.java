@@ -8,11 +8,12 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.txn.Transaction;
 import io.dure.txn.TransactionState;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
 import io.dure.wire.WireError;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.ArrayList;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 
@@ -36,23 +37,22 @@ public record FencingAudit(InitProducerIdHandler handler, TxnShards transactions
       return;
     }
     // The coordinator executes both commands in this order, and responds in the same order.
-    var wasOpen = new AtomicBoolean();
+    var before = new ArrayList<Transaction>(1);
     transactions.submit(
         id,
         new TxnCommand.Describe(id),
         context.loop(),
-        found ->
-            wasOpen.set(
-                found instanceof CoordinatorReply.Answered<TxnResponse>(TxnResponse.Described it)
-                    && it.transaction()
-                        .filter(txn -> txn.state() == TransactionState.ONGOING)
-                        .isPresent()));
+        found -> {
+          if (found instanceof CoordinatorReply.Answered<TxnResponse>(TxnResponse.Described it)) {
+            it.transaction().ifPresent(before::add);
+          }
+        });
     handler.handle(
         request,
         context,
         reply.onSend(response -> {
           var entries = new Entries();
-          if (wasOpen.get()) {
+          if (before.stream().anyMatch(it -> it.state() == TransactionState.ONGOING)) {
             // With this error, the abort has started but is not complete.
             boolean isPending = response.errorCode() == WireError.CONCURRENT_TRANSACTIONS.code();
             entries.add(
