@@ -1,7 +1,7 @@
 // A folding tree of a JSON document. Lines are created when they are first shown, so a document of any size opens at once.
 
-import {h, count} from '../dom.js';
-import {t} from '../words.js';
+import {h} from '../dom.js';
+import {t, tn} from '../words.js';
 import {colored, hasMatch} from './content.js';
 import {hasMembers, membersOf} from './json.js';
 
@@ -57,7 +57,7 @@ export function jsonTree(json, label, find, actions) {
     };
     const item = treeItem(
       ({target}) => target.closest('button') || unfold(item.getAttribute('aria-expanded') === 'false'),
-      h('span', {}, head, text[0] + count(size) + text.at(-1), ' '),
+      h('span', {}, head, h('small', {}, tn(text[0] === '[' ? 'rec_elements' : 'rec_fields', size)), ' '),
       h('span', {class: 'preview'}, colored(text, find, PREVIEW_CHARS)),
       buttons,
     );

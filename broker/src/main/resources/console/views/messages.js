@@ -18,6 +18,7 @@ const MISSING_EVERY_MS = 2000;
 /** The maximum number of rows kept in live mode. */
 const LIVE_ROWS = 500;
 const LIVE_AT_ONCE = 100;
+const MAX_PAGE = 500;
 /** The reasons for which the records of a partition are missing from a response. */
 const GAPS = ['leaderless', 'silent', 'unreadable'];
 
@@ -133,7 +134,7 @@ export function messages(topic, values) {
     };
   }
 
-  function ask(at, most = wanted.limit) {
+  function ask(at, most) {
     const now = shown;
     const {run} = now;
     return getWithinQuota(
@@ -171,7 +172,7 @@ export function messages(topic, values) {
     try {
       while (now.reading) {
         const began = Date.now();
-        const answer = await ask(now.rest);
+        const answer = await ask(now.rest, Math.min(more, MAX_PAGE));
         if (over()) return;
         if (!now.answer) {
           now.total = answer.looked + answer.left;
@@ -284,26 +285,27 @@ export function messages(topic, values) {
     const found = searching ? records.size : shown.listed.length;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
-    const words = missing
-      ? null
-      : reading && !(searching ? answer : found)
-        ? t('loading')
-        : searching
-          ? tn('searched', found, facts)
-          : wanted.live && !failure
-            ? t('livenow', {n: count(LIVE_ROWS)})
-            : answer && found
-              ? rest || shown.cut || wanted.from.includes(':')
-                ? t('shownof', {...facts, total: count(scope.stored)})
-                : tn('shownall', found)
-              : null;
+    const words =
+      missing || (failure && !answer)
+        ? null
+        : reading && !(searching ? answer : found)
+          ? t('loading')
+          : searching
+            ? tn('searched', found, facts)
+            : wanted.live && !failure
+              ? t('livenow', {n: count(LIVE_ROWS)})
+              : answer && found
+                ? rest || shown.cut || wanted.from.includes(':')
+                  ? t('shownof', {...facts, total: count(scope.stored)})
+                  : tn('shownall', found)
+                : null;
     renew(
       said,
       words ? h('span', {}, words) : null,
       searching &&
         answer &&
         h('span', {class: unexamined > 0 && 'warntext'}, t('rec_unexamined', {n: count(unexamined)})),
-      searching && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
+      searching && looked < total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && searching && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
       shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
       passed > 0 ? h('span', {class: 'warntext'}, tn('passedover', passed)) : null,
@@ -316,7 +318,7 @@ export function messages(topic, values) {
           ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message}))
           : null,
       answer && !missing
-        ? GAPS.filter(what => answer[what].length).map(what =>
+        ? GAPS.filter(what => answer[what].some(partition => !answer.unsupported.includes(partition))).map(what =>
             h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])})),
           )
         : null,
@@ -380,7 +382,7 @@ export function messages(topic, values) {
       },
     });
     dialog = mine;
-    dialog.writable(writable);
+    dialog.update(writable);
   }
 
   form.show(wanted);
@@ -420,11 +422,12 @@ export function messages(topic, values) {
     beat(now, changed) {
       // A copy can be written to any topic, so the permission on this one does not decide.
       writable = Boolean(now.pulse?.write);
-      dialog?.writable(writable);
+      dialog?.update(writable);
       resender.hidden = !writable || !isSearch(wanted) || Boolean(wanted.live);
       // Missing partitions may be available soon, because leaders are elected shortly after topic creation and brokers restart.
       const missing = shown.failure || shown.answer?.leaderless.length || shown.answer?.silent.length;
-      const due = changed || (shown.failure?.status !== 404 && Date.now() - shown.asked > MISSING_EVERY_MS);
+      const due =
+        changed || (![400, 404].includes(shown.failure?.status) && Date.now() - shown.asked > MISSING_EVERY_MS);
       if (missing && due && !shown.reading && shown.records.size <= Number(wanted.limit) && !isSelected(table)) read();
       else if (
         wanted.live &&

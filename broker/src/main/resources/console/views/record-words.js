@@ -18,7 +18,10 @@ const KOREAN_NOTICES = {
 
 export function noticeOf({code, count, message}) {
   const korean = currentLanguage() === 'ko' && KOREAN_NOTICES[code];
-  const reason = korean ? `${korean} (${message})` : message[0].toUpperCase() + message.slice(1) + '.';
+  const detail = /(?<= \().*(?=\); )|(?<=has the field ).*(?=; )/s.exec(message);
+  const reason = korean
+    ? korean + (detail ? ` (${detail[0]})` : '')
+    : message[0].toUpperCase() + message.slice(1) + '.';
   return count ? `${tn('rec_records', count)}: ${reason}` : reason;
 }
 
@@ -60,6 +63,10 @@ addWords({
     rec_automatic: 'automatic',
     rec_unexamined: '{n} could not be examined.',
     as_payload: 'payload',
+    rec_elements_1: '1 item',
+    rec_elements: '{n} items',
+    rec_fields_1: '1 field',
+    rec_fields: '{n} fields',
     rec_key: 'Exact key',
     rec_header: 'Header',
     rec_field: 'JSON field',
@@ -131,6 +138,8 @@ addWords({
     rec_automatic: '자동',
     rec_unexamined: '검사하지 못한 레코드 {n}개.',
     as_payload: '페이로드',
+    rec_elements: '항목 {n}개',
+    rec_fields: '필드 {n}개',
     rec_key: '정확한 키',
     rec_header: '헤더',
     rec_field: 'JSON 필드',

@@ -13,7 +13,7 @@ import {resendDialog} from './record-resend.js';
 const SHOWN_BYTES = 64 << 10;
 
 /**
- * Opens the dialog. Returns {close, writable}; `writable(may)` offers or hides Send again.
+ * Opens the dialog. Returns {close, update}; `update(mayWrite)` offers the buttons that apply.
  * @param current returns the query of the list
  * @param beside returns a function that opens the previous (-1) or next (1) record in the list, if that record exists
  * @param resent called with the topic to which a copy was written
@@ -104,9 +104,6 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
   );
 
   function show(record) {
-    steps.forEach((button, i) => {
-      button.disabled = !beside(i ? 1 : -1);
-    });
     fill(
       body,
       h(
@@ -270,7 +267,8 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
           {
             onclick: does(async () => {
               const all = await whole(shown());
-              await copy(contentOf(all).text ?? hex(all), dialog);
+              const isPayload = payload && ['', 'payload'].includes(how);
+              await copy(isPayload ? payload : (contentOf(all).text ?? hex(all)), dialog);
               return t('copied');
             }),
           },
@@ -305,8 +303,9 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
     );
   return {
     close: () => dialog.close(),
-    writable(may) {
-      resend.hidden = !may;
+    update(mayWrite) {
+      steps.forEach((button, i) => (button.disabled = !beside(i ? 1 : -1)));
+      resend.hidden = !mayWrite;
     },
   };
 }
