@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,13 +28,17 @@ import org.apache.kafka.common.TopicPartition;
 final class OffsetsFile {
   private static final int MAX_BYTES = 16 << 20;
   private static final List<String> COLUMNS = List.of("group", "topic", "partition", "offset");
+
+  /** The name of a column that must be empty. The names from a header are in lowercase. */
+  private static final String UNUSED = "UNUSED";
+
   private static final String FORMAT =
       "expected topic,partition,offset or group,topic,partition,offset, or a header with these names";
 
   /** An integer with optional thousands separators, and optional decimal places that are zero. */
   private static final Pattern NUMBER =
       Pattern.compile(
-          "(\\d{1,18}|[1-9]\\d{0,2}([.,'’\\h])(?:\\d{2,3}\\2){0,4}\\d{3})(?:(?!\\2)[.,]0+)?");
+          "([1-9]\\d{0,2}([.,'’\\h])(?:\\d{2,3}\\2){0,4}\\d{3}|\\d{1,18})(?:(?!\\2)[.,]0+)?");
 
   /** A spreadsheet would evaluate such a cell, unless it starts with an apostrophe. */
   private static final Pattern FORMULA = Pattern.compile("'*\\s*[=+@-].*", Pattern.DOTALL);
@@ -118,19 +123,20 @@ final class OffsetsFile {
     }
   }
 
-  /** Names the columns of a file without a header, in which empty ones may surround the table. */
+  /** Names the columns of a file without a header, which may have empty ones. */
   private List<String> columnsOf(List<String> cells) {
     int count = filled(cells);
     if (title.isPresent() || count > COLUMNS.size()) {
       throw title.orElseGet(() -> invalid(FORMAT));
     }
-    Stream<String> before = cells.stream().takeWhile(String::isEmpty);
-    return Stream.concat(before, COLUMNS.stream().skip(COLUMNS.size() - count)).toList();
+    Iterator<String> names = COLUMNS.listIterator(COLUMNS.size() - count);
+    return cells.stream().map(it -> it.isEmpty() ? UNUSED : names.next()).toList();
   }
 
   private void addRow(List<String> cells) {
     if (IntStream.range(0, cells.size())
-        .anyMatch(i -> !cells.get(i).isEmpty() && i >= columns.size())) {
+        .anyMatch(i ->
+            !cells.get(i).isEmpty() && (i >= columns.size() || columns.get(i).equals(UNUSED)))) {
       throw invalid("too many columns; a number with thousands separators needs quotes");
     }
     Optional<String> group =

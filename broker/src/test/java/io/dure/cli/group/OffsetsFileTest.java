@@ -40,6 +40,12 @@ class OffsetsFileTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"t,0,\"5,000\"", "t,0,5000.000", "t;0;5 000,000", "t,,0,5000"})
+  void roundThousandsAreNotDecimalPlaces(String text) throws IOException {
+    assertThat(read(text, UTF_8).getFirst().offset()).isEqualTo(5_000);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '>',
       value = {
@@ -47,6 +53,7 @@ class OffsetsFileTest {
         "t,0,1.234 > line 1: the offset 1.234 may have decimal places",
         "t;0;1,234 > line 1: the offset 1,234 may have decimal places",
         "t,0,1/t,1,1,234 > line 2: too many columns",
+        "g,,0,1/g,t,1,1 > line 2: too many columns",
         "t,0,12.5 > line 1: the offset 12.5 is not",
         "t,0,-1 > line 1: the offset -1 is not",
         "t,0,1//t,1, > line 3: the offset is missing",
