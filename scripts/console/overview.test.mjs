@@ -116,6 +116,13 @@ export default async function ({page, startBroker, check, until, capture}) {
   }));
 
   for (const topic of [LONG_NAME, ...Array.from({length: 12}, (_, i) => 'enrichment-' + i)]) await post('topics', {topic, partitions: 1});
+  await page.goto(broker.url + '/#/topics/enrichment-0/settings');
+  await page.getByRole('button', {name: 'Edit max.message.bytes'}).click();
+  await dialog.locator('[name=value]').fill('2MiB');
+  await dialog.locator('button.main').click();
+  await page.locator('section', {hasText: 'Overrides'}).getByText('max.message.bytes').waitFor();
+  await until('the focus follows a saved setting', () => page.evaluate(() => document.activeElement.ariaLabel === 'Edit max.message.bytes'));
+
   await page.goto(broker.url + '/#/map?filter=enrichment');
   await until('many topics are shown as totals', async () => await page.locator('.totals tbody tr').count() === 13);
   check('a long name pushes no broker out', await page.locator('.all').evaluate((all) => all.scrollWidth <= all.clientWidth));

@@ -65,8 +65,8 @@ const CHARTS = ['c_records', 'c_bytes', 'c_disk', 'c_produce'];
 
 /** Returns the brokers of the pulse with their details. */
 export async function loadBrokers(state) {
-  const {mayAlter, brokers} = await get('brokers');
-  return {mayAlter, brokers: state.pulse.brokers.map(b => ({...b, ...brokers.find(({id}) => id === b.id)}))};
+  const {brokers, ...may} = await get('brokers');
+  return {...may, brokers: state.pulse.brokers.map(b => ({...b, ...brokers.find(({id}) => id === b.id)}))};
 }
 
 function stateOf(b, {quorum}) {
@@ -126,7 +126,7 @@ export function open(main, {argument, values, state}) {
 function one(main, id, values, state) {
   const actions = h('div', {class: 'row'});
   const facts = h('section', {class: 'card row facts'}, t('loading'));
-  const settings = h('section', {class: 'card'}, t('loading'));
+  const settings = h('section', {class: 'card', hidden: true}, t('loading'));
   const charts = rangedCharts(state, 'brokers/' + encodeURIComponent(id), values, {keys: CHARTS, broker: Number(id)});
   charts.grid.classList.add('pairs');
   main.append(
@@ -142,11 +142,12 @@ function one(main, id, values, state) {
     h('div', {class: 'stack'}, facts, charts.ranges, charts.missing, charts.grid, settings),
   );
 
-  function drawFacts({mayAlter, brokers}) {
+  function drawFacts({mayAlter, maySeeSettings, brokers}) {
     const broker = brokers.find(b => String(b.id) === id);
     const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
     const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers)}, t('br_' + name));
     fill(actions, buttons?.map(button));
+    settings.hidden = !maySeeSettings || !broker?.live;
     if (!broker) return t('br_unknown', {id});
     return Object.entries(FACTS)
       .slice(1)
@@ -174,9 +175,8 @@ function one(main, id, values, state) {
   ];
   return {
     async beat(_, changed) {
-      const isLive = state.pulse.brokers.some(b => String(b.id) === id && b.live);
-      settings.hidden = !isLive;
-      await Promise.all([charts.beat(), parts[0].beat(state, changed), isLive && parts[1].beat(state, changed)]);
+      await Promise.all([charts.beat(), parts[0].beat(state, changed)]);
+      if (!settings.hidden) await parts[1].beat(state, changed);
     },
     turn: to => to.argument === id && charts.turn(to),
     close: charts.close,

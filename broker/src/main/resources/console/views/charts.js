@@ -73,11 +73,13 @@ const rangeOf = values => (Object.hasOwn(RANGES, values.get('range')) ? values.g
  *
  * @param keys the charts to show; by default all
  * @param broker the only broker to include; by default all
+ * @param namesOffline whether the note about missing metrics includes offline brokers
  */
-export function chartGrid(state, {keys, broker, range = '15m', onInterval}) {
+export function chartGrid(state, {keys, broker, namesOffline = true, onInterval}) {
   const samples = sampleStore();
   const charts = CHARTS.filter(({key}) => keys?.includes(key) ?? true);
   const isIncluded = id => broker === undefined || id === broker;
+  let range = '15m';
   let asked = 0;
   /** The time of the selected sample, which all charts mark, and the chart in which it was selected. */
   let selection = {time: null, chart: null};
@@ -100,7 +102,7 @@ export function chartGrid(state, {keys, broker, range = '15m', onInterval}) {
     const {everyMs, slots, nodes} = samples.select(n * UNITS[unit]);
     onInterval?.(everyMs);
     const absent = (state.pulse?.brokers ?? [])
-      .filter(({id, live}) => isIncluded(id) && !nodes.includes(id) && (slots.length > 1 || !live))
+      .filter(({id, live}) => isIncluded(id) && !nodes.includes(id) && (live ? slots.length > 1 : namesOffline))
       .map(({id}) => id);
     missing.textContent = absent.length ? t('chart_missing', {list: absent.join(', ')}) : '';
     if (slots.length < 2) return arrange(grid, absent.length ? [] : [waiting]);

@@ -22,7 +22,8 @@ export function summary(state) {
   if (away.length) return ['warn', tn('away', away.length, {list: away.join(', ')})];
   if (p.behind) return ['warn', tn('behind', p.behind)];
   const problems = problemsOf(state);
-  if (problems.length) return [KIND[problems[0].severity], tn('problems', problems.length)];
+  const isCritical = problems.some(f => f.severity === 'HIGH');
+  if (problems.length) return [isCritical ? 'bad' : 'warn', tn('problems', problems.length)];
   if (p.may.cluster && !state.findings) return ['warn', t('unchecked')];
   if (p.moving) return ['good', tn('moving', p.moving)];
   return ['good', t('well')];

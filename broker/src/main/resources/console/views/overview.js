@@ -46,7 +46,7 @@ export function open(main, {state}) {
   const [problems, disks, lags, brokers] = ['findings', 'disks', 'top-lags', 'broker-list'].map(id =>
     h('section', {class: 'card', id}, t('loading')),
   );
-  const charts = chartGrid(state, {keys: ['c_bytes']});
+  const charts = chartGrid(state, {keys: ['c_bytes'], namesOffline: false});
   const events = feed(MOST_ROWS);
   main.append(
     h('div', {class: 'head'}, h('h1', {}, t('overview')), size),
@@ -54,7 +54,7 @@ export function open(main, {state}) {
       'div',
       {class: 'overview'},
       problems,
-      h('div', {}, charts.grid, charts.missing),
+      h('div', {id: 'throughput'}, charts.grid, charts.missing),
       disks,
       lags,
       brokers,
@@ -107,7 +107,7 @@ export function open(main, {state}) {
     total > 0
       ? pairs(
           groups.map(g => [
-            h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, shortName(g.id)),
+            h('a', {href: g.described && '#/groups/' + encodeURIComponent(g.id)}, shortName(g.id)),
             [h('small', {}, diagnosisOf(g)), ' ', h('b', {}, lagOf(g))],
           ]),
         )

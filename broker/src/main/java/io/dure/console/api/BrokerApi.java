@@ -63,8 +63,9 @@ record BrokerApi(
         mayWrite
             && permissions.showsOnCluster(AclOperation.ALTER_CONFIGS)
             && permissions.showsOnCluster(AclOperation.ALTER);
-    record Result(boolean mayAlter, List<Row> brokers) {}
-    return Response.of(new Result(mayAlter, rows));
+    boolean maySeeSettings = permissions.showsOnCluster(AclOperation.DESCRIBE_CONFIGS);
+    record Result(boolean mayAlter, boolean maySeeSettings, List<Row> brokers) {}
+    return Response.of(new Result(mayAlter, maySeeSettings, rows));
   }
 
   /** Returns the effective settings of {@code broker}. Secret values are empty. */
