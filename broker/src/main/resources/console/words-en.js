@@ -79,6 +79,7 @@ export const EN = {
   broker: 'Broker {id}',
   controller: 'controller',
   voter: 'voter',
+  unreachable: 'not responding',
   gone: 'offline',
   leads: 'as leader',
   copies: 'replicas',

@@ -76,6 +76,7 @@ export const KO = {
   broker: '브로커 {id}',
   controller: '컨트롤러',
   voter: '투표자',
+  unreachable: '응답 없음',
   gone: '오프라인',
   leads: '리더',
   copies: '복제본',

@@ -10,7 +10,6 @@ import {listTable, reloading} from './listing.js';
 addWords({
   en: {
     br_online: 'online',
-    br_unreachable: 'not responding',
     br_drained: 'drained',
     br_decommissioned: 'decommissioned',
     br_address: 'Address',
@@ -35,7 +34,6 @@ addWords({
   },
   ko: {
     br_online: '온라인',
-    br_unreachable: '응답 없음',
     br_drained: '드레인됨',
     br_decommissioned: '폐기 대상',
     br_address: '주소',
@@ -74,7 +72,7 @@ function stateOf(b, {quorum}) {
   return h(
     'span',
     {class: 'tags'},
-    !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('br_unreachable', 'warn'),
+    !b.live ? tag('gone', 'bad') : b.disk ? tag('br_online') : tag('unreachable', 'warn'),
     b.mode && b.mode !== 'open' && tag('br_' + b.mode, 'warn'),
     b.live && quorum?.leader === b.id && tag('controller', 'quiet'),
   );
@@ -147,7 +145,8 @@ function one(main, id, values, state) {
     const buttons = broker && mayAlter ? ACTIONS[broker.mode] : null;
     const button = name => h('button', {id: name, onclick: () => act(name, broker, brokers)}, t('br_' + name));
     fill(actions, buttons?.map(button));
-    settings.hidden = !maySeeSettings || !broker?.live;
+    // A broker that reports no version is offline, or its release cannot answer for another console.
+    settings.hidden = !maySeeSettings || !broker?.version;
     if (!broker) return t('br_unknown', {id});
     return Object.entries(FACTS)
       .slice(1)

@@ -2,7 +2,7 @@
 
 import {h, arrange, count, bytes} from '../dom.js';
 import {get} from '../net.js';
-import {t, addWords} from '../words.js';
+import {t, tn, addWords} from '../words.js';
 import {plot} from './plot.js';
 import {sampleStore} from './samples.js';
 
@@ -10,6 +10,8 @@ addWords({
   en: {
     chart_range: 'Time range',
     chart_keys: 'Use the arrow keys to select a sample.',
+    chart_missing_1:
+      'No current metrics from broker {list}. It is offline, its console is disabled, or it has no history for this range.',
     chart_missing:
       'No current metrics from brokers {list}. They are offline, their console is disabled, or they have no history for this range.',
     chart_note:
@@ -104,7 +106,7 @@ export function chartGrid(state, {keys, broker, namesOffline = true, onInterval}
     const absent = (state.pulse?.brokers ?? [])
       .filter(({id, live}) => isIncluded(id) && !nodes.includes(id) && (live ? slots.length > 1 : namesOffline))
       .map(({id}) => id);
-    missing.textContent = absent.length ? t('chart_missing', {list: absent.join(', ')}) : '';
+    missing.textContent = absent.length ? tn('chart_missing', absent.length, {list: absent.join(', ')}) : '';
     if (slots.length < 2) return arrange(grid, absent.length ? [] : [waiting]);
     // Brokers of earlier releases do not report every column.
     const reported = plots.filter((_, i) => slots.some(slot => charts[i].lines[0][0] in slot.sum));

@@ -53,6 +53,6 @@ export function incidents(events) {
 }
 
 function isSimilar(last, event) {
-  const family = ({kind}) => (kind.startsWith('MOVE_') ? 'MOVE' : kind);
+  const family = ({kind}) => (/MOVE_|LEADER_HOME|LEADER_MOVED/.test(kind) ? 'BALANCING' : kind);
   return family(last) === family(event) && event.at - last.at < UNNAMED_MS;
 }

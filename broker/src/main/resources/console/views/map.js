@@ -176,15 +176,17 @@ export function open(main, {values, state}) {
     const box = document.getElementById('broker-' + broker.id);
     const quorum = state.pulse.quorum;
     const role = quorum?.leader === broker.id ? 'controller' : quorum?.voters.includes(broker.id) ? 'voter' : '';
-    const now = JSON.stringify([broker, role]);
+    // Without a controller, a failed broker cannot be declared offline.
+    const isAway = !broker.live || (!(quorum?.leader >= 0) && !broker.heard && broker.id !== state.pulse.node);
+    const now = JSON.stringify([broker, role, isAway]);
     if (box.dataset.now === now) return;
     box.dataset.now = now;
-    box.classList.toggle('away', !broker.live);
+    box.classList.toggle('away', isAway);
     fill(
       box.querySelector('header'),
       h('h2', {}, t('broker', {id: broker.id})),
-      !broker.live
-        ? h('span', {class: 'tag bad'}, t('gone'))
+      isAway
+        ? h('span', {class: 'tag bad'}, t(broker.live ? 'unreachable' : 'gone'))
         : role
           ? h('span', {class: role === 'voter' ? 'tag quiet' : 'tag'}, t(role))
           : null,

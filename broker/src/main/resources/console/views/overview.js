@@ -111,7 +111,7 @@ export function open(main, {state}) {
             [h('small', {}, diagnosisOf(g)), ' ', h('b', {}, lagOf(g))],
           ]),
         )
-      : h('p', {class: 'soft'}, t('nogroups')),
+      : h('p', {class: 'soft'}, t(summary(state)[0] === 'bad' ? 'unknown' : 'nogroups')),
   ];
 
   const parts = [

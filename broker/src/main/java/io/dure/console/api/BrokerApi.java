@@ -46,7 +46,8 @@ record BrokerApi(
         Optional<BalanceReport.Load> load) {}
     ClusterImage image = nodeView.image();
     Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
-    Optional<BalanceReport> balance = reader.balance();
+    Optional<BalanceReport> balance =
+        nodeView.quorum().flatMap(NodeView.Quorum::leader).flatMap(_ -> reader.balance());
     List<Row> rows = new ArrayList<>();
     for (BrokerImage broker : image.brokers()) {
       NodeId node = broker.node();
