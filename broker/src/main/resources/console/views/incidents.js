@@ -39,10 +39,9 @@ export function incidents(events) {
       entries.push(ofBrokers[next++]);
       continue;
     }
-    const isAnnounced = ({cause}) => cause.kind === 'BROKER_AWAY' && cause.at - event.at < LEAD_MS;
     const incident =
       current.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
-      ofBrokers.slice(next).find(it => isAnnounced(it) && names(it.cause, event)) ??
+      ofBrokers.slice(next).find(it => names(it.cause, event) && announces(event, it.cause, events)) ??
       current.find(it => RECOVERY.includes(event.kind) && pauseMs(it, event) < UNNAMED_MS);
     const burst = entries.at(-1)?.cause ? null : entries.at(-1)?.details;
     if (incident) incident.details.push(event);
@@ -50,6 +49,13 @@ export function incidents(events) {
     else entries.push({details: [event]});
   }
   return entries.reverse();
+}
+
+/** Returns whether an event is an early sign of a failure, from which the broker did not recover in between. */
+function announces(event, cause, events) {
+  const isRecovery = ({id, kind, facts}) =>
+    id > event.id && id < cause.id && kind === 'COPY_IN_STEP' && facts.to === cause.facts.broker;
+  return cause.kind === 'BROKER_AWAY' && cause.at - event.at < LEAD_MS && !events.some(isRecovery);
 }
 
 function isSimilar(last, event) {

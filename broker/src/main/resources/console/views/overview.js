@@ -107,8 +107,11 @@ export function open(main, {state}) {
     total > 0
       ? pairs(
           groups.map(g => [
-            h('a', {href: g.described && '#/groups/' + encodeURIComponent(g.id)}, shortName(g.id)),
-            [h('small', {}, diagnosisOf(g)), ' ', h('b', {}, lagOf(g))],
+            [
+              h('a', {href: g.described && '#/groups/' + encodeURIComponent(g.id)}, shortName(g.id)),
+              h('small', {}, diagnosisOf(g)),
+            ],
+            h('b', {}, lagOf(g)),
           ]),
         )
       : h('p', {class: 'soft'}, t(summary(state)[0] === 'bad' ? 'unknown' : 'nogroups')),
