@@ -73,7 +73,7 @@ final class AvroRecordSchema implements RecordSchema {
         template.start(),
         root.getType() == Schema.Type.BYTES
             ? AvroWriter.bytes(root, input)
-            : new AvroWriter(alternatives).encode(root, input));
+            : new AvroWriter(alternatives, json).encode(root, input));
   }
 
   private void read(Payload payload, JsonOutput output, Consumer<Schema> alternatives)

@@ -28,15 +28,17 @@ import org.apache.avro.io.EncoderFactory;
 
 /** Encodes JSON in the form that {@link AvroRecordSchema} decodes to. Used for one record. */
 final class AvroWriter {
-  /** Limits the work for nested unions, whose alternatives are all tried. */
-  private static final int MAX_VALUES = 2_000_000;
+  private static final int BASE_STEPS = 20_000;
+  private static final int STEPS_PER_CHAR = 10;
 
   /** The alternatives of unions that the original record used, by identity. */
   private final Set<Schema> used;
 
-  private int values;
+  /** Limits the work for nested unions, whose alternatives are all tried. */
+  private long stepsLeft;
 
-  AvroWriter(Set<Schema> used) {
+  AvroWriter(Set<Schema> used, JsonNode json) {
+    stepsLeft = BASE_STEPS + (long) STEPS_PER_CHAR * json.toString().length();
     this.used = used;
   }
 
@@ -48,8 +50,8 @@ final class AvroWriter {
 
   private void write(Schema schema, JsonInput input, Encoder out)
       throws IOException, DecodingException {
-    if (++values > MAX_VALUES) {
-      throw new IOException("it has too many values or ambiguous unions");
+    if (--stepsLeft < 0) {
+      throw new IOException("it has too many ambiguous unions");
     }
     switch (schema.getType()) {
       case RECORD -> record(schema, input, out);

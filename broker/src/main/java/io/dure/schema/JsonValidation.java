@@ -42,8 +42,7 @@ final class JsonValidation {
             .filter(it -> ("/" + uri).endsWith("/" + it.getKey().replaceFirst("^[./]+", "")))
             .map(Map.Entry::getValue)
             .findFirst()
-            .orElseThrow(
-                () -> new IllegalArgumentException(uri + " is not a registered reference"));
+            .orElseThrow();
   }
 
   /** Uses RE2, because a backtracking pattern can take hours for a short string. */

@@ -14,6 +14,9 @@ import com.squareup.wire.schema.internal.parser.OneOfElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,21 +64,21 @@ record ProtobufText(boolean proto3) {
     }
     // The entry types of maps come last, because a record's message indexes do not count them.
     addTypes(result, message.getNestedTypes());
-    for (FieldElement field : message.getFields()) {
-      FieldDescriptorProto.Builder added = addField(result, field);
-      if (proto3 && field.getLabel() == Field.Label.OPTIONAL) {
-        added.setProto3Optional(true);
-      }
-    }
+    var fields = new ArrayList<>(message.getFields());
+    var oneofIndexes = new HashMap<String, Integer>();
     for (OneOfElement oneof : message.getOneOfs()) {
-      oneof
-          .getFields()
-          .forEach(it -> addField(result, it).setOneofIndex(result.getOneofDeclCount()));
+      fields.addAll(oneof.getFields());
+      oneof.getFields().forEach(it -> oneofIndexes.put(it.getName(), result.getOneofDeclCount()));
       result.addOneofDeclBuilder().setName(oneof.getName());
     }
-    for (FieldDescriptorProto.Builder field : result.getFieldBuilderList()) {
-      if (field.getProto3Optional()) {
-        field.setOneofIndex(result.getOneofDeclCount());
+    fields.sort(
+        Comparator.comparingInt((FieldElement it) -> it.getLocation().getLine())
+            .thenComparingInt(it -> it.getLocation().getColumn()));
+    for (FieldElement field : fields) {
+      FieldDescriptorProto.Builder added = addField(result, field);
+      Optional.ofNullable(oneofIndexes.get(field.getName())).ifPresent(added::setOneofIndex);
+      if (proto3 && field.getLabel() == Field.Label.OPTIONAL) {
+        added.setProto3Optional(true).setOneofIndex(result.getOneofDeclCount());
         result.addOneofDeclBuilder().setName("_" + field.getName());
       }
     }

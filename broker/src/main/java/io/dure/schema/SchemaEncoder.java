@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.dure.schema.SchemaId.HeaderLookup;
 import io.dure.schema.SchemaId.RecordPart;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -121,7 +122,15 @@ public final class SchemaEncoder {
     } catch (DecodingException e) {
       throw new IllegalArgumentException(failure + ": " + e.reason(), e);
     } catch (IOException | RuntimeException e) {
-      throw new IllegalArgumentException(DecodingException.of(failure, e).reason(), e);
+      // The validator wraps the reason for which a reference or a pattern is unusable.
+      Exception reason =
+          switch (e.getCause()) {
+            case FileNotFoundException uri ->
+                new IOException(uri.getMessage() + " is not a registered reference", uri);
+            case IllegalArgumentException cause -> cause;
+            case null, default -> e;
+          };
+      throw new IllegalArgumentException(DecodingException.of(failure, reason).reason(), e);
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException(failure + ": the schema is nested too deeply", e);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.DureProcess.Result;
 import io.dure.schema.FakeRegistry;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +92,22 @@ class RecordCommandsIT {
     var committed = admin.listConsumerGroupOffsets("replay").partitionsToOffsetAndMetadata().get();
     assertThat(committed.get(new TopicPartition("even", 0)).offset()).isEqualTo(2);
     assertThat(committed.get(new TopicPartition("even", 1)).offset()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("soak")
+  void largeFileIsWrittenWithTheSettingsOfATransactionalApplication(@TempDir Path directory)
+      throws Exception {
+    var topic =
+        new NewTopic("large", 1, (short) 1).configs(Map.of("max.message.bytes", "10000000"));
+    admin.createTopics(List.of(topic)).all().get();
+    Path file = Files.write(directory.resolve("value"), new byte[2_000_000]);
+    Path settings = Files.writeString(directory.resolve("settings"), "transactional.id=app");
+
+    Result result = dure("", "produce large --file " + file + " --command-config " + settings);
+
+    assertThat(result.out()).isEqualTo("1 record acknowledged\n");
+    assertThat(result.errors()).contains("transactional.id is ignored");
   }
 
   @Test

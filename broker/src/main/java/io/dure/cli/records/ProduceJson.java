@@ -137,7 +137,11 @@ record ProduceJson(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("\"" + name + "Base64\" is not valid Base64", e);
     }
-    if (json.has(name) && !new String(bytes, UTF_8).equals(json.path(name).textValue())) {
+    // Browsers and Java replace an invalid sequence with different numbers of characters.
+    String valid = new String(bytes, UTF_8).replace("\uFFFD", "");
+    JsonNode shown = json.path(name);
+    if (json.has(name)
+        && !(shown.isTextual() && shown.asText().replace("\uFFFD", "").equals(valid))) {
       throw new IllegalArgumentException(
           "\"%1$s\" and \"%1$sBase64\" differ; remove one of them".formatted(name));
     }

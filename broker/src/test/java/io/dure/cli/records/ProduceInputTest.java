@@ -112,6 +112,13 @@ class ProduceInputTest {
   }
 
   @Test
+  void exportOfTheConsoleMayReplaceInvalidBytesDifferently() throws Exception {
+    String line = "{\"value\":\"\ufffd\ufffd\ufffd\",\"valueBase64\":\"7aCA\"}";
+
+    assertThat(value(line, SchemaDecoder.NONE)).containsExactly(0xed, 0xa0, 0x80);
+  }
+
+  @Test
   void outputOfKcatIsRead() throws Exception {
     String line =
         """
