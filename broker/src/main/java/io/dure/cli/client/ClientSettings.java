@@ -34,8 +34,15 @@ public final class ClientSettings {
   /** Returns the settings of the file, with config providers applied, as Kafka requires them. */
   public static Map<String, String> read(String file, Map<String, String> variables)
       throws ConfigException {
-    Map<String, String> settings =
-        ClientTls.normalize(SettingValues.resolve(SettingsFile.read(file), variables));
+    return resolve(ClientKeys.translate(SettingsFile.read(file)), variables);
+  }
+
+  /** Like {@link #read}, for settings that have Kafka's names. */
+  public static Map<String, String> resolve(
+      Map<String, String> written, Map<String, String> variables) throws ConfigException {
+    Map<String, String> settings = ClientTls.normalize(SettingValues.resolve(written, variables));
+    ClientKeys.translateLibrdkafka(settings);
+    ClientKeys.requireKnown(settings.keySet());
     String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT");
     requireOneOf(PROTOCOL, protocol, PROTOCOLS);
     if (protocol.startsWith("SASL_")) {

@@ -3,6 +3,7 @@ package io.dure.cli.client;
 import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Milliseconds;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.client.JaasEntry;
 import io.dure.config.ConfigException;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -34,6 +36,10 @@ public final class ClusterOptions {
 
   /** Clients require their overall timeout to cover a request and the producer's linger time. */
   private static final int LINGER_MARGIN_MS = 100;
+
+  /** The names of the subcommands that always {@link #announceFallback}. */
+  private static final Set<String> DESTRUCTIVE =
+      Set.of("delete", "remove", "truncate", "reset", "skip", "decommission", "recover");
 
   public enum Format {
     TEXT,
@@ -94,6 +100,10 @@ public final class ClusterOptions {
   private Optional<Path> clientFile = Optional.empty();
 
   private Optional<Map<String, String>> fromFile = Optional.empty();
+
+  /** Whether neither an option nor the client file has an address, until that is announced. */
+  private boolean isFallback;
+
   private Optional<ClientSockets> sockets = Optional.empty();
 
   /** Created with the settings of the Kafka client. */
@@ -112,18 +122,41 @@ public final class ClusterOptions {
       Map<String, String> settings = clientFile.map(this::read).orElse(Map.of());
       fromFile = Optional.of(settings);
       adoptTimeout(settings);
+      Optional<String> named =
+          given.or(() ->
+              Optional.ofNullable(settings.get(BOOTSTRAP_SERVERS)).filter(it -> !it.isEmpty()));
+      isFallback = named.isEmpty();
+      selected.file().ifPresent(file -> checkKeys(file, settings.keySet()));
       bootstrap =
-          given
-              .or(() -> Optional.ofNullable(settings.get(BOOTSTRAP_SERVERS)))
-              .filter(addresses -> given.isPresent() || !addresses.isEmpty())
-              .or(selected::fallbackAddress)
-              .map(ClusterSelection::withPorts)
-              .orElse(bootstrap);
+          named.or(selected::fallbackAddress).map(ClusterSelection::withPorts).orElse(bootstrap);
       if (selected.isEmpty()) {
         bootstrap = LocalBrokers.withFallback(bootstrap);
       }
     }
     return fromFile.get();
+  }
+
+  private void checkKeys(Path file, Set<String> keys) {
+    Optional<String> unknown =
+        ClientKeys.unknown(keys).map(it -> "unknown settings in " + file + ": " + it);
+    boolean selectsNothing = keys.isEmpty() && selection().fallbackAddress().isEmpty();
+    if (isFallback && (selectsNothing || ClientKeys.hasMisnamedAddress(keys))) {
+      throw new CommandException(
+          "%s has no bootstrap.servers; add it, or select the cluster with -b%s"
+              .formatted(file, unknown.map(it -> "\n" + it).orElse("")));
+    }
+    SettingWarnings.print(unknown.stream().toList());
+  }
+
+  /** Names the cluster before a destructive change, once, if the command line did not select it. */
+  public void announceFallback() {
+    String source =
+        selection().fallbackAddress().isPresent() ? "DURE_BOOTSTRAP" : "the default address";
+    if (isFallback) {
+      TerminalOutput.standardError()
+          .line("using the cluster at %s (%s)".formatted(bootstrap, source));
+    }
+    isFallback = false;
   }
 
   /** Returns the cluster that the options, the environment, or the default profile select. */
@@ -277,6 +310,9 @@ public final class ClusterOptions {
    */
   public Map<String, Object> client() {
     answering = reachableAddress();
+    if (command != null && DESTRUCTIVE.contains(command.commandLine().getCommandName())) {
+      announceFallback();
+    }
     unresponsive =
         answering
             .map(address -> UnresponsiveBrokers.probe(address, sockets(), true))
@@ -314,10 +350,7 @@ public final class ClusterOptions {
     Optional<String> closed = Optional.empty();
     Optional<String> nonKafkaAddress = Optional.empty();
     for (String address : bootstrap().split(",")) {
-      int colon = address.lastIndexOf(':');
-      if (colon < 1 || !address.substring(colon + 1).matches("\\d{1,5}")) {
-        throw new CommandException("-b expects HOST:PORT, but got " + address);
-      }
+      ClusterSelection.requireValid(address, isGiven("--bootstrap") ? "-b" : BOOTSTRAP_SERVERS);
       switch (probe().probe(address, PROBE_TIMEOUT_MS)) {
         case Result.Kafka _ -> {
           return Optional.of(address);

@@ -74,6 +74,13 @@ public record ClusterSelection(
     return address.isEmpty() && file.isEmpty();
   }
 
+  /** Fails unless the address, which is the value of {@code source}, has a host and a port. */
+  public static void requireValid(String address, String source) {
+    if (!address.matches("[^\\s\"';]+:\\d{1,5}")) {
+      throw new CommandException(source + " expects HOST:PORT, but got " + address);
+    }
+  }
+
   /** Appends Kafka's default port to each of the comma-separated addresses that has no port. */
   public static String withPorts(String addresses) {
     return Stream.of(addresses.split(",", -1))

@@ -7,9 +7,11 @@ import io.dure.cli.client.ClusterOptions.Format;
 import io.dure.cli.client.Profiles;
 import io.dure.cli.client.UserFiles;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.config.ConfigException;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,10 +99,17 @@ public final class ProfileCommand {
         throw new CommandException(
             "profile " + name + " already exists; add --replace to overwrite it");
       }
-      UserFiles.write(
-          file,
-          ProfileSettings.of(
-              commandConfig.map(Profiles::read).orElse(Map.of()), settings, bootstrap));
+      try {
+        Map<String, String> merged =
+            ProfileSettings.of(
+                commandConfig.map(Profiles::read).orElse(Map.of()), settings, bootstrap);
+        SettingWarnings.print(ProfileSettings.check(merged, System.getenv()));
+        UserFiles.write(file, merged);
+      } catch (ConfigException e) {
+        throw new CommandException(
+            "cannot create the profile%s: %s"
+                .formatted(commandConfig.map(it -> " from " + it).orElse(""), e.getMessage()));
+      }
       print(
           object("name", name, "file", file.toString()),
           "saved profile %s; select it with --profile %s, or make it the default with %s profile use %s"

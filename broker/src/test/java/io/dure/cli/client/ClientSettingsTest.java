@@ -41,6 +41,67 @@ class ClientSettingsTest {
   }
 
   @Test
+  void fileWithoutKnownKeyIsRejected() {
+    assertRejected(
+        "KAFKA_BOOTSTRAP_SERVERS=a:1\nKAFKA_SASL_PASSWORD=hidden\n", "environment variables");
+    assertRejected("export KAFKA_BOOTSTRAP_SERVERS=a:1\n", "environment variables");
+    assertRejected(
+        "bootstrap_server=a:1\nhidden\n", "(did you mean bootstrap.servers?), 1 unrecognized line");
+    assertRejected("spring:\n  kafka:\n    bootstrap-servers: a:1\n", "no client setting");
+  }
+
+  @Test
+  void springNamesAreApplied() throws Exception {
+    String file =
+        """
+        spring.kafka.bootstrap-servers=a:1
+        spring.kafka.clientId=shop
+        spring.kafka.properties[security.protocol]=SSL
+        spring.kafka.properties.schema.registry.url=http://registry
+        spring.kafka.ssl.trust-store-location=file:/ca.p12
+        spring.kafka.consumer.group-id=billing
+        """;
+
+    Map<String, String> settings = read(file.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(settings)
+        .containsEntry("bootstrap.servers", "a:1")
+        .containsEntry("client.id", "shop")
+        .containsEntry("security.protocol", "SSL")
+        .containsEntry("ssl.truststore.location", "/ca.p12");
+    assertThat(ClientKeys.unknown(settings.keySet())).contains("spring.kafka.consumer.group-id");
+    assertRejected("spring.kafka.bootstrap-servers=${BROKERS:a:1}", "only Spring can resolve");
+  }
+
+  @Test
+  void librdkafkaNamesAreApplied() throws Exception {
+    Path ca = Files.createFile(directory.resolve("ca.pem"));
+    String file =
+        """
+        metadata.broker.list=a:1
+        security.protocol=sasl_ssl
+        sasl.mechanisms=PLAIN
+        sasl.username=ann
+        sasl.password=a"b
+        ssl.endpoint.identification.algorithm=none
+        ssl.ca.location=\
+        """
+            + ca;
+
+    assertThat(read(file.getBytes(StandardCharsets.UTF_8)))
+        .isEqualTo(
+            Map.of(
+                "bootstrap.servers", "a:1",
+                "security.protocol", "SASL_SSL",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required password=\"a\\\"b\" username=\"ann\";",
+                "ssl.endpoint.identification.algorithm", "",
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.location", ca.toString()));
+  }
+
+  @Test
   void passwordMayContainAnyCharacter() throws Exception {
     assertThat(read((PLAIN + JAAS).getBytes(StandardCharsets.UTF_8))).hasSize(3);
   }
