@@ -39,9 +39,9 @@ public enum FindingTexts {
   /** Returns the label for a severity, padded to a fixed width. */
   public String urgency(Finding.Severity severity) {
     return switch (severity) {
-      case HIGH -> this == KOREAN ? "지금" : "now ";
-      case MEDIUM -> this == KOREAN ? "곧  " : "soon";
-      case LOW -> this == KOREAN ? "참고" : "note";
+      case HIGH -> this == KOREAN ? "심각" : "critical";
+      case MEDIUM -> this == KOREAN ? "경고" : "warning ";
+      case LOW -> this == KOREAN ? "정보" : "info    ";
     };
   }
 

@@ -119,7 +119,11 @@ final class BalanceCommand implements Callable<Integer> {
               Cell.of(Move.text(change.from())),
               Cell.of(Move.text(change.to())),
               Cell.of(change.from().containsAll(change.to()) ? "leader" : "replicas"),
-              Cell.of(String.join("; ", BalanceView.reasons(change)))));
+              // The controller does not store the reasons for the moves that it has started.
+              Cell.of(
+                  change.reasons().isEmpty()
+                      ? "automatic balancing"
+                      : String.join("; ", BalanceView.reasons(change)))));
     }
     terminalOutput.table(List.of("PARTITION", "FROM", "TO", "TYPE", "REASON"), rows);
     if (changes.size() > MAX_ROWS) {

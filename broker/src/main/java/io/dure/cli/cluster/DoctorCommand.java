@@ -290,7 +290,8 @@ public final class DoctorCommand implements Callable<Integer> {
           terminalOutput.style(ink(finding), findingTexts.urgency(finding.severity()))
               + "  "
               + findingTexts.description(finding));
-      terminalOutput.line("      " + findingTexts.remedy(finding));
+      terminalOutput.line(
+          " ".repeat(findingTexts == FindingTexts.KOREAN ? 6 : 10) + findingTexts.remedy(finding));
     }
   }
 

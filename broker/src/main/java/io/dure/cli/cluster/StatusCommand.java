@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,6 +35,9 @@ import picocli.CommandLine.Option;
     description = "Show a summary of the brokers and topics.")
 public final class StatusCommand implements Callable<Integer> {
   private static final int MAX_PROBLEMS_SHOWN = 20;
+
+  /** With more topics than this, only those with problems are listed. */
+  private static final int MAX_TOPICS_SHOWN = 30;
 
   /** The timeout for the disk state. Slower brokers are omitted. */
   private static final long DISKS_MS = 2_000;
@@ -124,9 +128,21 @@ public final class StatusCommand implements Callable<Integer> {
     if (shown.isEmpty()) {
       terminalOutput.line("no topics; create one with " + DURE + " topic create NAME");
     } else {
-      terminalOutput.table(
-          List.of("TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE"),
-          topicRows(view, shown));
+      List<List<Cell>> rows =
+          topicRows(
+              view,
+              shown.size() > MAX_TOPICS_SHOWN
+                  ? withProblems(view, shown).limit(MAX_TOPICS_SHOWN).collect(Collectors.toSet())
+                  : shown);
+      if (!rows.isEmpty()) {
+        terminalOutput.table(
+            List.of("TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE"), rows);
+      }
+      if (rows.size() < shown.size()) {
+        terminalOutput.line(
+            "%d topics, %d with problems; %s topic list shows all topics"
+                .formatted(shown.size(), withProblems(view, shown).count(), DURE));
+      }
     }
     printProblems(view, terminalOutput);
     for (BrokenLink link : links) {
@@ -137,6 +153,16 @@ public final class StatusCommand implements Callable<Integer> {
               + DURE
               + " doctor has details");
     }
+  }
+
+  /** Returns the topics with problems, starting with those that have an offline partition. */
+  private static Stream<String> withProblems(ClusterView view, Set<String> shown) {
+    return Stream.concat(
+            view.withoutLeader().stream(),
+            view.topics().stream().filter(ClusterView.Partition::isUnderReplicated))
+        .map(ClusterView.Partition::topic)
+        .filter(shown::contains)
+        .distinct();
   }
 
   private static String describe(BrokenLink link) {
