@@ -48,7 +48,13 @@ export default async function ({page, broker, check, until, capture}) {
   await dialog.getByLabel('Value').fill('-5');
   await click('Save');
   await shows('an invalid value is rejected', /must be at least -1/);
+  await dialog.getByLabel('Value').fill('7');
+  await shows('a short retention shows its effect', 'delete up to about 10 of 10 records');
+  await click('Save');
+  check('the loss of records must be confirmed', await dialog.locator('input[type=checkbox]:invalid').count() === 1);
+  await capture('loss');
   await dialog.getByLabel('Value').fill('36h');
+  await shows('a harmless retention needs no confirmation', 'deletes no existing records');
   await showsCommand('config set topic topics-b retention.ms=36h');
   await capture('edit');
   await submit('Save');

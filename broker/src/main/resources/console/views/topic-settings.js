@@ -23,7 +23,11 @@ addWords({
     ts_size: 'A size such as 500KiB, 10MiB or 1GiB. A number without a unit is in bytes.',
     ts_ineffective: 'Changing this setting has no effect.',
     ts_stored: 'Stored {key}, but this setting has no effect.',
-    ts_deletes: 'Changing this setting can delete existing records, which cannot be restored.',
+    ts_keeps: 'This change deletes no existing records.',
+    ts_deleted: 'Retention will delete up to about {n} of {stored} records.',
+    ts_compacted: 'Compaction will keep only the last record of each key among {n} records.',
+    ts_unknownPartitions: 'An unknown number of records may be deleted. Partitions that could not be examined: {n}.',
+    ts_accept: 'I understand that deleted records cannot be restored',
   },
   ko: {
     ts_edit: '수정',
@@ -40,7 +44,11 @@ addWords({
     ts_size: '500KiB, 10MiB, 1GiB와 같은 크기입니다. 단위가 없으면 바이트입니다.',
     ts_ineffective: '이 설정은 변경해도 효과가 없습니다.',
     ts_stored: '{key} 설정을 저장했지만 이 설정은 효과가 없습니다.',
-    ts_deletes: '이 설정을 변경하면 기존 레코드가 삭제될 수 있으며, 삭제된 레코드는 복구할 수 없습니다.',
+    ts_keeps: '이 변경으로 삭제되는 기존 레코드는 없습니다.',
+    ts_deleted: '보존 정책에 따라 레코드 {stored}개 중 최대 약 {n}개가 삭제됩니다.',
+    ts_compacted: '컴팩션이 레코드 {n}개 중 키마다 마지막 레코드만 남깁니다.',
+    ts_unknownPartitions: '파티션 {n}개를 확인하지 못해 삭제될 레코드 수를 알 수 없습니다.',
+    ts_accept: '삭제된 레코드는 복구할 수 없음을 이해했습니다',
   },
 });
 
@@ -60,8 +68,20 @@ export function display(name, value) {
   return value || '–';
 }
 
+/** Shows the records that a change removes. If there may be any, the form requires a confirmation. */
+function lossOf(loss) {
+  const effects = ['deleted', 'compacted', 'unknownPartitions'].filter(name => loss[name] > 0);
+  if (!effects.length) return h('p', {class: 'soft'}, t('ts_keeps'));
+  const stored = loss.stored.toLocaleString();
+  return [
+    ...effects.map(name => h('p', {class: 'warntext'}, t('ts_' + name, {n: loss[name].toLocaleString(), stored}))),
+    h('label', {}, h('input', {type: 'checkbox', required: true}), t('ts_accept')),
+  ];
+}
+
 function edit(topic, setting, done) {
   const key = setting.name;
+  const values = data => (data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()});
   const value = h('input', {
     name: 'value',
     value: setting.formatted,
@@ -92,17 +112,14 @@ function edit(topic, setting, done) {
           )
         : h('p', {class: 'soft'}, `${t('ts_default')}: ${display(key, setting.default)}`),
       !setting.hasEffect && h('p', {class: 'warntext'}, t('ts_ineffective')),
-      DELETING.includes(key) && h('p', {class: 'warntext'}, t('ts_deletes')),
     ],
+    preview: DELETING.includes(key) && {values, load: async asked => lossOf(await get('topic/loss', asked))},
     command: data =>
       data.has('unset')
         ? ['config', 'unset', 'topic', withName(topic), key]
         : ['config', 'set', 'topic', withName(topic), `${key}=${data.get('value').trim()}`],
     async submit(data) {
-      await post(
-        'topic/settings',
-        data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()},
-      );
+      await post('topic/settings', values(data));
       done(t(setting.hasEffect || data.has('unset') ? 'ts_saved' : 'ts_stored', {key}));
     },
   });

@@ -76,7 +76,8 @@ public final class TopicKeys {
       KEYS.topic("deletion.protection", BOOLEAN, "false")
           .withoutSynonym()
           .requires(Feature.RESTORE_VERSION, 1)
-          .text("Rejects requests to delete the topic.");
+          .text(
+              "Rejects requests to delete the topic. It does not prevent truncation, retention or compaction.");
   public static final Setting<String> DURABILITY =
       KEYS.topic("durability", oneOf(FLUSHED, REPLICATED), FLUSHED)
           .synonym("durability")

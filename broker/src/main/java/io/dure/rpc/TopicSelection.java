@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The topics of a mirror that an operator's patterns select. */
+/** The topics that an operator's patterns select. */
 public sealed interface TopicSelection {
   /** The maximum number of patterns that are not names of topics. */
   int MAX_PATTERNS = 100;
@@ -28,6 +28,11 @@ public sealed interface TopicSelection {
    * @param patterns regular expressions that must match a whole name; empty for all topics
    */
   static TopicSelection of(String mirror, Collection<String> topics, List<String> patterns) {
+    return among("mirror '" + mirror + "'", topics, patterns);
+  }
+
+  /** Like {@link #of}, for the topics of any {@code owner}, which a message names. */
+  static TopicSelection among(String owner, Collection<String> topics, List<String> patterns) {
     var known = new TreeSet<>(topics);
     if (patterns.isEmpty()) {
       return new Selected(List.copyOf(known));
@@ -46,8 +51,8 @@ public sealed interface TopicSelection {
       List<String> matches = known.stream().filter(LinearPattern.of(expression)::matches).toList();
       if (matches.isEmpty()) {
         return new Rejected(
-            "No topic of mirror '%s' matches '%s'.%s"
-                .formatted(mirror, expression, suggestion(expression, known)));
+            "No topic of %s matches '%s'.%s"
+                .formatted(owner, expression, suggestion(expression, known)));
       }
       selected.addAll(matches);
     }

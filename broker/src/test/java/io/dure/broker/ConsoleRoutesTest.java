@@ -139,6 +139,8 @@ class ConsoleRoutesTest {
         ofCluster("GET topic/producers" + OF_TOPIC),
         sample("GET topic/settings" + OF_TOPIC, ApiKeys.DESCRIBE_CONFIGS)
             .offeredBy(RIGHTS, "settings"),
+        sample(
+            "GET topic/loss" + OF_TOPIC + "&key=retention.ms&value=1h", ApiKeys.DESCRIBE_CONFIGS),
         sample("GET messages" + OF_PARTITION, ApiKeys.FETCH),
         sample("GET records" + OF_TOPIC, ApiKeys.FETCH).offeredBy(RIGHTS, "read"),
         sample("GET record" + OF_PARTITION + "&offset=0", ApiKeys.FETCH),

@@ -55,10 +55,21 @@ public final class DeletionResult {
     }
   }
 
+  public List<String> deleted() {
+    return List.copyOf(deleted);
+  }
+
   /** Prints the deleted resources, and throws with the reasons if any deletion failed. */
   public void report(ClusterOptions cluster) {
+    report(cluster, Map.of());
+  }
+
+  /** Like {@link #report(ClusterOptions)}, with more fields for the JSON output. */
+  public void report(ClusterOptions cluster, Map<String, Object> details) {
+    Map<String, Object> json = object("deleted", deleted);
+    json.putAll(details);
     if (!deleted.isEmpty()) {
-      cluster.print(object("deleted", deleted), "deleted " + String.join(", ", deleted));
+      cluster.print(json, "deleted " + String.join(", ", deleted));
     }
     if (!rejected.isEmpty()) {
       throw new CommandException(

@@ -3,12 +3,17 @@ package io.dure.cli.config;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.admin.RecordLoss;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Confirmation;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.SettingText;
 import io.dure.cli.terminal.SettingWarnings;
+import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -18,18 +23,23 @@ import io.dure.config.Settings;
 import io.dure.security.AclOperation;
 import io.dure.text.Json;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import picocli.CommandLine.Command;
@@ -193,6 +203,11 @@ public final class ConfigCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = NAMES)
     String name = "";
 
+    @Mixin TopicNames topics = new TopicNames();
+
+    @Option(names = "--yes", description = "Do not ask before a change that removes records.")
+    boolean yes;
+
     /** The past participle of the change, for the output. */
     abstract String verb();
 
@@ -209,18 +224,110 @@ public final class ConfigCommand {
     public Integer call() throws Exception {
       ConfigTarget target = ConfigTarget.of(kind, name);
       List<AlterConfigOp> changes = arguments().stream().map(this::change).toList();
-      Example example = alter(cluster, target, changes);
-      List<String> keys =
-          changes.stream()
-              .filter(change -> change.opType() == OpType.SET)
-              .map(change -> change.configEntry().name())
-              .toList();
-      List<String> warnings = new ArrayList<>(SettingWarnings.print(target.kind().scope(), keys));
-      warnings.addAll(SettingWarnings.print(example.unknownListeners(keys)));
-      cluster.print(
-          object("target", target.toString(), verb(), arguments(), "warnings", warnings),
-          verb() + " for " + target + ": " + String.join(" ", arguments()));
-      return 0;
+      boolean isTopic = target.kind() == ConfigTarget.Kind.TOPIC;
+      if (topics.isRegex && !isTopic) {
+        throw new CommandException("--regex applies only to topics");
+      }
+      try (Admin admin = cluster.majorityAdmin()) {
+        List<String> names =
+            isTopic ? topics.resolve(admin, List.of(name)) : List.of(target.name());
+        // Unknown targets and keys are reported before anything is changed.
+        Example example = Example.read(admin, new ConfigTarget(target.kind(), names.getFirst()));
+        requireKnown(example, changes);
+        if (topics.isRegex) {
+          TerminalOutput.standardError()
+              .line(
+                  "matched "
+                      + Plural.count(names.size(), "topic")
+                      + ": "
+                      + String.join(", ", names));
+          alter(admin, target.kind(), names, changes, true);
+        }
+        Map<String, RecordLoss> losses =
+            new RetentionPreview(target, example.views(), changes)
+                .estimate(admin, names, cluster.timeoutMs);
+        List<String> warnings =
+            new ArrayList<>(SettingWarnings.print(RetentionPreview.warnings(losses)));
+        if (!losses.isEmpty()) {
+          cluster.announceFallback();
+          if (!yes && StandardStreams.isInteractive()) {
+            Confirmation.require("Deleted records cannot be restored. Apply the change?");
+          }
+        }
+        alter(admin, target.kind(), names, changes, false);
+        List<String> keys =
+            changes.stream()
+                .filter(change -> change.opType() == OpType.SET)
+                .map(change -> change.configEntry().name())
+                .toList();
+        warnings.addAll(SettingWarnings.print(target.kind().scope(), keys));
+        warnings.addAll(SettingWarnings.print(example.unknownListeners(keys)));
+        Map<String, Object> json =
+            object(
+                "target",
+                target.toString(),
+                verb(),
+                arguments(),
+                "warnings",
+                warnings,
+                "recordLoss",
+                losses);
+        if (topics.isRegex) {
+          json.put("topics", names);
+        }
+        String changed = topics.isRegex ? Plural.count(names.size(), "topic") : target.toString();
+        cluster.print(json, verb() + " for " + changed + ": " + String.join(" ", arguments()));
+        return 0;
+      }
+    }
+
+    private void alter(
+        Admin admin,
+        ConfigTarget.Kind type,
+        List<String> names,
+        List<AlterConfigOp> changes,
+        boolean validateOnly)
+        throws InterruptedException {
+      var request = new LinkedHashMap<ConfigResource, Collection<AlterConfigOp>>();
+      names.forEach(each -> request.put(new ConfigTarget(type, each).resource(), changes));
+      var results =
+          admin
+              .incrementalAlterConfigs(
+                  request, new AlterConfigsOptions().validateOnly(validateOnly))
+              .values();
+      var failures = new TreeMap<String, Throwable>();
+      for (var each : results.entrySet()) {
+        try {
+          each.getValue().get();
+        } catch (ExecutionException failure) {
+          failures.put(
+              each.getKey().name(), Objects.requireNonNullElse(failure.getCause(), failure));
+        }
+      }
+      if (failures.isEmpty()) {
+        return;
+      }
+      Throwable first = failures.firstEntry().getValue();
+      String message =
+          FailureText.of(
+              first,
+              () ->
+                  new ConfigTarget(type, failures.firstKey())
+                      .access(cluster, AclOperation.ALTER_CONFIGS));
+      if (topics.isRegex) {
+        message = "failed for %s: %s".formatted(Plural.list("topic", failures.keySet()), message);
+      }
+      if (!validateOnly && failures.size() < names.size()) {
+        message += "\nThe other topics were changed.";
+      } else if (first instanceof InvalidConfigurationException
+          || first instanceof InvalidRequestException) {
+        message +=
+            "\nNo changes were made. %s config list %s describes each setting."
+                .formatted(DURE, type.word());
+      } else if (validateOnly) {
+        message += "\nNo changes were made.";
+      }
+      throw new CommandException(message);
     }
   }
 
@@ -312,30 +419,6 @@ public final class ConfigCommand {
           .filter(key -> prefixes.stream().noneMatch(key::startsWith))
           .map(key -> "%s has no effect on %s, which has no such listener".formatted(key, target))
           .toList();
-    }
-  }
-
-  private static Example alter(
-      ClusterOptions cluster, ConfigTarget target, List<AlterConfigOp> changes) throws Exception {
-    try (Admin admin = cluster.majorityAdmin()) {
-      // Unknown targets and keys are reported before anything is changed.
-      Example example = Example.read(admin, target);
-      requireKnown(example, changes);
-      admin.incrementalAlterConfigs(Map.of(target.resource(), changes)).all().get();
-      return example;
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof InvalidConfigurationException
-          || failure.getCause() instanceof InvalidRequestException) {
-        throw new CommandException(
-            FailureText.message(failure.getCause())
-                + System.lineSeparator()
-                + "No changes were made. "
-                + DURE
-                + " config list "
-                + target.kind().word()
-                + " describes each setting.");
-      }
-      throw failure;
     }
   }
 

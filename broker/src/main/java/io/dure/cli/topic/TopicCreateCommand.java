@@ -7,6 +7,7 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.cli.terminal.Plural;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -98,6 +100,8 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
             .map(name -> new NewTopic(name, partitions, replicas).configs(configs))
             .toList();
     try (Admin admin = cluster.majorityAdmin()) {
+      Set<String> before = Topics.names(admin);
+      double closedBefore = closedConnections(admin);
       Map<String, KafkaFuture<Void>> results = admin.createTopics(topics).values();
       List<String> warnings = SettingWarnings.print(Scope.TOPIC, configs.keySet());
       var json = new ArrayList<Map<String, Object>>();
@@ -105,7 +109,10 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
       for (NewTopic topic : topics) {
         String name = topic.name();
         try {
-          boolean created = isCreated(Objects.requireNonNull(results.get(name)));
+          boolean created =
+              isCreated(
+                  Objects.requireNonNull(results.get(name)),
+                  () -> !before.contains(name) && closedConnections(admin) > closedBefore);
           List<ClusterView.Partition> made = awaitPartitions(admin, name);
           json.add(
               object(
@@ -137,14 +144,28 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
     }
   }
 
-  private boolean isCreated(KafkaFuture<Void> result)
+  /** The client closes the connection of a request that times out, and repeats the request. */
+  private static double closedConnections(Admin admin) {
+    return admin.metrics().values().stream()
+        .filter(it -> it.metricName().name().equals("connection-close-total"))
+        .mapToDouble(it -> (Double) it.metricValue())
+        .sum();
+  }
+
+  /**
+   * @param isRepeated whether the topic is new and the request may have been sent twice
+   */
+  private boolean isCreated(KafkaFuture<Void> result, BooleanSupplier isRepeated)
       throws ExecutionException, InterruptedException {
     try {
       result.get();
       return true;
     } catch (ExecutionException failure) {
-      if (ifAbsent && failure.getCause() instanceof TopicExistsException) {
-        return false;
+      if (failure.getCause() instanceof TopicExistsException) {
+        boolean isOwn = isRepeated.getAsBoolean();
+        if (isOwn || ifAbsent) {
+          return isOwn;
+        }
       }
       throw failure;
     }

@@ -59,7 +59,7 @@ final class TopicDeletedCommand implements Callable<Integer> {
         new Cell(topic.id().toString(), Style.DIM));
   }
 
-  private static String time(long ms) {
+  static String time(long ms) {
     return Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

@@ -5,7 +5,9 @@ import static io.dure.text.Json.object;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -56,6 +58,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topics to describe.")
   List<String> names = List.of();
 
+  @Mixin TopicNames selection = new TopicNames();
+
   /** The overrides by topic. Omits the topics whose settings could not be read. */
   private final Map<String, Map<String, String>> overrides = new HashMap<>();
 
@@ -68,7 +72,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   public Integer call() throws Exception {
     Admin admin = cluster.admin();
     try {
-      List<TopicView> topics = TopicView.read(cluster, admin, names.stream().distinct().toList());
+      names = selection.resolve(admin, names);
+      List<TopicView> topics = TopicView.read(cluster, admin, names);
       readOverrides(admin);
       TerminalOutput output = TerminalOutput.standard();
       if (cluster.json()) {
@@ -93,7 +98,6 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     var result =
         admin.describeConfigs(
             names.stream()
-                .distinct()
                 .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
                 .toList(),
             new DescribeConfigsOptions().timeoutMs(OptionalDetails.timeoutMs(cluster)));

@@ -1,6 +1,7 @@
 package io.dure.cli.topic;
 
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.ShareGroups;
 import java.util.HashMap;
 import java.util.List;

@@ -4,6 +4,8 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.PartitionStats;
+import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -12,15 +14,14 @@ import io.dure.text.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code dure topic list}: prints a table for a user, and only the names for a script. */
 @Command(
@@ -31,6 +32,12 @@ final class TopicListCommand implements Callable<Integer> {
   private static final int MAX_GROUPS_SHOWN = 3;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "PATTERN", description = "Regular expression for whole topic names.")
+  List<String> patterns = List.of();
+
+  @Option(names = "--regex", hidden = true, description = "Implied; accepted as by other commands.")
+  boolean isRegex;
 
   @Option(names = "--internal", description = "Include internal topics.")
   boolean internal;
@@ -44,9 +51,7 @@ final class TopicListCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Admin admin = cluster.admin();
     try {
-      var names =
-          new TreeSet<>(
-              admin.listTopics(new ListTopicsOptions().listInternal(internal)).names().get());
+      List<String> names = TopicNames.matching(admin, patterns, internal);
       TerminalOutput output = TerminalOutput.standard();
       if (isLong || (StandardStreams.isOutputTerminal() && !cluster.json())) {
         print(TopicView.read(cluster, admin, names), output);

@@ -10,7 +10,6 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,27 +45,24 @@ final class TopicPurge {
     return purge;
   }
 
-  int run(ClusterOptions cluster, List<String> requested)
+  int run(ClusterOptions cluster, Admin admin, List<String> names)
       throws ExecutionException, InterruptedException {
-    List<String> names = List.copyOf(new LinkedHashSet<>(requested));
     DureAdmin dure = cluster.dureAdmin();
     List<Uuid> live = new ArrayList<>();
     List<TopicId> deleted = new ArrayList<>();
-    try (Admin admin = cluster.majorityAdmin()) {
-      for (String name : names) {
-        Optional<Uuid> existing = id.isPresent() ? Optional.empty() : idOf(admin, name);
-        if (existing.isPresent()) {
-          requireUnambiguous(dure, name);
-          live.add(existing.get());
-        } else {
-          DeletedTopics.require(dure, name, id).forEach(topic -> deleted.add(topic.id()));
-        }
+    for (String name : names) {
+      Optional<Uuid> existing = id.isPresent() ? Optional.empty() : idOf(admin, name);
+      if (existing.isPresent()) {
+        requireUnambiguous(dure, name);
+        live.add(existing.get());
+      } else {
+        DeletedTopics.require(dure, name, id).forEach(topic -> deleted.add(topic.id()));
       }
-      for (Uuid topic : live) {
-        admin.deleteTopics(TopicCollection.ofTopicIds(List.of(topic))).all().get();
-        var value = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
-        var _ = dure.call(new PurgeTopic(new TopicId(value)));
-      }
+    }
+    for (Uuid topic : live) {
+      admin.deleteTopics(TopicCollection.ofTopicIds(List.of(topic))).all().get();
+      var value = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
+      var _ = dure.call(new PurgeTopic(new TopicId(value)));
     }
     for (TopicId topic : deleted) {
       var _ = dure.call(new PurgeTopic(topic));

@@ -5,6 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.Bytes;
 import java.util.Collection;
@@ -27,6 +28,7 @@ record TopicView(
     Map<TopicPartition, PartitionStats> stats,
     List<TopicGroups.Group> groups,
     List<TopicGroups.Group> queues) {
+  private static final int RATE_WINDOW_S = 60;
 
   /** Returns the topics in the order of their names. */
   static List<TopicView> read(ClusterOptions cluster, Admin admin, Collection<String> names)
@@ -44,9 +46,12 @@ record TopicView(
     }
     // Without a majority of the brokers, these requests would only time out.
     boolean hasDetails = silent.isEmpty() && !partitions.isEmpty();
+    long windowStartMs = System.currentTimeMillis() - RATE_WINDOW_S * 1_000L;
     int timeoutMs = OptionalDetails.timeoutMs(cluster);
     Map<TopicPartition, PartitionStats> stats =
-        hasDetails ? PartitionStats.read(admin, partitions, timeoutMs) : Map.of();
+        hasDetails
+            ? PartitionStats.read(admin, partitions, _ -> windowStartMs, timeoutMs)
+            : Map.of();
     TopicGroups groups = hasDetails ? TopicGroups.read(admin, stats, timeoutMs) : new TopicGroups();
     TopicGroups queues = hasDetails ? TopicGroups.readQueues(admin, timeoutMs) : new TopicGroups();
     Map<String, List<ClusterView.Partition>> byTopic =
@@ -91,7 +96,7 @@ record TopicView(
 
   /** Converts a count in the rate window to a rate, rounded to two decimal places. */
   static Optional<Double> perSecond(Optional<Long> recent) {
-    return recent.map(count -> Math.round(count * 100.0 / PartitionStats.RATE_WINDOW_S) / 100.0);
+    return recent.map(count -> Math.round(count * 100.0 / RATE_WINDOW_S) / 100.0);
   }
 
   static String rateText(Optional<Long> recent) {

@@ -5,6 +5,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
+import io.dure.admin.RecordLoss;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.Positions;
@@ -12,7 +13,9 @@ import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
@@ -93,15 +96,20 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
           Positions.requireInRange(each);
         }
       }
-      if (yes && !dryRun) {
-        delete(admin, plan);
-        return 0;
+      if (dryRun || !yes) {
+        show(plan, false);
+        if (dryRun) {
+          return 0;
+        }
+        if (!StandardStreams.isInteractive() || cluster.json()) {
+          throw new CommandException(
+              "no records were deleted; add --yes to confirm. The deletion cannot be undone.");
+        }
+        Confirmation.require(
+            "Delete %s permanently?"
+                .formatted(Plural.count(RecordLoss.ofTruncation(plan).deleted(), "record")));
       }
-      show(plan, false);
-      if (!dryRun) {
-        throw new CommandException(
-            "no records were deleted; add --yes to confirm. The deletion cannot be undone.");
-      }
+      delete(admin, plan);
       return 0;
     }
   }
@@ -176,7 +184,7 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
   }
 
   private void show(List<Resolved<TopicPartition>> plan, boolean isDone) {
-    long total = plan.stream().mapToLong(Resolved::preceding).sum();
+    long total = RecordLoss.ofTruncation(plan).deleted();
     var maps = new ArrayList<Map<String, Object>>();
     var rows = new ArrayList<List<Cell>>();
     for (Resolved<TopicPartition> each : plan) {

@@ -92,6 +92,7 @@ final class Routes {
     get("topic/rates", new TopicRateApi(node, reader)::list);
     get("topic/producers", DESCRIBE, new ProducerApi(node)::list);
     get("topic/settings", topicActions::settings);
+    get("topic/loss", topicActions::previewSetting);
     get("topic/truncate", topicActions::previewTruncation);
     post("topics", topicActions::create);
     post("topic/delete", ofTopic(topicActions::delete));

@@ -4,7 +4,11 @@ import static io.dure.console.node.ClusterClient.CHANGE_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.check;
 
+import io.dure.admin.Position;
 import io.dure.admin.Position.Resolved;
+import io.dure.admin.RecordLoss;
+import io.dure.admin.RetentionChange;
+import io.dure.admin.RetentionChange.Policy;
 import io.dure.base.NodeId;
 import io.dure.config.Scope;
 import io.dure.console.http.Query;
@@ -21,8 +25,10 @@ import io.dure.text.JsonWriter;
 import io.dure.text.Units;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
@@ -143,6 +149,42 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     return done(topic.name(), result.errorCode(), result.errorMessage());
   }
 
+  /** Estimates how many records {@link #configure} would remove. */
+  Response previewSetting(Query query) {
+    TopicImage topic = TopicApi.topic(nodeView, query);
+    String key = query.required("key");
+    var values = new HashMap<String, String>();
+    var defaults = new HashMap<String, String>();
+    for (ClusterReader.Setting each : reader.settings(Scope.TOPIC, topic.name())) {
+      values.put(each.name(), each.value());
+      defaults.put(each.name(), each.defaultValue());
+    }
+    Policy before = Policy.of(name -> values.getOrDefault(name, ""));
+    values.put(
+        key,
+        query.flag("unset") ? defaults.getOrDefault(key, "") : parse(key, query.required("value")));
+    var change = new RetentionChange(before, Policy.of(name -> values.getOrDefault(name, "")));
+    List<TopicPartition> partitions =
+        change.isStricter() ? TopicStatistics.partitions(topic) : List.of();
+    Map<TopicPartition, Long> starts = reader.offsets(partitions, Position.START);
+    Map<TopicPartition, Long> ends = reader.offsets(starts.keySet(), Position.END);
+    Map<TopicPartition, Long> kept =
+        reader.offsets(ends.keySet(), change.cutoffMs(nodeView.wallMs()));
+    Map<TopicPartition, Long> sizes = statistics.sizes(List.copyOf(ends.keySet()));
+    RecordLoss loss = RecordLoss.NONE;
+    for (TopicPartition each : partitions) {
+      Optional<Long> end = Optional.ofNullable(ends.get(each));
+      loss =
+          loss.plus(
+              change.loss(
+                  end.map(last -> last - starts.getOrDefault(each, 0L)),
+                  Optional.ofNullable(kept.get(each))
+                      .flatMap(first -> end.map(last -> first < 0 ? 0 : Math.max(0, last - first))),
+                  Optional.ofNullable(sizes.get(each))));
+    }
+    return Response.of(loss);
+  }
+
   private static String parse(String key, String value) {
     try {
       return Units.parse(key, value);
@@ -220,9 +262,8 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   private static Response summary(List<Resolved<TopicPartition>> changes) {
     record Summary(long stored, long deleted) {}
-    long stored = changes.stream().mapToLong(each -> each.end() - each.start()).sum();
-    long deleted = changes.stream().mapToLong(Resolved::preceding).sum();
-    return Response.of(new Summary(stored, deleted));
+    RecordLoss loss = RecordLoss.ofTruncation(changes);
+    return Response.of(new Summary(loss.stored(), loss.deleted()));
   }
 
   /** Moves {@code partition} to the brokers in {@code to}. */

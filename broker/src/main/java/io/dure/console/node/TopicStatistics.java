@@ -111,7 +111,8 @@ public final class TopicStatistics {
         : OptionalLong.empty();
   }
 
-  private Map<TopicPartition, Long> sizes(List<TopicPartition> partitions) {
+  /** Returns the size of each leader's replica. Omits those whose leader does not respond. */
+  public Map<TopicPartition, Long> sizes(List<TopicPartition> partitions) {
     Map<TopicPartition, Long> sizes = new HashMap<>();
     PeerConsoles.byLeader(nodeView, partitions)
         .forEach((leader, led) -> {

@@ -69,6 +69,16 @@ class TopicActionsTest {
   }
 
   @Test
+  void lossIsUnknownWithoutLeaderUnlessTheTopicKeepsMore() {
+    node.admin.ends.put("orders", -1L);
+
+    assertThat(api.get("topic/loss", "topic=orders&key=cleanup.policy&value=compact"))
+        .contains("\"unknownPartitions\":2");
+    assertThat(api.get("topic/loss", "topic=orders&key=retention.ms&unset=true"))
+        .contains("\"unknownPartitions\":0");
+  }
+
+  @Test
   void numberOfPartitionsCanOnlyIncrease() {
     assertThat(api.post("topic/partitions", "topic=orders&to=2")).startsWith("400");
     assertThat(api.post("topic/partitions", "topic=orders&to=5")).startsWith("200");

@@ -1,13 +1,13 @@
-package io.dure.cli.topic;
+package io.dure.cli.client;
 
-import io.dure.cli.client.ClusterView;
-import io.dure.cli.client.OptionalDetails;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
@@ -19,40 +19,45 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The offsets, size and write rate of a partition. A value is empty if the partition has no leader,
- * the leader did not respond, or the user is not authorized.
+ * The offsets and size of a partition. A value is empty if the partition has no leader, the leader
+ * did not respond, or the user is not authorized.
  *
  * @param start the log start offset
  * @param end the offset after the last record
  * @param bytes the size of the leader's replica
- * @param recent the number of offsets from the first record with a timestamp in the rate window
+ * @param recent the number of offsets from the first record at or after a given time
  */
-record PartitionStats(
+public record PartitionStats(
     Optional<Long> start, Optional<Long> end, Optional<Long> bytes, Optional<Long> recent) {
-  static final PartitionStats UNKNOWN =
+  public static final PartitionStats UNKNOWN =
       new PartitionStats(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-  static final int RATE_WINDOW_S = 60;
-
   /** Returns the number of offsets, which includes compacted records and transaction markers. */
-  Optional<Long> records() {
+  public Optional<Long> records() {
     return start.flatMap(first -> end.map(last -> Math.max(0, last - first)));
   }
 
-  /** Reads the statistics of the partitions that have a leader. */
-  static Map<TopicPartition, PartitionStats> read(
-      Admin admin, List<ClusterView.Partition> partitions, int timeoutMs)
+  /**
+   * Reads the statistics of the partitions that have a leader.
+   *
+   * @param sinceMs the time from which the records of a topic are recent
+   */
+  public static Map<TopicPartition, PartitionStats> read(
+      Admin admin,
+      List<ClusterView.Partition> partitions,
+      ToLongFunction<String> sinceMs,
+      int timeoutMs)
       throws InterruptedException {
     Map<TopicPartition, Integer> leaders = new HashMap<>();
     for (ClusterView.Partition each : partitions) {
       each.leader().ifPresent(id -> leaders.put(each.topicPartition(), id));
     }
     Set<TopicPartition> led = leaders.keySet();
-    long windowStartMs = System.currentTimeMillis() - RATE_WINDOW_S * 1_000L;
-    ListOffsetsResult starts = offsets(admin, led, OffsetSpec.earliest(), timeoutMs);
+    ListOffsetsResult starts = offsets(admin, led, _ -> OffsetSpec.earliest(), timeoutMs);
     ListOffsetsResult since =
-        offsets(admin, led, OffsetSpec.forTimestamp(windowStartMs), timeoutMs);
-    ListOffsetsResult ends = offsets(admin, led, OffsetSpec.latest(), timeoutMs);
+        offsets(
+            admin, led, it -> OffsetSpec.forTimestamp(sinceMs.applyAsLong(it.topic())), timeoutMs);
+    ListOffsetsResult ends = offsets(admin, led, _ -> OffsetSpec.latest(), timeoutMs);
     Map<Integer, Map<TopicPartition, Long>> sizes =
         sizes(admin, Set.copyOf(leaders.values()), timeoutMs);
     Map<TopicPartition, PartitionStats> stats = new HashMap<>();
@@ -72,7 +77,7 @@ record PartitionStats(
   }
 
   /** Returns the size of each replica by broker. Omits the brokers that do not report sizes. */
-  static Map<Integer, Map<TopicPartition, Long>> sizes(
+  public static Map<Integer, Map<TopicPartition, Long>> sizes(
       Admin admin, Collection<Integer> brokers, int timeoutMs) throws InterruptedException {
     DescribeLogDirsResult result =
         admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
@@ -91,9 +96,12 @@ record PartitionStats(
   }
 
   private static ListOffsetsResult offsets(
-      Admin admin, Set<TopicPartition> partitions, OffsetSpec spec, int timeoutMs) {
+      Admin admin,
+      Set<TopicPartition> partitions,
+      Function<TopicPartition, OffsetSpec> spec,
+      int timeoutMs) {
     return admin.listOffsets(
-        partitions.stream().collect(Collectors.toMap(p -> p, _ -> spec)),
+        partitions.stream().collect(Collectors.toMap(p -> p, spec)),
         new ListOffsetsOptions().timeoutMs(timeoutMs));
   }
 

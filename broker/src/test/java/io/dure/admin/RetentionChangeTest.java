@@ -1,0 +1,54 @@
+package io.dure.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.admin.RetentionChange.Policy;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RetentionChangeTest {
+  /** Parses the cleanup policy, the time limit and the size limit, separated by spaces. */
+  private static Policy policy(String values) {
+    return Policy.of(key -> values.split(" ", -1)[RetentionChange.KEYS.indexOf(key)]);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          delete 1000 -1  | delete 7 -1         | 60 | 0
+          delete -1 -1    | delete 7 -1         | 60 | 0
+          delete 7 -1     | delete -1 -1        | 0  | 0
+          delete 7 -1     | delete soon -1      | 0  | 0
+          delete 7 -1     | delete 7 250        | 75 | 0
+          delete 7 -1     | delete 7 5000       | 0  | 0
+          delete 1000 -1  | delete 7 900        | 60 | 0
+          compact 1000 -1 | compact 7 0         | 0  | 0
+          compact 7 -1    | compact,delete 7 -1 | 60 | 0
+          delete 1000 -1  | compact 1000 -1     | 0  | 100
+          delete 1000 -1  | compact,delete 7 -1 | 60 | 40
+          """)
+  void lossOfHundredRecordsOfWhichFortyAreRecent(
+      String before, String after, long deleted, long compacted) {
+    var change = new RetentionChange(policy(before), policy(after));
+
+    assertThat(change.loss(Optional.of(100L), Optional.of(40L), Optional.of(1_000L)))
+        .isEqualTo(new RecordLoss(100, deleted, compacted, 0));
+  }
+
+  @Test
+  void missingSizeMakesOnlyTheLossOfSizeLimitUnknown() {
+    var bySize = new RetentionChange(policy("delete 9 -1"), policy("delete 9 10"));
+    var byTime = new RetentionChange(policy("delete 9 -1"), policy("delete 7 -1"));
+
+    assertThat(bySize.loss(Optional.of(5L), Optional.of(5L), Optional.empty()))
+        .isEqualTo(RecordLoss.UNKNOWN_PARTITION);
+    assertThat(bySize.loss(Optional.of(0L), Optional.of(0L), Optional.empty()).isPossible())
+        .isFalse();
+    assertThat(byTime.loss(Optional.of(5L), Optional.of(5L), Optional.empty()).isPossible())
+        .isFalse();
+  }
+}
