@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * The brokers that an operator has taken out of service. Both lists are empty if the cluster-wide
  * settings cannot be read.
  */
-record BrokerModes(List<Integer> drained, List<Integer> decommissioned) {
-  static BrokerModes read(Admin admin, int timeoutMs) throws InterruptedException {
+public record BrokerModes(List<Integer> drained, List<Integer> decommissioned) {
+  public static BrokerModes read(Admin admin, int timeoutMs) throws InterruptedException {
     var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
     Optional<Config> config =
         OptionalDetails.await(
@@ -37,7 +37,7 @@ record BrokerModes(List<Integer> drained, List<Integer> decommissioned) {
   }
 
   /** Returns the mode of a broker, or empty if it is in service. */
-  Optional<String> of(int broker) {
+  public Optional<String> of(int broker) {
     if (decommissioned.contains(broker)) {
       return Optional.of("decommissioned");
     }
