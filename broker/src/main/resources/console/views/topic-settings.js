@@ -81,7 +81,8 @@ function lossOf(loss) {
 
 function edit(topic, setting, done) {
   const key = setting.name;
-  const values = data => (data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()});
+  const values = data =>
+    data.has('unset') ? {topic, key, unset: true} : {topic, key, value: data.get('value').trim()};
   const value = h('input', {
     name: 'value',
     value: setting.formatted,

@@ -46,7 +46,7 @@ class CommandFailureReportingIT {
 
     assertThat(result.status()).isEqualTo(1);
     assertThat(result.out().strip()).isEqualTo("deleted old");
-    assertThat(result.errors()).contains("no such topic: nosuch;").doesNotContain("old");
+    assertThat(result.errors()).contains("no such topic: nosuch;", "restore until ");
     assertThat(dure("", "topic", "list").out().lines()).doesNotContain("old");
   }
 
