@@ -22,6 +22,11 @@ public final class LinearPattern {
   private static final int STEP_BYTES = 120;
   private static final int UNICODE_CLASS_BYTES = 6_000;
 
+  private static final java.util.regex.Pattern IGNORES_CASE =
+      java.util.regex.Pattern.compile("\\(\\?[msU]*+i");
+  private static final java.util.regex.Pattern HEX_ESCAPE =
+      java.util.regex.Pattern.compile("\\\\x\\{0*(\\p{XDigit}{1,6})}");
+
   private final Pattern pattern;
   private final long steps;
   private final long sizeBytes;
@@ -58,12 +63,44 @@ public final class LinearPattern {
           "is nested too deeply: use at most 250 nested groups, and * or + instead of a range"
               + " of more than 500 repetitions");
     }
+    if (foldsForever(regex)) {
+      return Optional.of("ignores the case of U+1C80 to U+1C88: remove (?i), or narrow the range");
+    }
     try {
       Pattern.compile(regex);
       return Optional.empty();
     } catch (PatternSyntaxException e) {
       return Optional.of("is not a valid regular expression: " + e.getDescription());
     }
+  }
+
+  /**
+   * Returns whether the pattern may ignore the case of old Cyrillic letters, also within a range.
+   * RE2/J 1.8 never finishes compiling such a pattern.
+   */
+  private static boolean foldsForever(String regex) {
+    if (!IGNORES_CASE.matcher(regex).find()) {
+      return false;
+    }
+    int[] letters =
+        HEX_ESCAPE
+            .matcher(regex)
+            .replaceAll(escape -> {
+              int letter = Integer.parseInt(escape.group(1), 16);
+              return Character.toString(Math.clamp(letter, 0x100, 0x2000));
+            })
+            .replace("-\\", "-")
+            .codePoints()
+            .toArray();
+    boolean mayBeInClass = false;
+    for (int i = 0; i < letters.length; i++) {
+      boolean endsRange = mayBeInClass && i > 1 && letters[i - 1] == '-';
+      if (letters[i] >= 0x1c80 && letters[endsRange ? i - 2 : i] <= 0x1c88) {
+        return true;
+      }
+      mayBeInClass |= letters[i] == '[';
+    }
+    return false;
   }
 
   /** Compiles a pattern that has no {@link #validationError}. */
