@@ -81,7 +81,7 @@ export function messages(topic, values) {
       records: shown.listed,
       types: typesOf(wanted),
       complete,
-      command: consumeCommand(topic, wanted, partitions),
+      command: consumeCommand(topic, wanted, partitions, shown.listed),
     };
   }
 

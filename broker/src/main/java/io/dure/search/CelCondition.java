@@ -7,6 +7,7 @@ import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
+import dev.cel.common.ast.CelExpr.CelSelect;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.compiler.CelCompiler;
@@ -18,7 +19,9 @@ import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelStandardFunctions.StandardFunction;
+import dev.cel.runtime.CelUnknownSet;
 import dev.cel.runtime.standard.AddOperator.AddOverload;
+import io.dure.search.CelVariables.Use;
 import io.dure.search.Verdict.Reason;
 import io.dure.text.LinearPattern;
 import java.util.ArrayList;
@@ -75,6 +78,7 @@ final class CelCondition {
   /** The steps per character for the texts that are searched, by the ID of their expression. */
   private final Map<Long, Long> stepsPerChar = new HashMap<>();
 
+  private final Map<String, Use> uses = new HashMap<>();
   private final CelRuntime.Program program;
 
   /**
@@ -123,7 +127,7 @@ final class CelCondition {
 
   private void inspect(CelExpr node) {
     switch (node.getKind()) {
-      case SELECT -> inspect(node.select().operand());
+      case SELECT -> inspect(node.select(), Use.OPERAND);
       case CALL -> inspect(node.call());
       case COMPREHENSION -> {
         inspect(node.comprehension().iterRange());
@@ -136,6 +140,16 @@ final class CelCondition {
       }
       case MAP, STRUCT -> throw invalid("it cannot create an object; compare the fields");
       case CONSTANT, IDENT, NOT_SET -> {}
+    }
+  }
+
+  private void inspect(CelSelect select, Use given) {
+    Use use = select.testOnly() ? Use.OTHER : given;
+    uses.merge(select.field(), use, (first, second) -> first == second ? first : Use.OTHER);
+    if (select.operand().getKind() == CelExpr.ExprKind.Kind.SELECT) {
+      inspect(select.operand().select(), use == Use.OTHER ? use : Use.PARENT);
+    } else {
+      inspect(select.operand());
     }
   }
 
@@ -165,7 +179,7 @@ final class CelCondition {
   /** A record that lacks a field that the expression needs does not match. */
   boolean matches(SearchedRecord record, FieldPresence presence) {
     WorkLimit work = record.value().work();
-    var variables = new CelVariables(record, presence);
+    var variables = new CelVariables(record, presence, uses);
     try {
       Object result =
           program.trace(
@@ -176,6 +190,8 @@ final class CelCondition {
               });
       if (result instanceof Boolean matches) {
         return matches;
+      } else if (result instanceof CelUnknownSet) {
+        return false;
       }
       throw new UnexaminedException(Reason.NOT_COMPARABLE, "the result is not true or false");
     } catch (CelEvaluationException e) {
@@ -187,9 +203,7 @@ final class CelCondition {
       if (e.getErrorCode() == CelErrorCode.ITERATION_BUDGET_EXCEEDED) {
         throw new UnexaminedException(Reason.TOO_COSTLY, "over " + MAX_ITERATIONS + " iterations");
       }
-      String message =
-          String.valueOf(e.getMessage())
-              .replaceAll("^evaluation error.*?: |\\.? Overload .*|\\.$", "");
+      String message = String.valueOf(e.getMessage());
       // The library has one error code for a missing member and for a value without members.
       boolean isMissing =
           message.contains("Field selections")
@@ -199,11 +213,13 @@ final class CelCondition {
       if (isMissing) {
         return false;
       }
-      throw message.contains("Field selections") && variables.hasReturnedText
-          ? new UnexaminedException(Reason.NOT_JSON, "")
-          : new UnexaminedException(
-              Reason.NOT_COMPARABLE,
-              message.substring(0, Math.min(message.length(), MAX_DETAIL_CHARS)));
+      if (message.contains("Field selections") && variables.hasReturnedText) {
+        throw new UnexaminedException(Reason.NOT_JSON, "");
+      }
+      int from = message.indexOf(": ") + 1;
+      int to = (message + ". ").indexOf(". ", from);
+      throw new UnexaminedException(
+          Reason.NOT_COMPARABLE, message.substring(from, Math.min(to, MAX_DETAIL_CHARS)).strip());
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.NullValue;
+import dev.cel.runtime.CelUnknownSet;
 import dev.cel.runtime.CelVariableResolver;
 import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.search.Verdict.Reason;
@@ -23,6 +24,23 @@ final class CelVariables implements CelVariableResolver {
   private static final int MAX_INTEGER_CHARS = 20;
   private static final int VALUE_STEPS = 50;
 
+  /**
+   * How an expression uses the members with one name. The library's exception for a missing member
+   * would make a search four times slower. Where the result is the same, an unknown value, which
+   * passes through operators like an error, stands for the member.
+   */
+  enum Use {
+    /** As an operand, such as {@code id} in {@code value.customer.id > 1}. */
+    OPERAND,
+    /** To select another member, such as {@code customer}. */
+    PARENT,
+    /** In {@code has}, or in several ways. */
+    OTHER
+  }
+
+  private static final CelUnknownSet UNKNOWN = CelUnknownSet.create(0L);
+
+  private final Map<String, Use> uses;
   private final SearchedRecord record;
   private final FieldPresence presence;
 
@@ -31,7 +49,8 @@ final class CelVariables implements CelVariableResolver {
 
   boolean hasReturnedText;
 
-  CelVariables(SearchedRecord record, FieldPresence presence) {
+  CelVariables(SearchedRecord record, FieldPresence presence, Map<String, Use> uses) {
+    this.uses = uses;
     this.record = record;
     this.presence = presence;
   }
@@ -113,7 +132,7 @@ final class CelVariables implements CelVariableResolver {
   /** Integers of up to 64 bits, signed or not, stay exact. */
   private static Object number(String text) {
     try {
-      if (text.length() <= MAX_INTEGER_CHARS && text.chars().allMatch(c -> c != '.' && c <= '9')) {
+      if (text.length() <= MAX_INTEGER_CHARS && isInteger(text)) {
         var integer = new BigInteger(text);
         if (integer.bitLength() < Long.SIZE) {
           return integer.longValue();
@@ -125,6 +144,34 @@ final class CelVariables implements CelVariableResolver {
     } catch (NumberFormatException e) {
       throw new UnexaminedException(Reason.NOT_JSON, "");
     }
+  }
+
+  private static boolean isInteger(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) == '.' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private @Nullable Object missing(@Nullable Object name) {
+    return switch (uses.getOrDefault(String.valueOf(name), Use.OTHER)) {
+      case OPERAND -> UNKNOWN;
+      case PARENT ->
+          new AbstractMap<String, Object>() {
+            @Override
+            public @Nullable Object get(@Nullable Object member) {
+              return missing(member);
+            }
+
+            @Override
+            public Set<Map.Entry<String, Object>> entrySet() {
+              return Set.of();
+            }
+          };
+      case OTHER -> null;
+    };
   }
 
   private final class Members extends AbstractMap<String, Object> {
@@ -141,15 +188,19 @@ final class CelVariables implements CelVariableResolver {
 
     @Override
     public @Nullable Object get(@Nullable Object name) {
-      JsonView member = name instanceof String text ? json.member(text) : null;
-      String field = path + "." + name;
-      presence.note(field, member != null);
-      return member == null ? null : value(member, field);
+      JsonView member = find(name);
+      return member == null ? missing(name) : value(member, path + "." + name);
     }
 
     @Override
     public boolean containsKey(@Nullable Object name) {
-      return get(name) != null;
+      return find(name) != null;
+    }
+
+    private @Nullable JsonView find(@Nullable Object name) {
+      JsonView member = name instanceof String text ? json.member(text) : null;
+      presence.note(path + "." + name, member != null);
+      return member;
     }
 
     @Override

@@ -28,6 +28,7 @@ final class JsonField {
 
   final String name;
   private final List<String> path;
+  private final List<Boolean> isIndex;
   private final String operator;
   private final String operand;
   private final Optional<BigDecimal> number;
@@ -44,6 +45,7 @@ final class JsonField {
     if (path.contains("") || dotted.matches("(?s).*[\\[\\]\"'].*")) {
       throw malformed(condition);
     }
+    isIndex = path.stream().map(step -> step.matches("\\d+")).toList();
     operator = parts.group(2);
     String given = parts.group(3).strip();
     boolean isRegex = operator.endsWith("~");
@@ -104,7 +106,7 @@ final class JsonField {
   /** Adds the values at the rest of the path. Returns false if a syntax error may hide some. */
   private boolean collect(JsonView at, int step, List<JsonView> found) {
     if (at.isArray()) {
-      boolean indexed = step < path.size() && path.get(step).chars().allMatch(Character::isDigit);
+      boolean indexed = step < path.size() && isIndex.get(step);
       boolean complete = at.isComplete();
       if (step == path.size() && at.size() == 0) {
         found.add(at);

@@ -100,9 +100,10 @@ final class JsonView {
       int from = children[i * POSITIONS] + 1;
       int to = children[i * POSITIONS + 1] - 1;
       work.spend(1L + to - from);
-      if (hasEscape(from, to)
-          ? name(i).equals(name)
-          : to - from == wanted.length && Arrays.equals(json, from, to, wanted, 0, wanted.length)) {
+      // An escape sequence makes a name longer.
+      if (to - from == wanted.length && !hasEscape(from, to)
+          ? Arrays.equals(json, from, to, wanted, 0, wanted.length)
+          : to - from > wanted.length && hasEscape(from, to) && name(i).equals(name)) {
         return child(i);
       }
     }

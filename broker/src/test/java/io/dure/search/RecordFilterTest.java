@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -178,7 +179,16 @@ class RecordFilterTest {
           headers['dlt-offset'] == '65' && 'seen' in headers && !has(value.absent); MATCH
           value.customer.all(name, name in ['id', 'name']); MATCH
           value['currency'] == 'KRW' && value['customer']['id'] == 42; MATCH
+          value['customer']['id'] == 42 && 'total' in value && !('absent' in value); MATCH
+          value.items.exists(i, i.absent == 1 || i.sku == 'milk'); MATCH
+          has(value.customer.id) && value.items[0] != value.items[1]; MATCH
           value.absent == 1; NO_MATCH
+          value.absent != 1; NO_MATCH
+          !(value.absent.id > 1); NO_MATCH
+          value['absent'].id != 1; NO_MATCH
+          has(value.absent.id); NO_MATCH
+          value.absent.all(a, a == 1); NO_MATCH
+          value.items.all(i, i.absent != 1); NO_MATCH
           value.coupon.code == 1; NO_MATCH
           value.items.sku == 'milk'; NOT_COMPARABLE
           value.items[5].sku == 'a'; NO_MATCH
@@ -219,6 +229,16 @@ class RecordFilterTest {
             texts("a".repeat(900) + "b"))) {
       assertThat(examine(filter, large)).isEqualTo("TOO_COSTLY");
     }
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void patternThatTheLibraryCannotCompileIsRejected() {
+    for (String regex :
+        List.of("(?i)\\x{1c80}", "(?si:\u1c88)", "(?i)[a-힣]", "(?i)[\\\\-\\x{02000}]")) {
+      assertThatThrownBy(() -> fields("a~" + regex), "%s", regex).hasMessageContaining("U+1C80");
+    }
+    assertThat(field("customer.name~(?i)^[a-zа-я가-힣]+$", ORDER)).isTrue();
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dure.schema.ExactJson;
 import io.dure.schema.SchemaId.HeaderLookup;
+import io.dure.search.SearchedRecord.RecordHeader;
 import io.dure.text.SimilarName;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -33,7 +34,8 @@ record ProduceJson(
               Stream.of("", "Base64", "Schema", "Decoded", "Text", "TypeError", "Payload")
                   .flatMap(suffix -> Stream.of("key" + suffix, "value" + suffix)))
           .collect(Collectors.toUnmodifiableSet());
-  private static final Set<String> HEADER_FIELDS = Set.of("key", "value", "valueBase64");
+  private static final Set<String> HEADER_FIELDS =
+      Set.of("key", "value", "valueBase64", "valueText");
 
   /** The times from 1973 to 5138 in seconds, which in milliseconds are all before 1974. */
   private static final long MIN_SECONDS = 100_000_000L;
@@ -116,8 +118,14 @@ record ProduceJson(
         headers.add(new ProduceRecord.NamedValue(header.asText(), text(json.get(++i))));
       } else if (header.path("key").isTextual()) {
         checkFields(header, HEADER_FIELDS);
-        headers.add(
-            new ProduceRecord.NamedValue(header.path("key").asText(), bytes(header, "value")));
+        var named = new RecordHeader(header.path("key").asText(), bytes(header, "value"));
+        if (header.has("valueText")
+            && !Arrays.equals(text(header.path("valueText")), named.text())) {
+          throw new IllegalArgumentException(
+              "\"value\" and \"valueText\" of the header %s differ; change only \"value\", and remove \"valueText\""
+                  .formatted(named.name()));
+        }
+        headers.add(new ProduceRecord.NamedValue(named.name(), named.value()));
       } else {
         throw new IllegalArgumentException(invalid);
       }
