@@ -89,7 +89,7 @@ record GroupDiagnosis(
           case CONSUMING ->
               hasHistory
                   ? "consuming"
-                  : "has lag; the broker has no history yet that would show whether it is stuck";
+                  : "has lag; the broker has no history that would show whether it is stuck";
           case PROBLEM, NO_MEMBERS, REBALANCING, UP_TO_DATE, FALLING_BEHIND, CATCHING_UP ->
               kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         };

@@ -7,11 +7,14 @@ import io.dure.rpc.AdminRequest.ReadAuditLog;
 import io.dure.text.PrintableText;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
-import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 
 /** One search for the newest matching lines in the files of an {@link AuditFile}. */
@@ -41,12 +44,12 @@ final class AuditSearch {
     this.query = query;
     this.node = node;
     this.principal = query.user().map(it -> it.startsWith("User:") ? it : "User:" + it);
-    // A topic's name also matches its partitions, such as orders-3.
+    // A topic's name also matches its partitions, such as orders-3. A leading literal is fastest.
     this.resource =
         query
             .resource()
             .map(it -> Pattern.quote(PrintableText.escape(it)))
-            .map(it -> Pattern.compile("(?<![\\w.-])" + it + "(-\\d+)?(?![\\w.-])"));
+            .map(it -> Pattern.compile(it + "(?<![\\w.-]" + it + ")(-\\d+)?(?![\\w.-])"));
   }
 
   /**
@@ -63,31 +66,27 @@ final class AuditSearch {
   }
 
   private void scan(StoredFile file) {
-    ByteBuffer chunk = ByteBuffer.allocate(READ_BYTES);
-    ByteBuffer line = ByteBuffer.allocate(MAX_LINE_BYTES);
-    for (long position = 0; file.read(position, chunk.clear()) > 0; position += chunk.limit()) {
-      for (chunk.flip(); chunk.hasRemaining(); ) {
-        byte next = chunk.get();
-        if (next == '\n') {
-          add(new String(line.array(), 0, line.position(), UTF_8).replace('\ufffd', '?'));
-          line.clear();
-        } else if (line.hasRemaining()) {
-          line.put(next);
+    byte[] chunk = new byte[READ_BYTES];
+    long position = 0;
+    for (int count = READ_BYTES; count == READ_BYTES; ) {
+      count = file.read(position, ByteBuffer.wrap(chunk));
+      int start = 0;
+      for (int i = 0; i < count; i++) {
+        if (chunk[i] == '\n' || i - start == MAX_LINE_BYTES) {
+          add(new String(chunk, start, i - start, UTF_8).replace('\ufffd', '?'));
+          start = i + 1;
         }
       }
+      position += start; // the next chunk starts with the incomplete line
     }
   }
 
   private void add(String text) {
-    if (resource.isPresent()
-        && !text.contains(PrintableText.escape(query.resource().orElseThrow()))) {
-      return; // much faster than parsing the time
-    }
     ReadAuditLog.Line line = parse(text);
     if (line.timeMs() < query.sinceMs()
         || line.timeMs() >= query.untilMs()
-        || !principal.stream().allMatch(it -> isBy(it, line.client()))
-        || !resource.stream().allMatch(it -> it.matcher(line.change()).find())) {
+        || (principal.isPresent() && !isBy(principal.get(), line.client()))
+        || (resource.isPresent() && !resource.get().matcher(line.change()).find())) {
       return;
     }
     inFile.add(line);
@@ -99,7 +98,9 @@ final class AuditSearch {
   }
 
   private static boolean isBy(String principal, String client) {
-    return client.startsWith(principal + ", ") || client.startsWith(principal + " at ");
+    return client.startsWith(principal)
+        && (client.startsWith(", ", principal.length())
+            || client.startsWith(" at ", principal.length()));
   }
 
   private static int size(ReadAuditLog.Line line) {
@@ -108,15 +109,21 @@ final class AuditSearch {
 
   /** A line that a crash has damaged is returned whole, with the last time that was read. */
   private ReadAuditLog.Line parse(String text) {
-    int space = text.indexOf(' ');
+    int space = text.indexOf("Z ") + 1;
     int colon = text.indexOf(": ");
     try {
-      if (space > 0 && colon > space) {
-        timeMs = Instant.parse(text.substring(0, space)).toEpochMilli();
+      if ((space == 20 || space == 24) && colon > space) {
+        // Instant.parse would take most of the time of a search.
+        IntUnaryOperator field = at -> Integer.parseInt(text, at, at + 2, 10);
+        LocalDateTime time =
+            LocalDate.of(Integer.parseInt(text, 0, 4, 10), field.applyAsInt(5), field.applyAsInt(8))
+                .atTime(field.applyAsInt(11), field.applyAsInt(14), field.applyAsInt(17));
+        int millis = space == 24 ? Integer.parseInt(text, 20, 23, 10) : 0;
+        timeMs = time.toEpochSecond(ZoneOffset.UTC) * 1_000 + millis;
         return new ReadAuditLog.Line(
             timeMs, node, text.substring(space + 1, colon), text.substring(colon + 2));
       }
-    } catch (DateTimeException e) {
+    } catch (DateTimeException | NumberFormatException e) {
       // The line is damaged.
     }
     return new ReadAuditLog.Line(timeMs, node, "", text);

@@ -56,6 +56,21 @@ class AuditFileTest {
   }
 
   @Test
+  void searchReadsTimesAndKeepsDamagedLines() {
+    String text =
+        "1970-01-01T00:00:01Z a: x\n1970-01-1970-01-02T00:00:00Z b: y\n1970-01-02T03:04:05.006Z c: z\n";
+    try (DiskFile file = disk.open("audit.log")) {
+      file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    assertThat(search(new AuditFile(disk, new SystemClock()), null, null, 9).entries())
+        .containsExactly(
+            new ReadAuditLog.Line(1_000, 1, "a", "x"),
+            new ReadAuditLog.Line(1_000, 1, "", "1970-01-1970-01-02T00:00:00Z b: y"),
+            new ReadAuditLog.Line(97_445_006, 1, "c", "z"));
+  }
+
+  @Test
   void searchResultIsBoundedInSize() {
     var audit = new AuditFile(disk, new SystemClock());
     audit.write("ann", "x".repeat(1 << 20));
