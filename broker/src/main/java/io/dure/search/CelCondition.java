@@ -86,9 +86,10 @@ final class CelCondition {
    */
   CelCondition(String expression) {
     try {
-      CelAbstractSyntaxTree tree = COMPILER.compile(expression).getAst();
+      CelAbstractSyntaxTree tree = COMPILER.parse(expression).getAst();
+      // Before the check, because types can double in each step as values can.
       inspect(tree.getExpr());
-      program = runtime().createProgram(tree);
+      program = runtime().createProgram(COMPILER.check(tree).getAst());
     } catch (CelValidationException e) {
       var issue = e.getErrors().getFirst();
       throw invalid(
@@ -106,6 +107,7 @@ final class CelCondition {
             .formatted(reason));
   }
 
+  @SuppressWarnings("Immutable") // the patterns do not change after the constructor
   private CelRuntime runtime() {
     return CelRuntimeFactory.plannerRuntimeBuilder()
         .setOptions(OPTIONS)
@@ -157,6 +159,9 @@ final class CelCondition {
     List<CelExpr> operands = new ArrayList<>(call.args());
     call.target().ifPresent(operands::addFirst);
     operands.forEach(this::inspect);
+    if (operands.isEmpty()) {
+      return;
+    }
     CelExpr last = operands.getLast();
     boolean isText = isConstant(last) && last.constant().getKind() == CelConstant.Kind.STRING_VALUE;
     if (call.function().equals("matches")) {

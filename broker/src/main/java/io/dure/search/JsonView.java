@@ -101,7 +101,7 @@ final class JsonView {
       int to = children[i * POSITIONS + 1] - 1;
       work.spend(1L + to - from);
       // An escape sequence makes a name longer.
-      if (to - from == wanted.length && !hasEscape(from, to)
+      if ((to - from == wanted.length && !hasEscape(from, to))
           ? Arrays.equals(json, from, to, wanted, 0, wanted.length)
           : to - from > wanted.length && hasEscape(from, to) && name(i).equals(name)) {
         return child(i);

@@ -25,6 +25,9 @@ public final class RecordFilter {
 
   private static final int MAX_PATTERN_CHARS = 1_000;
 
+  /** Limits the memory of a search, whose expression can have dozens of patterns. */
+  private static final int MAX_PATTERN_STEPS = 2_000;
+
   /**
    * The user's input.
    *
@@ -92,7 +95,12 @@ public final class RecordFilter {
         .ifPresent(error -> {
           throw new IllegalArgumentException("the pattern " + regex + " " + error);
         });
-    return LinearPattern.of(regex);
+    LinearPattern pattern = LinearPattern.of(regex);
+    if (pattern.steps() > MAX_PATTERN_STEPS) {
+      throw new IllegalArgumentException(
+          "the pattern " + regex + " is too large: use smaller repeat counts");
+    }
+    return pattern;
   }
 
   /** Returns whether there is no condition other than the time range. */
