@@ -53,7 +53,7 @@ export default async function ({page, broker, check, until, capture}) {
   await page.locator('#lags td[data-label="Committed offset"] a').focus();
   await post('group/reset', {group: GROUP, topic: 'groups-orders', partition: 0, to: 'earliest'});
   await until('the committed offset is refreshed', async () => await column('Committed offset') === '0');
-  check('the focus stays on the committed offset', await page.evaluate(() => document.activeElement.textContent) === '0');
+  check('the focus stays on the committed offset', await page.locator('#lags a:focus').textContent() === '0');
 
   await page.locator('#to-audit').click();
   await page.getByLabel('Resource').fill(GROUP);
