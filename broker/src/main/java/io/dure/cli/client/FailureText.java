@@ -46,8 +46,8 @@ public final class FailureText {
     }
     for (String limit : List.of("max.request.size", "buffer.memory")) {
       if (cause instanceof RecordTooLargeException && message.contains(limit)) {
-        return ("%s%nRaise the topic's max.message.bytes, or this limit of the client with %s=BYTES"
-                + " in the --command-config file or with -X of produce.")
+        return ("%s%nTo raise this limit of the client, add %s=BYTES to the --command-config file,"
+                + " or to -X of produce.")
             .formatted(message, limit);
       }
     }

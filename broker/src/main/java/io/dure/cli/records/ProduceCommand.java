@@ -4,7 +4,6 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
-import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -138,18 +137,15 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     var settings = cluster.client();
     cluster.requireMajority();
     try (Admin admin = Admin.create(settings)) {
-      var target = new ProduceTopic(admin, topic, OptionalDetails.timeoutMs(cluster));
+      var target = new ProduceTopic(admin, topic);
       topicMissing = target.isMissing();
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
         target.createOrWarn(create);
       }
-      producerSettings.apply(
-          settings,
-          cluster.timeoutMs,
-          target.setting("max.message.bytes").filter(it -> !it.isEmpty()).map(Integer::valueOf));
     }
+    producerSettings.apply(settings, cluster.timeoutMs, input.largestValueFileBytes());
     deliveryMs = ProduceSettings.millis(settings, "delivery.timeout.ms");
     resultMs = deliveryMs + TIMEOUT_MARGIN_MS;
     if (!settings.containsKey("partitioner.class")) {

@@ -103,6 +103,10 @@ final class ProduceInputOptions {
     return format == Format.JSON;
   }
 
+  long largestValueFileBytes() {
+    return isJson() ? 0 : files.stream().mapToLong(file -> file.toFile().length()).max().orElse(0);
+  }
+
   void validate() {
     if (Stream.of(!messages.isEmpty(), !files.isEmpty(), tombstone).filter(given -> given).count()
         > 1) {

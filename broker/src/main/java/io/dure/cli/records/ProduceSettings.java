@@ -4,7 +4,6 @@ import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.text.SimilarName;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import picocli.CommandLine.Option;
@@ -13,7 +12,7 @@ import picocli.CommandLine.Option;
 final class ProduceSettings {
   private static final String REQUEST_SIZE = ProducerConfig.MAX_REQUEST_SIZE_CONFIG;
   private static final String TRANSACTIONAL_ID = ProducerConfig.TRANSACTIONAL_ID_CONFIG;
-  private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
+  private static final int KEY_AND_HEADER_BYTES = 1 << 20;
   private static final int DEFAULT_BUFFER_BYTES = 32 << 20;
 
   @Option(
@@ -53,12 +52,11 @@ final class ProduceSettings {
   }
 
   /**
-   * Turns a client's settings into the producer's.
-   *
-   * @param topicLimitBytes the topic's {@code max.message.bytes}; if it is unknown, the broker
-   *     decides about all records that fit the producer's buffer
+   * Turns a client's settings into the producer's. The producer accepts every record that fits its
+   * buffer, so that the broker applies the topic's limit, which a writer may not be allowed to
+   * read.
    */
-  void apply(Map<String, Object> settings, int timeoutMs, Optional<Integer> topicLimitBytes) {
+  void apply(Map<String, Object> settings, int timeoutMs, long largestValueBytes) {
     if (settings.remove(TRANSACTIONAL_ID) != null) {
       // Using an application's ID would also fence that application.
       TerminalOutput.standardError()
@@ -70,9 +68,11 @@ final class ProduceSettings {
     settings.put("linger.ms", 5);
     settings.put("compression.type", compression);
     settings.put("max.block.ms", timeoutMs);
-    int limitBytes = Math.max(DEFAULT_REQUEST_BYTES, topicLimitBytes.orElse(DEFAULT_BUFFER_BYTES));
+    int limitBytes =
+        Math.clamp(
+            largestValueBytes + KEY_AND_HEADER_BYTES, DEFAULT_BUFFER_BYTES, Integer.MAX_VALUE);
     settings.putIfAbsent(REQUEST_SIZE, limitBytes);
-    settings.putIfAbsent("buffer.memory", Math.clamp(limitBytes, DEFAULT_BUFFER_BYTES, 512 << 20));
+    settings.putIfAbsent("buffer.memory", limitBytes);
     settings.putAll(given);
     // The producer requires this to exceed the sum of linger.ms and request.timeout.ms.
     long leastMs =

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Checks whether the topic of {@code dure produce} exists before the producer can create it
  * automatically.
  */
-record ProduceTopic(Admin admin, String name, int detailsTimeoutMs) {
+record ProduceTopic(Admin admin, String name) {
   /** Fails unless a topic with {@code count} partitions has the wanted one. */
   static void requirePartition(String topic, int count, int wanted) {
     if (wanted < 0 || wanted >= count) {
@@ -92,29 +92,24 @@ record ProduceTopic(Admin admin, String name, int detailsTimeoutMs) {
       create(Map.of(setting, "true"));
       return;
     }
-    Optional<String> enabled = setting(setting);
-    if (enabled.isEmpty()) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    Optional<Config> config =
+        OptionalDetails.await(admin.describeConfigs(List.of(resource)).all())
+            .map(configs -> configs.get(resource));
+    if (config.isEmpty()) {
       TerminalOutput.standardError()
           .line(
               "warning: cannot read the settings of %s; the delivery time requires %s=true"
                   .formatted(name, setting));
-    } else if (!Boolean.parseBoolean(enabled.get())) {
+    } else if (!config
+        .map(it -> it.get(setting))
+        .map(ConfigEntry::value)
+        .map(Boolean::valueOf)
+        .orElse(false)) {
       throw new CommandException(
           "topic %s ignores delivery times; enable them with %s config set topic %s %s=true"
               .formatted(name, DURE, CommandWords.last(name), setting));
     }
-  }
-
-  /**
-   * Returns a setting, which is an empty string if the topic does not have it, or empty if the
-   * settings cannot be read.
-   */
-  Optional<String> setting(String key) throws InterruptedException {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    var briefly = new DescribeConfigsOptions().timeoutMs(detailsTimeoutMs);
-    return OptionalDetails.await(admin.describeConfigs(List.of(resource), briefly).all())
-        .map(configs -> configs.get(resource))
-        .map(config -> Optional.ofNullable(config.get(key)).map(ConfigEntry::value).orElse(""));
   }
 
   private void create(Map<String, String> settings)

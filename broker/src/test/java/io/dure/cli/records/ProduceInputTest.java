@@ -222,17 +222,17 @@ class ProduceInputTest {
   }
 
   @Test
-  void producerSettingsFollowTheTopicAndTheOptions() {
+  void producerSettingsFollowTheInputAndTheOptions() {
     var settings = new HashMap<String, Object>(Map.of("transactional.id", "app"));
 
     CommandLine.populateCommand(new ProduceSettings(), "-X", "acks=1", "-X", "linger.ms=2000")
-        .apply(settings, 1_000, Optional.of(10_000_000));
+        .apply(settings, 1_000, 50 << 20);
 
     assertThat(settings)
         .doesNotContainKey("transactional.id")
         .containsEntry("acks", "1")
         .containsEntry("delivery.timeout.ms", 2_000)
-        .containsEntry("max.request.size", 10_000_000);
+        .containsEntry("max.request.size", 51 << 20);
     assertThatThrownBy(CommandLine.populateCommand(new ProduceSettings(), "-X", "ack=1")::validate)
         .hasMessageContaining("did you mean acks?");
   }
