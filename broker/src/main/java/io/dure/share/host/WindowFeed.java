@@ -238,10 +238,10 @@ final class WindowFeed {
   void onTick(LeaderLog log, long nowMs) {
     if (nowMs >= nextWarningMs) {
       Optional<String> problem = problem(log, "");
-      if (problem.isPresent() && core.pendingRecords() >= maxPending()) {
-        LOG.warn("{}: {}", services.nameOf(key), problem.get());
-      } else if (problem.isPresent()) {
+      if (problem.isPresent() && !hasMemory()) {
         memory.budget().warn(services.nameOf(key)); // limits the rate for all partitions
+      } else if (problem.isPresent()) {
+        LOG.warn("{}: {}", services.nameOf(key), problem.get());
       }
       if (logDeletions() || problem.isPresent()) {
         nextWarningMs = nowMs + WARNING_INTERVAL_MS;

@@ -114,6 +114,18 @@ class FairMemoryTest {
   }
 
   @Test
+  void fullCoordinatorIsNotReportedAsAnExhaustedBudget() {
+    fixture = new LeaderFixture(64 << 20);
+    fixture.isCoordinatorFull = true;
+
+    Member holder = startBlocked("blocked");
+    fixture.loop.advance(5_000);
+
+    assertThat(fixture.problem(holder.key, true).orElseThrow()).contains("room on its coordinator");
+    assertThat(fixture.budgetWarnings).isZero();
+  }
+
+  @Test
   void problemNamesTheGroupWithTheMostMemoryOnlyIfAllowed() {
     fixture = new LeaderFixture(9_000);
     Member holder = startBlocked("blocked");

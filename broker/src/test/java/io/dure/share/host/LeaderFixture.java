@@ -60,6 +60,11 @@ final class LeaderFixture implements Clock {
   /** The number of requests that the coordinator has received. */
   int coordinatorRequests;
 
+  boolean isCoordinatorFull;
+
+  /** The number of warnings that a budget is exhausted. */
+  int budgetWarnings;
+
   /** The members that the last write has isolated, and those that its response reports. */
   Map<String, Long> isolated = Map.of();
 
@@ -116,7 +121,8 @@ final class LeaderFixture implements Clock {
   }
 
   LeaderFixture(long queueBytes) {
-    var memory = new MemoryBudgets(256 << 20, Map.of(Budget.QUEUES, queueBytes), (_, _) -> {});
+    var memory =
+        new MemoryBudgets(256 << 20, Map.of(Budget.QUEUES, queueBytes), (_, _) -> budgetWarnings++);
     budget = memory.of(Budget.QUEUES);
     cluster.topic(InternalTopics.OFFSETS, 1);
     leader =
@@ -176,7 +182,8 @@ final class LeaderFixture implements Clock {
   private ShareRequest.Written verify(ShareKey key, long owner) {
     coordinatorRequests++;
     boolean owns = stored.get(key).owner.equals(Optional.of(owner));
-    return new ShareRequest.Written(owns ? 0 : WireError.FENCED_STATE_EPOCH.code(), false);
+    return new ShareRequest.Written(
+        owns ? 0 : WireError.FENCED_STATE_EPOCH.code(), isCoordinatorFull);
   }
 
   void resetToStart(ShareKey key) {
