@@ -51,6 +51,12 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   Optional<String> group = Optional.empty();
 
   @Option(
+      names = "--client-id",
+      paramLabel = "ID",
+      description = "Client ID, which group describe shows (default: dure-cli).")
+  Optional<String> clientId = Optional.empty();
+
+  @Option(
       names = "--queue",
       paramLabel = "GROUP",
       description = "Join this queue (share group) and acknowledge each record.")
@@ -120,7 +126,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     if (queue.isPresent()) {
       checkQueueOptions(filter);
       return new QueueSession(cluster, queue.get(), topics.stream().distinct().toList(), range)
-              .run(queueTask(), max.orElse(Long.MAX_VALUE))
+              .run(client(), queueTask(), max.orElse(Long.MAX_VALUE))
           ? 0
           : 1;
     }
@@ -184,8 +190,14 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
         QueueSession::warn);
   }
 
-  private Map<String, Object> settings() {
+  private Map<String, Object> client() {
     Map<String, Object> settings = cluster.client();
+    clientId.ifPresent(id -> settings.put("client.id", id));
+    return settings;
+  }
+
+  private Map<String, Object> settings() {
+    Map<String, Object> settings = client();
     if (range.hasEnd()) {
       cluster.requireMajority();
     } else if (!cluster.unresponsive().isEmpty()) {

@@ -48,8 +48,8 @@ record QueueSession(
           "session.timeout.ms");
 
   /** Returns false if output could not be written or an acknowledgement was not confirmed. */
-  boolean run(QueueTask task, long max) throws ExecutionException, InterruptedException {
-    Map<String, Object> settings = cluster.client();
+  boolean run(Map<String, Object> settings, QueueTask task, long max)
+      throws ExecutionException, InterruptedException {
     cluster.requireMajority();
     try (Admin admin = Admin.create(settings)) {
       List<TopicPartition> partitions = ShareGroups.partitions(admin, topics);
