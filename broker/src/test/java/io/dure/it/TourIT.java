@@ -25,8 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each {@code sh} block contains one command, and a {@code text} block directly after it is the
  * command's output. Every line of that block except "..." must appear in the real output, apart
- * from the values that differ between runs. The page's ports are replaced with free ones. A block
- * with only a comment that starts with "Enter" stands for that key in the terminal of {@code up}.
+ * from the values that differ between runs and the rest of a line that ends with "...". The command
+ * must fail if the output shown has an error or an offline partition. The page's ports are replaced
+ * with free ones. A block with only a comment that starts with "Enter" stands for that key in the
+ * terminal of {@code up}.
  */
 class TourIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -35,18 +37,19 @@ class TourIT {
 
   private static final Pattern STEP =
       Pattern.compile("(?ms)^```sh\\n(.*?)\\n```\\n(?:\\n```text\\n(.*?)\\n```\\n)?");
+  private static final Pattern FAILURE = Pattern.compile("^error:|no leader");
   private static final Pattern BROKER_PORT = Pattern.compile("\\b909[2-5]\\b");
   private static final Pattern PID_PLACEHOLDER = Pattern.compile("PID_OF_BROKER_(\\d)");
-  private static final Pattern SERVER = Pattern.compile("\\./dure (?:up|start)\\b.*");
+  private static final Pattern SERVER =
+      Pattern.compile("\\./dure (?:up|start|consume .* --group)\\b.*");
 
   /** Commands that change nothing. They are retried until the cluster reaches the state shown. */
   private static final Pattern READ_ONLY =
-      Pattern.compile("\\./dure (?:status|topic describe|broker list|broker balance|consume)\\b.*");
+      Pattern.compile("\\./dure (?:status|\\w+ describe|consume)\\b.*");
 
   /**
-   * Process IDs, console ports, the cluster ID, the controller, sizes and rates ("-" until a broker
-   * first reports them), and a broker's share of the 6 leaders and 18 replicas when there are four
-   * brokers.
+   * Process IDs, console ports, the controller, sizes and rates, and a broker's share of the 9
+   * leaders and 21 replicas when there are four brokers.
    */
   private static final Pattern VARIABLE =
       Pattern.compile(
@@ -54,11 +57,9 @@ class TourIT {
               "|",
               "(?<=pid )\\d+",
               "(?<=console[ =])\\S+",
-              "(?<=^cluster )\\S+ controller \\d",
               ", controller$",
               "(?<=\\d) \\d+ B [\\d.]+$",
-              "(?<=\\d)(?: -| [\\d.]+ K?B(?:/s)?){2}(?= live$)",
-              "(?<= - )[12] [45](?= )"));
+              "(?<= - )[23] [56](?= )"));
 
   private record Step(String command, String output) {}
 
@@ -91,9 +92,9 @@ class TourIT {
         Server server = start(command);
         eventually(() -> assertOutput(step, Files.readString(server.output())));
       } else if (READ_ONLY.matcher(command).matches()) {
-        eventually(() -> assertOutput(step, run(command)));
+        eventually(() -> assertOutput(step, run(step, command)));
       } else {
-        assertOutput(step, run(command));
+        assertOutput(step, run(step, command));
       }
     }
   }
@@ -144,8 +145,9 @@ class TourIT {
         case "$1" in
           start) exec %1$s "${@:2}" --console 127.0.0.1:0 ;;
           up) exec %2$s "$@" --port %3$d --console 0 ;;
-          *) exec %2$s "$@" -b 127.0.0.1:%3$d --timeout 60000 ;;
         esac
+        [[ "$*" == *--timeout* ]] || set -- "$@" --timeout 60000
+        exec %2$s "$@" -b 127.0.0.1:%3$d
         """
             .formatted(quote(Launcher.broker()), quote(Launcher.command()), firstPort);
     Path launcher = Files.writeString(directory.resolve("dure"), script);
@@ -177,7 +179,8 @@ class TourIT {
   }
 
   private static void pressEnter(Server up) throws IOException {
-    eventually(() -> assertThat(Files.readString(up.output())).contains("to restart it"));
+    eventually(() ->
+        assertThat(Files.readString(up.output())).containsPattern("(?s)(to restart it.*){2}"));
     up.process().getOutputStream().write('\n');
     up.process().getOutputStream().flush();
   }
@@ -191,14 +194,16 @@ class TourIT {
     return server;
   }
 
-  /** Runs a command, checks that it succeeds, and returns its output. */
-  private String run(String command) throws Exception {
+  /** Runs a command, checks its exit status, and returns its output. */
+  private String run(Step step, String command) throws Exception {
     Process process = shell(command).start();
     try {
       process.getOutputStream().close();
       var result = DureProcess.awaitResult(process, command, TIMEOUT.toSeconds());
       String output = result.out() + result.errors();
-      assertThat(result.status()).as("exit status of %s:%n%s", command, output).isZero();
+      assertThat(result.status())
+          .as("exit status of %s:%n%s", command, output)
+          .isEqualTo(FAILURE.matcher(step.output()).find() ? 1 : 0);
       return output;
     } finally {
       process.destroyForcibly();
@@ -206,14 +211,18 @@ class TourIT {
   }
 
   private ProcessBuilder shell(String command) {
-    return new ProcessBuilder("bash", "-c", command).directory(directory.toFile());
+    return new ProcessBuilder("bash", "-o", "pipefail", "-c", command)
+        .directory(directory.toFile());
   }
 
   private void assertOutput(Step step, String output) {
     List<String> actual = normalize(output);
-    assertThat(normalize(withPorts(step.output())))
-        .as("lines shown for %s, which printed:%n%s", step.command(), output)
-        .isSubsetOf(actual);
+    for (String shown : normalize(withPorts(step.output()))) {
+      String start = shown.replaceFirst("\\.{3}$", "");
+      assertThat(actual)
+          .as("the line \"%s\" of %s, which printed:%n%s", shown, step.command(), output)
+          .anyMatch(line -> start.equals(shown) ? line.equals(shown) : line.startsWith(start));
+    }
   }
 
   private static List<String> normalize(String output) {
