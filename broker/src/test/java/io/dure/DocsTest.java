@@ -206,6 +206,14 @@ class DocsTest {
   }
 
   @Test
+  void indexListsEveryPage() {
+    String index = text(List.of(Path.of("docs/README.md")));
+    assertThat(files("docs", ".md"))
+        .map(page -> Path.of("docs").relativize(page).toString())
+        .allMatch(page -> page.equals("README.md") || index.contains("(" + page + ")"));
+  }
+
+  @Test
   void misspelledNamesAreReported() {
     var page =
         new Page(
