@@ -50,10 +50,7 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and deletes topics, and changes their settings, partitions, records and replicas. */
@@ -136,17 +133,8 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
             .setName(key)
             .setValue(unset ? null : parse(key, query.required("value")))
             .setConfigOperation(unset ? DELETE : SET);
-    var resource =
-        new AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName(topic.name());
-    resource.configs().add(config);
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    IncrementalAlterConfigsResponseData response =
-        client.send(nodeView.self(), request, 1, RESPONSE_TIMEOUT_MS);
-    var result = response.responses().getFirst();
-    return done(topic.name(), result.errorCode(), result.errorMessage());
+    client.alterConfigs(nodeView.self(), ConfigResource.Type.TOPIC, topic.name(), List.of(config));
+    return Response.of(Map.of("topic", topic.name()));
   }
 
   /** Estimates how many records {@link #configure} would remove. */
