@@ -46,6 +46,7 @@ const EVENTS = [
   [3, 'LEADER_DIED', {from: '1', to: '3', count: '20'}],
   [4, 'COPY_IN_STEP', {to: '3', count: '5'}],
   [5, 'COPY_BEHIND', {to: '2', count: '1'}],
+  [6, 'COPY_IN_STEP', {to: '2', count: '1'}],
   [20, 'BROKER_BACK', {broker: '1'}],
   [90, 'COPY_IN_STEP', {to: '1', count: '2'}],
   [95, 'LEADER_HOME', {from: '2', to: '1', count: '40'}],
@@ -83,6 +84,7 @@ export default async function ({page, startBroker, check, until, capture}) {
   check('each incident is one entry: ' + entries, entries.join('|') === [
     'Topic one was created with 1 partition.',
     'Broker 1 is back online. 2 replicas caught up, 40 leaders changed',
+    'The replica of a-0 on broker 2 is back in sync.',
     'The replica of a-0 on broker 2 is out of sync.',
     'Broker 1 went offline. 2 replicas fell out of sync, the controller moved, 40 leaders changed',
   ].join('|'));

@@ -24,6 +24,7 @@ const RECOVERY = ['LEADER_FOUND', 'COPY_IN_STEP', 'LEADER_HOME', 'LEADER_MOVED']
 
 const names = (cause, event) =>
   event.facts[CONSEQUENCES[cause.kind][event.kind]]?.split(', ').includes(cause.facts.broker);
+const subjectOf = ({kind, facts}) => (kind.startsWith('COPY_') ? facts.to : 'leaders');
 const pauseMs = (incident, event) => event.at - Math.max(incident.cause.at, incident.details.at(-1)?.at ?? 0);
 
 /** Returns the entries {cause, details} for events in order, newest first. A burst has no cause. */
@@ -33,16 +34,22 @@ export function incidents(events) {
   /** The latest incident of each broker, the newest first. */
   let current = [];
   let next = 0;
+  /** The latest problem of each subject, as {id, incident}. */
+  const problems = new Map();
   for (const event of events) {
     if (event === ofBrokers[next]?.cause) {
       current = [ofBrokers[next], ...current.filter(({cause}) => cause.facts.broker !== event.facts.broker)];
       entries.push(ofBrokers[next++]);
       continue;
     }
+    // A recovery must not be hidden in an incident that is older than its problem.
+    const problem = /LEADER_FOUND|COPY_IN_STEP/.test(event.kind) && problems.get(subjectOf(event));
+    const candidates = current.filter(it => !problem || problem.incident === it || problem.id < it.cause.id);
     const incident =
-      current.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
+      candidates.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
       ofBrokers.slice(next).find(it => names(it.cause, event) && announces(event, it.cause, events)) ??
-      current.find(it => RECOVERY.includes(event.kind) && pauseMs(it, event) < UNNAMED_MS);
+      candidates.find(it => RECOVERY.includes(event.kind) && pauseMs(it, event) < UNNAMED_MS);
+    if (/LEADER_MISSING|COPY_BEHIND/.test(event.kind)) problems.set(subjectOf(event), {id: event.id, incident});
     const burst = entries.at(-1)?.cause ? null : entries.at(-1)?.details;
     if (incident) incident.details.push(event);
     else if (burst && isSimilar(burst.at(-1), event)) burst.push(event);
