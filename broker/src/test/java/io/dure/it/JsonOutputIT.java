@@ -39,14 +39,17 @@ class JsonOutputIT {
         json("group reset g --create --topic t --to latest"),
         """
         {'group':'g','dryRun':false,'members':0,'partitions':[
-         {'topic':'t','partition':0,'offset':3,'previous':null,'skipped':null,'repeated':null}]}
-        """);
+         {'topic':'t','partition':0,'offset':3,'previous':null,'skipped':null,'repeated':null}],
+         'undoCommand':'./dure group reset --offsets=t:0=none -b %s g'}
+        """
+            .formatted(cluster.bootstrap()));
     assertJson(
         json("group describe g"),
         """
         [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'timeLagMs':0,'partitions':[
          {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'member':null,'client':null,
-          'host':null,'timeLagMs':0}]}]
+          'host':null,'timeLagMs':0}],'diagnosis':{'kind':'NO_MEMBERS','partitions':[],'problem':null,
+          'hasHistory':false}}]
         """);
   }
 
