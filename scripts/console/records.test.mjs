@@ -242,7 +242,7 @@ async function exporting({page, broker, api, rows, lists, sees, check, capture})
   await rows.click();
   await page.getByRole('button', {name: 'Send again'}).click();
   await page.getByLabel('Target topic').fill('rec-copy');
-  await sees('Send again shows its command', /consume rec-orders --partition 0 --offset 1 -n 1 -o json \| \S*dure produce rec-copy --input json/);
+  await sees('Send again shows its command', /consume rec-orders --partition 0 --offset 1 -n 1 --uncommitted -o json \| \S*dure produce rec-copy --input json/);
   await capture('resend');
   await page.keyboard.press('Enter');
   await sees('the record is sent again', 'Written to rec-copy, partition 0, offset 0.');

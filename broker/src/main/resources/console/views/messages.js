@@ -69,6 +69,7 @@ export function messages(topic, values) {
 
   /** Returns the listed records, whether they are all results, and the command that prints all results. */
   function results() {
+    const query = wanted;
     const complete =
       !hasMore() &&
       !shown.cut &&
@@ -81,7 +82,7 @@ export function messages(topic, values) {
       records: shown.listed,
       types: typesOf(wanted),
       complete,
-      command: consumeCommand(topic, wanted, partitions, shown.listed),
+      command: uncommitted => consumeCommand(topic, query, partitions, uncommitted),
     };
   }
 
@@ -187,8 +188,8 @@ export function messages(topic, values) {
         now.reading &&=
           further && now.rest !== '' && settled(answer) < now.enough && (!wanted.live || answer.looked === 0);
         tell();
-        // Pause so that a search uses at most half of one processor on each broker.
-        if (now.reading && isSearch(wanted)) await pause(Math.min(1000, Date.now() - began));
+        // Pause so that a search uses at most 80% of one processor on each broker.
+        if (now.reading && isSearch(wanted)) await pause(Math.min(1000, (Date.now() - began) / 4));
       }
     } catch (failure) {
       if (over()) return;

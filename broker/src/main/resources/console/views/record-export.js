@@ -27,7 +27,7 @@ const FORMULA = /(^|[;\t\r\n])(?=(?:"|[^\S\t\r\n])*[=+\-@＝＋－＠])/g;
 /**
  * @param records the listed records, which may be truncated
  * @param complete whether the list contains all results
- * @param command the equivalent command line
+ * @param command returns the equivalent command line, with or without uncommitted records
  */
 export function exportDialog({topic, records, types, complete, command}) {
   const status = h('p', {class: 'soft', role: 'status'});
@@ -53,7 +53,7 @@ export function exportDialog({topic, records, types, complete, command}) {
       ),
       status,
     ],
-    command: () => command,
+    command: () => command(records.some(record => record.readCommitted !== 'yes')),
     async submit(data) {
       const csv = data.get('format') === 'csv';
       // Excel needs the byte order mark to recognize UTF-8.

@@ -81,8 +81,8 @@ export function parametersOf(query) {
   return {partition, from, words: find.trim(), key, header, field, where, until, ...typesOf(query)};
 }
 
-/** Returns the command line that prints all results of the query, of which `records` are listed. */
-export function consumeCommand(topic, query, partitions, records) {
+/** Returns the command line that prints all results of the query, optionally with those that are not committed. */
+export function consumeCommand(topic, query, partitions, uncommitted) {
   const [kind, at] = query.from.split(':');
   const time = ms => new Date(Number(ms)).toJSON() ?? ms;
   const command = commandLine(
@@ -99,7 +99,7 @@ export function consumeCommand(topic, query, partitions, records) {
     option('--key-type', query.keyType),
     option('--value-type', query.valueType),
     option('--grep', query.find.trim()),
-    records.some(record => record.readCommitted !== 'yes') && '--uncommitted',
+    uncommitted && '--uncommitted',
     '-e',
     '-o',
     'json',

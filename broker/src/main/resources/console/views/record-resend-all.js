@@ -10,7 +10,7 @@ export const MAX_RESENT = 1000;
 
 /**
  * @param complete whether `records` are all results
- * @param command the command line that prints all results
+ * @param command returns the command line that prints all results, with or without uncommitted records
  * @param sent called with the target topic and a message, also after a failure or if the dialog is closed early
  */
 export function resendAllDialog({topic, records, complete, command, sent}) {
@@ -34,7 +34,7 @@ export function resendAllDialog({topic, records, complete, command, sent}) {
     title: t('rec_resendall'),
     fields: [h('label', {class: 'field'}, t('rec_target'), target), status],
     preview: {values: () => ({}), load},
-    command: () => `${command} | ${commandLine('produce', target.value || 'TOPIC', '--input', 'json')}`,
+    command: () => `${command(false)} | ${commandLine('produce', target.value || 'TOPIC', '--input', 'json')}`,
     async submit() {
       const to = target.value;
       try {

@@ -97,7 +97,19 @@ export function resendDialog({topic, partition, offset}, done) {
       content,
     ],
     command: data =>
-      commandLine('consume', topic, '--partition', partition, '--offset', offset, '-n', 1, '-o', 'json') +
+      commandLine(
+        'consume',
+        topic,
+        '--partition',
+        partition,
+        '--offset',
+        offset,
+        '-n',
+        1,
+        '--uncommitted',
+        '-o',
+        'json',
+      ) +
       changes()
         .map(it => ' | jq ' + it.jq())
         .join('') +
