@@ -62,12 +62,12 @@ public final class ClientKeys {
 
   /** Replaces librdkafka's login and TLS settings, whose values must be resolved, with Kafka's. */
   static void translateLibrdkafka(Map<String, String> settings) {
-    if (settings.keySet().containsAll(List.of("sasl.username", "sasl.password"))) {
+    if (!settings.containsKey(JaasEntry.KEY)
+        && settings.keySet().containsAll(List.of("sasl.username", "sasl.password"))) {
       String mechanism = settings.getOrDefault("sasl.mechanism", "").toUpperCase(Locale.ROOT);
       var login = new TreeMap<String, String>();
       List.of("username", "password").forEach(it -> login.put(it, settings.remove("sasl." + it)));
-      settings.putIfAbsent(
-          JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf(mechanism), login).text());
+      settings.put(JaasEntry.KEY, new JaasEntry(JaasEntry.moduleOf(mechanism), login).text());
     }
     if (Files.isRegularFile(Path.of(settings.getOrDefault("ssl.ca.location", "")))
         && settings.keySet().stream().noneMatch(key -> key.startsWith("ssl.truststore."))) {
