@@ -15,6 +15,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +73,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
       if (erases) {
         return purge.run(cluster, admin, names);
       }
-      Map<String, TopicListing> existing = admin.listTopics().namesToListings().get();
+      Collection<TopicListing> existing = admin.listTopics().listings().get();
       var result =
           new DeletionResult(
               names,
@@ -84,11 +85,11 @@ final class TopicDeleteCommand implements Callable<Integer> {
               name ->
                   RequiredAccess.to(
                       cluster, AclOperation.DELETE, ResourceType.TOPIC, List.of(name)));
+      var deleted = Set.copyOf(result.deleted());
       Map<String, String> until =
           restorableUntil(
-              result.deleted().stream()
-                  .filter(existing::containsKey)
-                  .map(existing::get)
+              existing.stream()
+                  .filter(it -> deleted.contains(it.name()))
                   .map(TopicListing::topicId)
                   .collect(Collectors.toSet()));
       try {
