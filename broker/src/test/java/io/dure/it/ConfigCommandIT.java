@@ -40,7 +40,7 @@ class ConfigCommandIT {
         .contains("topic settings", "broker settings", "group settings")
         .contains("client-metrics settings")
         .containsPattern("cleanup.policy +delete +dynamic +\\S+")
-        .containsPattern("listeners +\\S* +read-only +The addresses on which this broker listens")
+        .containsPattern("listeners +\\S* +read-only +The addresses for clients")
         .containsPattern(
             "interval.ms +300000 \\(5m\\) +dynamic +The interval at which clients push");
     assertThat(dure("config", "list", "group", "-o", "json").out())
