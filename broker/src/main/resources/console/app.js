@@ -153,8 +153,6 @@ function frame() {
           );
         }),
   );
-  // On a phone, the navigation is one row that scrolls.
-  nav.scrollLeft = (nav.querySelector('[aria-current]')?.offsetLeft ?? 0) - nav.clientWidth / 3;
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();
 }
