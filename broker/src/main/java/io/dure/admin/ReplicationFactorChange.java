@@ -46,7 +46,11 @@ public record ReplicationFactorChange(
             grows
                 ? open.stream().filter(id -> !replicas.contains(id)).min(bestFirst).orElseThrow()
                 : Collections.max(replicas, bestFirst);
-        var _ = grows ? replicas.add(broker) : replicas.remove(broker);
+        if (grows) {
+          replicas.add(broker);
+        } else {
+          replicas.removeIf(broker::equals);
+        }
         ofTopic.merge(broker, grows ? 1L : -1L, Long::sum);
         ofCluster.merge(broker, grows ? 1L : -1L, Long::sum);
       }
