@@ -39,23 +39,24 @@ export default async function ({page, startBroker, background, until}) {
     }
   }
 
-  async function kill(broker, id) {
+  async function kill(broker, id, unreplicated = 0) {
     broker.child.kill('SIGKILL');
     await until(`broker ${id} is offline and its leaders have moved`, async () => {
       const {brokers, offline} = await api('pulse');
-      return offline === 0 && brokers.some((b) => b.id === id && !b.live && b.leads === 0);
+      return offline === unreplicated && brokers.some((b) => b.id === id && !b.live && b.leads === 0);
     });
   }
   const FAILOVER = ['#findings .problem', '.feed .bad summary', '#disks .meter', '#top-lags h2', '.chart path.a'];
 
   const tour = await cluster('tour', 3);
+  await first.dure(['topic', 'create', 'clicks', '-p', '3', '-r', '1']);
   await first.dure(['topic', 'create', 'orders', '-p', '6']);
   await first.dure(['produce', 'orders', '-K', ':', '-m', 'alice:apple', '-m', 'bob:bread', '-m', 'alice:avocado']);
   await until('the topic is in sync', () => isSettled(3));
-  await picture('tour-map', 'map', 520, ['#summary.good', '#broker-3 .tile.leader']);
+  await picture('tour-map', 'map', 560, ['#summary.good', '#broker-3 .tile.leader']);
   await picture('tour-records', 'topics/orders', 520, ['#summary.good', 'text=avocado']);
-  await kill(tour[2], 3);
-  await picture('tour-failover', 'overview', 750, FAILOVER);
+  await kill(tour[2], 3, 1);
+  await picture('tour-failover', 'overview', 820, FAILOVER);
 
   tour.forEach(({child}) => child.kill('SIGKILL'));
   const readme = await cluster('readme', 4);
