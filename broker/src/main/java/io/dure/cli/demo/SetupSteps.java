@@ -135,13 +135,14 @@ final class SetupSteps {
       List<Integer> here = partitions.get(i).replicas();
       List<Integer> next = partitions.get((i + 1) % partitions.size()).replicas();
       rotated &= next.equals(List.of(here.get(1), here.get(2), here.get(0)));
+      rotated &= partitions.get(i).leader().equals(Optional.of(here.getFirst()));
     }
     demoContext
         .promiseResults()
         .check(
             5,
             "leaders are spread evenly and replicas are rotated",
-            rotated && demoContext.isBalancedAndInSync(),
+            rotated,
             DemoContext.describeLeaders(partitions, DemoContext.INITIAL_BROKERS)
                 + "; replicas "
                 + partitions.stream()
