@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A condition in the Common Expression Language (CEL) on the variables of {@link CelVariables}.
@@ -72,6 +73,9 @@ final class CelCondition {
 
   private static final Set<Object> CONCATENATIONS =
       Set.of(AddOverload.ADD_STRING, AddOverload.ADD_BYTES, AddOverload.ADD_LIST);
+
+  private static final Pattern MIXED_ARITHMETIC =
+      Pattern.compile("No matching overload for function '_[-+*/]_'");
 
   private final Map<String, LinearPattern> patterns = new HashMap<>();
 
@@ -223,8 +227,11 @@ final class CelCondition {
       }
       int from = message.indexOf(": ") + 1;
       int to = (message + ". ").indexOf(". ", from);
-      throw new UnexaminedException(
-          Reason.NOT_COMPARABLE, message.substring(from, Math.min(to, MAX_DETAIL_CHARS)).strip());
+      String detail = message.substring(from, Math.min(to, MAX_DETAIL_CHARS)).strip();
+      if (MIXED_ARITHMETIC.matcher(detail).matches()) {
+        detail += "; arithmetic needs numbers of one type, as in double(value.total)*2.0";
+      }
+      throw new UnexaminedException(Reason.NOT_COMPARABLE, detail);
     }
   }
 }

@@ -31,6 +31,7 @@ final class JsonField {
   private final List<Boolean> isIndex;
   private final String operator;
   private final String operand;
+  private final boolean isBoolean;
   private final Optional<BigDecimal> number;
   private final Optional<LinearPattern> pattern;
 
@@ -62,6 +63,7 @@ final class JsonField {
     } else {
       operand = quoted ? given.substring(1, given.length() - 1) : given;
     }
+    isBoolean = given.matches("(?i)true|false");
     number = quoted ? Optional.empty() : number(operand);
     pattern = isRegex ? Optional.of(RecordFilter.pattern(operand)) : Optional.empty();
   }
@@ -92,13 +94,13 @@ final class JsonField {
     if (complete || !found.isEmpty()) {
       presence.note(name, !found.isEmpty());
     }
+    if (!complete) {
+      throw new UnexaminedException(Reason.NOT_JSON, "");
+    }
     for (JsonView field : found) {
       if (holds(field, value.work())) {
         return !operator.startsWith("!");
       }
-    }
-    if (!complete) {
-      throw new UnexaminedException(Reason.NOT_JSON, "");
     }
     return operator.startsWith("!") && !found.isEmpty();
   }
@@ -136,6 +138,7 @@ final class JsonField {
     }
     if (!operator.startsWith("<") && !operator.startsWith(">")) {
       return text.equals(operand)
+          || (isBoolean && !field.isString() && text.equalsIgnoreCase(operand))
           || (number.isPresent()
               && !field.isString()
               && number(text).filter(it -> it.compareTo(number.get()) == 0).isPresent());

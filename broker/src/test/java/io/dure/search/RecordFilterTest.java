@@ -45,6 +45,49 @@ class RecordFilterTest {
   }
 
   @Test
+  void fieldBeforeASyntaxErrorDoesNotMatch() {
+    for (String text :
+        List.of(
+            "{\"id\":2,\"x\":",
+            "{\"id\":2}{\"id\":3}",
+            "[{\"id\":2},",
+            "{\"id\":2,\"cut\":\"of",
+            "{\"id\":2")) {
+      for (String condition : List.of("id>=1", "id=2", "id!=2", "id~2")) {
+        assertThat(examine(fields(condition), utf8(text))).as(text).isEqualTo("NOT_JSON");
+      }
+    }
+  }
+
+  @Test
+  void booleanMatchesInAnyCaseButTextDoesNot() {
+    assertThat(field("ok=True", "{\"ok\":true}")).isTrue();
+    assertThat(field("ok!=FALSE", "{\"ok\":false}")).isFalse();
+    assertThat(field("ok=True", "{\"ok\":\"True\"}")).isTrue();
+    assertThat(field("ok=True", "{\"ok\":\"true\"}")).isFalse();
+    assertThat(field("ok=\"True\"", "{\"ok\":true}")).isFalse();
+  }
+
+  @Test
+  void arithmeticOnMixedNumbersSuggestsAConversion() {
+    var record = Decoding.NONE.decode(0, 0, 0, null, utf8(ORDER), List.of());
+
+    assertThat(where("value.total*2>15").examine(record).toString())
+        .contains("double(value.total)*2.0");
+    for (String order : List.of(ORDER, "{\"total\":8}")) {
+      assertThat(examine(where("double(value.total)*2.0>15"), utf8(order))).isEqualTo("MATCH");
+    }
+  }
+
+  @Test
+  void expressionDistinguishesTextFromNumbersAndReadsNamesWithDots() {
+    assertThat(examine(where("value.total==\"10\""), utf8("{\"total\":10}"))).isEqualTo("NO_MATCH");
+    assertThat(examine(where("value==42"), utf8("42"))).isEqualTo("NO_MATCH");
+    assertThat(examine(where("value==\"42\""), utf8("42"))).isEqualTo("MATCH");
+    assertThat(examine(where("value[\"a.b\"]==3"), utf8("{\"a.b\":3}"))).isEqualTo("MATCH");
+  }
+
+  @Test
   void binaryKeyNeedsItsType() {
     byte[] key = DataType.LONG.parse("20000000");
 
@@ -276,9 +319,7 @@ class RecordFilterTest {
                 "{\"x\":" + "9".repeat(5_000) + ",\"a\":1.0e0}",
                 "{\"" + "n".repeat(100_000) + "\":0,\"a\":1}",
                 "{\"a\":2,\"\\u0061\":\"1\"}",
-                "[[{\"a\":[0,1]}]]",
-                "{\"a\":1,\"cut\":\"of",
-                "{\"a\":1"))
+                "[[{\"a\":[0,1]}]]"))
         .allMatch(document -> field("a=1", document));
     byte[] latin1 = "{\"x\":\"é\",\"é\":0,\"a\":1}".getBytes(ISO_8859_1);
     assertThat(examine(fields("a=1"), latin1)).isEqualTo("MATCH");
