@@ -2,9 +2,12 @@ package io.dure.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.cli.terminal.InputLines;
+import io.dure.schema.ExactJson;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaId.RecordPart;
+import io.dure.text.DataType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -144,6 +147,9 @@ final class ProduceInput {
     long count = 0;
     for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
       long number = ++count;
+      if (number == 1 && Set.of("[", "{").contains(new String(line.get(), UTF_8).strip())) {
+        warn("each line is written as a record; for indented JSON, use --input values");
+      }
       // A blank line is no number and no JSON value.
       boolean skipped =
           values.converts() && !options.emptyAsTombstone && new String(line.get(), UTF_8).isBlank();
@@ -195,14 +201,11 @@ final class ProduceInput {
     var format = new ProduceJson(options, keys, values, this::warn);
     try {
       for (var json = reader.next(); json.isPresent(); json = reader.next()) {
-        ProduceRecord parsed = format.parse(json.get());
-        if (!sink.accept(
-            new ProduceRecord(
-                key == null ? parsed.key() : key,
-                parsed.value(),
-                Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
-                parsed.partition(),
-                parsed.timestampMs()))) {
+        ProduceRecord record =
+            options.format == ProduceInputOptions.Format.VALUES
+                ? record(null, value(json.get()), () -> label + reader.line())
+                : withOptions(format.parse(json.get()));
+        if (!sink.accept(record)) {
           return false;
         }
       }
@@ -210,6 +213,21 @@ final class ProduceInput {
     } catch (IllegalArgumentException e) {
       throw new IOException(label + reader.line() + ": " + e.getMessage(), e);
     }
+  }
+
+  /** A string keeps its quotes, so that the record is JSON, unless a type converts its content. */
+  private byte[] value(JsonNode json) {
+    boolean isQuoted = json.isTextual() && options.valueType == DataType.STRING;
+    return (isQuoted ? json.toString() : ExactJson.text(json)).getBytes(UTF_8);
+  }
+
+  private ProduceRecord withOptions(ProduceRecord parsed) {
+    return new ProduceRecord(
+        key == null ? parsed.key() : key,
+        parsed.value(),
+        Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
+        parsed.partition(),
+        parsed.timestampMs());
   }
 
   private static int indexOf(byte[] line, byte[] wanted) {

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
 final class ProduceInputOptions {
   enum Format {
     TEXT,
-    JSON
+    JSON,
+    VALUES
   }
 
   @Option(
@@ -26,8 +27,8 @@ final class ProduceInputOptions {
       names = "--file",
       paramLabel = "FILE",
       description =
-          "Write this file as one record, or read records from it with --input json. May be"
-              + " repeated.")
+          "Write this file as one record, or read records from it with --input json or values."
+              + " May be repeated.")
   List<Path> files = List.of();
 
   @Option(names = "--tombstone", description = "Write one record with a null value.")
@@ -61,7 +62,8 @@ final class ProduceInputOptions {
       names = "--input",
       paramLabel = "FORMAT",
       description =
-          "Input format: text, or json as printed by consume -o json or kcat -J (default: text).")
+          "Input format: text (default), json as printed by consume -o json or kcat -J, or values"
+              + " for one record per JSON value or element of a top-level array.")
   Format format = Format.TEXT;
 
   @Option(
@@ -100,7 +102,7 @@ final class ProduceInputOptions {
   Optional<String> valueSchema = Optional.empty();
 
   boolean isJson() {
-    return format == Format.JSON;
+    return format != Format.TEXT;
   }
 
   long largestValueFileBytes() {
@@ -114,12 +116,13 @@ final class ProduceInputOptions {
     }
     if (separator.isPresent() && (isJson() || tombstone || !files.isEmpty())) {
       throw new CommandException(
-          "--key-separator cannot be combined with --input json, --file or --tombstone; use --key");
+          "--key-separator cannot be combined with --input json or values, --file or --tombstone;"
+              + " use --key");
     }
     if (isJson() && tombstone) {
-      throw new CommandException("--tombstone reads no input; remove --input json");
+      throw new CommandException("--tombstone reads no input; remove --input");
     }
-    if (!isJson() && (keepPartitions || keepTimestamps)) {
+    if (format != Format.JSON && (keepPartitions || keepTimestamps)) {
       throw new CommandException("--keep-partitions and --keep-timestamps require --input json");
     }
     for (Path file : files) {

@@ -46,6 +46,10 @@ record ProduceJson(
    * @throws IllegalArgumentException with a message for the user if the object is not a record
    */
   ProduceRecord parse(JsonNode json) {
+    if (!json.isObject()) {
+      throw new IllegalArgumentException(
+          "expected an object such as {\"key\": …, \"value\": …}; for other JSON, use --input values");
+    }
     if (json instanceof ObjectNode kcat && isKcat(json)) {
       kcat.set("value", kcat.remove("payload"));
       Optional.ofNullable(kcat.remove("ts")).ifPresent(time -> kcat.set("timestamp", time));
@@ -54,7 +58,7 @@ record ProduceJson(
     // Arbitrary JSON must not become a tombstone, which deletes its key from a compacted topic.
     if (!json.has("value") && !json.hasNonNull("valueBase64") && !json.has("valueDecoded")) {
       throw new IllegalArgumentException(
-          "the field \"value\" is missing; to write each line as a value, remove --input json");
+          "the field \"value\" is missing; to write each object as a value, use --input values");
     }
     checkFields(json, FIELDS);
     List<Header> headers = headers(json.path("headers"));
@@ -181,6 +185,10 @@ record ProduceJson(
   }
 
   private static long number(JsonNode json, String name, long max) {
+    if (!json.has(name)) {
+      throw new IllegalArgumentException(
+          "the field \"%1$s\" is missing; add it, or remove --keep-%1$ss".formatted(name));
+    }
     JsonNode number = json.path(name);
     if (!number.isIntegralNumber()
         || !number.canConvertToLong()

@@ -16,8 +16,8 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * Reads a sequence of JSON objects, or of arrays of objects, in any layout. An object is returned
- * as soon as its last line is complete.
+ * Reads a sequence of JSON values in any layout, and replaces each top-level array with its
+ * elements. A value is returned as soon as its last line is complete.
  */
 final class ProduceJsonReader {
   private final JsonParser parser;
@@ -60,26 +60,24 @@ final class ProduceJsonReader {
     }
   }
 
-  /** Returns the line of the last error, or on which the last object starts. */
+  /** Returns the line of the last error, or on which the last value starts. */
   long line() {
     return line;
   }
 
   /**
-   * Returns the next object, or empty at the end of the input.
+   * Returns the next value, or empty at the end of the input.
    *
    * @throws IllegalArgumentException with a message for the user if the input is malformed
    */
   Optional<JsonNode> next() throws IOException {
     try {
       JsonToken token = parser.nextToken();
-      while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
+      while (token == JsonToken.END_ARRAY
+          || (token == JsonToken.START_ARRAY && parser.getParsingContext().getParent().inRoot())) {
         token = parser.nextToken();
       }
       line = linesRead;
-      if (token != null && token != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("expected an object such as {\"key\": …, \"value\": …}");
-      }
       return token == null ? Optional.empty() : Optional.of(parser.<JsonNode>readValueAsTree());
     } catch (JsonProcessingException e) {
       line = linesRead;

@@ -101,6 +101,43 @@ class ProduceInputTest {
   }
 
   @Test
+  void eachValueOrElementOfATopLevelArrayIsOneRecord() throws Exception {
+    String input = "[\n {\n \"id\": 0.10\n },\n [1, [2]], null, \"a\"\n]\n[]\n{\"value\": 1} 7\n";
+
+    assertThat(read(input, "--input", "VALUES", "-k", "k"))
+        .containsExactly(
+            "k|{\"id\":0.10}", "k|[1,[2]]", "k|null", "k|\"a\"", "k|{\"value\":1}", "k|7");
+    assertThat(records("null".getBytes(UTF_8), SchemaDecoder.NONE, warnings::add, "--input=VALUES"))
+        .singleElement()
+        .matches(record -> record.value() != null, "is no tombstone");
+    assertThat(read("", "--input=VALUES", "--value-type=HEX", "-m", "[\"41\"]", "-H", "x=1"))
+        .containsExactly("null|A|x:1");
+    assertThat(warnings).isEmpty();
+    assertThatThrownBy(() -> read("[1,\n2", "--input=VALUES")).hasMessageStartingWith("line 2: ");
+    assertThatThrownBy(() -> read("", "--input=VALUES", "-K:")).hasMessageContaining("use --key");
+  }
+
+  @Test
+  void plainJsonInAnotherInputFormatPointsToValues() throws Exception {
+    assertThat(read("{}\n[\n")).hasSize(2);
+    assertThat(warnings).isEmpty();
+    assertThat(read("[\n1\n]\n")).hasSize(3);
+    assertThat(read("{ \r\n}\r\n")).hasSize(2);
+    assertThat(warnings).hasSize(2).allMatch(text -> text.contains("--input values"));
+    for (String input : List.of("[{\"id\":1}]", "[1]")) {
+      assertThatThrownBy(() -> read(input, "--input=JSON")).hasMessageContaining("--input values");
+    }
+  }
+
+  @Test
+  void fieldToKeepIsReportedAsMissing() {
+    assertThatThrownBy(() -> read("{\"value\":1}", "--input=JSON", "--keep-timestamps"))
+        .hasMessageContaining("\"timestamp\" is missing; add it, or remove --keep-timestamps");
+    assertThatThrownBy(() -> read("{\"value\":1}", "--input=JSON", "--keep-partitions"))
+        .hasMessageContaining("\"partition\" is missing; add it, or remove --keep-partitions");
+  }
+
+  @Test
   void jsonRecordIsSentBeforeTheNextLineIsRead() throws Exception {
     var input = new PipedInputStream();
     try (var typed = new PipedOutputStream(input)) {
