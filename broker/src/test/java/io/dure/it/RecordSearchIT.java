@@ -45,7 +45,7 @@ class RecordSearchIT {
     try (Admin admin = Admin.create(client)) {
       admin
           .createTopics(
-              List.of("late", "mixed", "counts", "copy", "aborted").stream()
+              List.of("late", "mixed", "counts", "copy", "aborted", "open").stream()
                   .map(name -> new NewTopic(name, 1, (short) 1))
                   .toList())
           .all()
@@ -148,6 +148,40 @@ class RecordSearchIT {
     assertThat(dure("", "consume aborted -e -f %o --uncommitted").out())
         .isEqualTo("0\n")
         .isEqualTo(offsets(page("aborted")));
+  }
+
+  @Test
+  void recordsBehindAnOpenTransactionAreReported() throws Exception {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "open");
+    send("open", nowMs - 2 * HOUR_MS, new byte[] {'a'});
+    try (var writer =
+        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+      writer.initTransactions();
+      writer.beginTransaction();
+      writer.send(new ProducerRecord<>("open", new byte[] {'b'})).get();
+      send("open", nowMs - 2 * HOUR_MS, new byte[] {'c'});
+
+      for (String range : List.of("-e", "--last 5", "--until 1h", "-e -g open")) {
+        Result result = dure("", "consume open " + range);
+        assertThat(result.out()).isEqualTo("a\n");
+        assertThat(result.errors())
+            .contains("open-0 (2 offsets)", "--uncommitted", "transaction list");
+      }
+      assertThat(dure("", "consume open -e --uncommitted").errors()).doesNotContain("warning");
+      assertThat(dure("", "consume open --until 3h --stop-early").errors())
+          .doesNotContain("warning");
+      writer.abortTransaction();
+    }
+  }
+
+  @Test
+  void missingNestedFieldSuggestsANameWithADot() throws Exception {
+    assertThat(dure("", "consume mixed -e --field a.b=3").errors())
+        .contains("--where 'value[\"a.b\"]==3'");
+    assertThat(dure("", "consume mixed -e --field ab=3").errors())
+        .contains("has the field ab")
+        .doesNotContain("--where");
   }
 
   private void send(String topic, long timeMs, byte[] value) throws Exception {

@@ -109,6 +109,9 @@ public final class ClusterOptions {
   /** Created with the settings of the Kafka client. */
   private Optional<DureAdmin> dureAdmin = Optional.empty();
 
+  /** Created with the settings of the Kafka client. */
+  private Optional<LeaderlessPartitions> leaderless = Optional.empty();
+
   /**
    * Returns the settings in the client file, or an empty map if there is no file. Its bootstrap
    * addresses are used unless {@code -b} is given.
@@ -287,6 +290,11 @@ public final class ClusterOptions {
     return unresponsive.isEmpty() ? Optional.empty() : Optional.of(unresponsive.describe());
   }
 
+  /** Explains a timeout if partitions of these topics have no leader. */
+  Optional<String> missingLeaders(List<String> topics) {
+    return leaderless.flatMap(it -> it.describe(topics));
+  }
+
   /** Like {@link #admin}, but for operations that require a majority of the brokers. */
   public Admin majorityAdmin() {
     Map<String, Object> settings = client();
@@ -338,6 +346,7 @@ public final class ClusterOptions {
     List<String> addresses =
         Stream.concat(answering.stream(), Stream.of(bootstrap().split(","))).distinct().toList();
     dureAdmin = Optional.of(new DureAdmin(addresses, Map.copyOf(settings), sockets(), timeoutMs));
+    leaderless = Optional.of(new LeaderlessPartitions(Map.copyOf(settings)));
     return settings;
   }
 

@@ -32,9 +32,11 @@ public final class FailureText {
     }
     message = PrintableText.escape(message);
     if (cause instanceof TimeoutException) {
-      Optional<String> lostMajority = access.get().cluster().lostMajority();
-      if (lostMajority.isPresent()) {
-        return lostMajority.get();
+      RequiredAccess used = access.get();
+      Optional<String> reason =
+          used.cluster().lostMajority().or(() -> used.cluster().missingLeaders(used.topics()));
+      if (reason.isPresent()) {
+        return reason.get();
       }
       return message
           + System.lineSeparator()

@@ -19,8 +19,9 @@ import picocli.CommandLine;
  *
  * @param grants the arguments that follow {@code acl add USER}, one entry per permission; empty if
  *     the permissions are unknown
+ * @param topics the topics that the command uses, as far as they are known
  */
-public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
+public record RequiredAccess(ClusterOptions cluster, List<String> grants, List<String> topics) {
   /** A command that declares its required permissions. */
   public interface Known {
     RequiredAccess requiredAccess();
@@ -28,6 +29,11 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
 
   public RequiredAccess {
     grants = List.copyOf(grants);
+    topics = List.copyOf(topics);
+  }
+
+  public RequiredAccess(ClusterOptions cluster, List<String> grants) {
+    this(cluster, grants, List.of());
   }
 
   public static RequiredAccess of(CommandLine command) {
@@ -49,7 +55,10 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants) {
   public static RequiredAccess to(
       ClusterOptions cluster, AclOperation operation, ResourceType type, List<String> names) {
     String words = AclSyntax.word(operation) + " " + AclSyntax.word(type);
-    return new RequiredAccess(cluster, names.stream().map(name -> grant(words, name)).toList());
+    return new RequiredAccess(
+        cluster,
+        names.stream().map(name -> grant(words, name)).toList(),
+        type == ResourceType.TOPIC ? names : List.of());
   }
 
   /** Returns a grant such as {@code --read orders} or {@code create topic orders}. */

@@ -70,7 +70,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     if (target.undo || target.delete || !target.listed.isEmpty()) {
       grants.add(RequiredAccess.grant("delete group", group));
     }
-    return new RequiredAccess(cluster, grants);
+    return new RequiredAccess(cluster, grants, options.topics);
   }
 
   @Override

@@ -59,7 +59,7 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
 
   @Override
   public RequiredAccess requiredAccess() {
-    return new RequiredAccess(cluster, options.grants(group));
+    return new RequiredAccess(cluster, options.grants(group), options.topics);
   }
 
   @Override

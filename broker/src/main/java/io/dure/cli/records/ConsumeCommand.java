@@ -6,10 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.search.RecordFilter;
 import io.dure.search.SearchedRecord.Decoding;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,13 +113,17 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
 
   private final CountDownLatch done = new CountDownLatch(1);
 
+  /** The partitions that end at an open transaction, each with the number of offsets behind it. */
+  private final List<String> blocked = new ArrayList<>();
+
   @Override
   public RequiredAccess requiredAccess() {
     String inGroup =
         group.or(() -> queue).map(name -> " " + RequiredAccess.grant("--group", name)).orElse("");
     return new RequiredAccess(
         cluster,
-        topics.stream().map(topic -> RequiredAccess.grant("--read", topic) + inGroup).toList());
+        topics.stream().map(topic -> RequiredAccess.grant("--read", topic) + inGroup).toList(),
+        topics);
   }
 
   @Override
@@ -140,14 +147,15 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     }
     ConsumeLoop.Printer printer = printer();
     var selection = new ConsumeSelection(filters.decoding(cluster.connection()), filter);
-    var bytes = new ByteArrayDeserializer();
-    try (var consumer = new KafkaConsumer<>(settings(), bytes, bytes)) {
+    Map<String, Object> settings = settings();
+    try (var consumer = consumer(settings, uncommitted)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
-      return read(consumer, selection, printer) ? 0 : 1;
+      return read(consumer, settings, selection, printer) ? 0 : 1;
     } catch (WakeupException stoppedBeforePrinting) {
       return 1;
     } finally {
       selection.warn(true);
+      warnOfOpenTransactions();
       done.countDown();
     }
   }
@@ -207,19 +215,60 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     settings.put("auto.offset.reset", range.onlyNew ? "latest" : "earliest");
     settings.put("allow.auto.create.topics", false);
     settings.put("enable.auto.commit", false);
-    settings.put("isolation.level", uncommitted ? "read_uncommitted" : "read_committed");
     range.last.ifPresent(_ -> settings.put("fetch.max.wait.ms", TAIL_FETCH_WAIT_MS));
     group.ifPresent(name -> settings.put("group.id", name));
     return settings;
   }
 
+  private static Consumer<byte[], byte[]> consumer(
+      Map<String, Object> settings, boolean uncommitted) {
+    var isolated = new HashMap<>(settings);
+    isolated.put("isolation.level", uncommitted ? "read_uncommitted" : "read_committed");
+    return new KafkaConsumer<>(isolated, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** Returns where reading stops, and notes the partitions in which a transaction decides that. */
+  private ConsumeEnds ends(
+      Consumer<?, ?> consumer, Map<String, Object> settings, List<TopicPartition> partitions) {
+    // The high watermarks are requested first, so that records written in between do not count.
+    Map<TopicPartition, Long> highWatermarks = Map.of();
+    if (!uncommitted) {
+      try (var all = consumer(settings, true)) {
+        highWatermarks = all.endOffsets(partitions);
+      }
+    }
+    Map<TopicPartition, Long> readable = consumer.endOffsets(partitions);
+    Map<TopicPartition, Long> ends = range.ends(consumer, readable, group.isPresent());
+    for (TopicPartition partition : partitions) {
+      long end = readable.getOrDefault(partition, 0L);
+      long behind = highWatermarks.getOrDefault(partition, 0L) - end;
+      if (behind > 0 && ends.getOrDefault(partition, 0L) == end) {
+        blocked.add(partition + " (" + Plural.count(behind, "offset") + ")");
+      }
+    }
+    return new ConsumeEnds(ends);
+  }
+
+  private void warnOfOpenTransactions() {
+    if (!blocked.isEmpty()) {
+      TerminalOutput.standardError()
+          .line(
+              ("warning: the records from an open transaction onward were not read in %s; add"
+                      + " --uncommitted to read them, or find the transaction with %s transaction list")
+                  .formatted(Plural.shortList("partition", blocked), DURE));
+    }
+  }
+
   /** Returns false if not all output was written. */
   private boolean read(
-      Consumer<byte[], byte[]> consumer, ConsumeSelection selection, ConsumeLoop.Printer printer) {
+      Consumer<byte[], byte[]> consumer,
+      Map<String, Object> settings,
+      ConsumeSelection selection,
+      ConsumeLoop.Printer printer) {
     List<String> names = topics.stream().distinct().toList();
     List<TopicPartition> partitions = range.partitions(consumer, names);
     Optional<ConsumeEnds> ends =
-        range.ends(consumer, partitions, group.isPresent()).map(ConsumeEnds::new);
+        range.hasEnd() ? Optional.of(ends(consumer, settings, partitions)) : Optional.empty();
     long limit = max.orElse(Long.MAX_VALUE);
     if (range.last.isPresent()) {
       return new ConsumeTail(

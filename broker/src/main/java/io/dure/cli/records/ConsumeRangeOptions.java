@@ -151,7 +151,7 @@ final class ConsumeRangeOptions {
   /** Returns the first offset to read in each partition. */
   Map<TopicPartition, Long> starts(Consumer<?, ?> consumer, List<TopicPartition> selected) {
     if (since.isPresent()) {
-      return offsetsAt(consumer, selected, sinceMs());
+      return offsetsAt(consumer, consumer.endOffsets(selected), sinceMs());
     }
     if (offset.isEmpty()) {
       return consumer.beginningOffsets(selected);
@@ -172,23 +172,22 @@ final class ConsumeRangeOptions {
   }
 
   /**
-   * Returns the exclusive end offset of each partition, or empty to read until stopped. A group
+   * Returns the exclusive offset at which each partition stops, at most its readable end. A group
    * always stops early, because it must not commit an offset beyond a record that it has skipped.
    */
-  Optional<Map<TopicPartition, Long>> ends(
-      Consumer<?, ?> consumer, List<TopicPartition> selected, boolean inGroup) {
-    Optional<Long> stopMs = untilMs().filter(_ -> stopEarly || inGroup);
-    return hasEnd() ? Optional.of(offsetsAt(consumer, selected, stopMs)) : Optional.empty();
+  Map<TopicPartition, Long> ends(
+      Consumer<?, ?> consumer, Map<TopicPartition, Long> readableEnds, boolean inGroup) {
+    return offsetsAt(consumer, readableEnds, untilMs().filter(_ -> stopEarly || inGroup));
   }
 
   /** Returns the offset of the first record at or after the time, or otherwise the end offset. */
   private static Map<TopicPartition, Long> offsetsAt(
-      Consumer<?, ?> consumer, List<TopicPartition> selected, Optional<Long> timeMs) {
+      Consumer<?, ?> consumer, Map<TopicPartition, Long> ends, Optional<Long> timeMs) {
     // The end is requested first, so that a record written in between is not skipped.
-    Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(selected));
+    Map<TopicPartition, Long> offsets = new HashMap<>(ends);
     if (timeMs.isPresent()) {
       Map<TopicPartition, Long> times = new HashMap<>();
-      selected.forEach(partition -> times.put(partition, timeMs.get()));
+      ends.keySet().forEach(partition -> times.put(partition, timeMs.get()));
       consumer
           .offsetsForTimes(times)
           .forEach((partition, found) -> {

@@ -47,11 +47,16 @@ final class ConsumeSelection {
     }
   }
 
-  private static String options(Notice notice) {
+  private String options(Notice notice) {
     return switch (notice.code()) {
       case "no_registry" -> " (--schema-registry, --key-type, --value-type)";
       case "undecodable", "binary", "wrong_type" -> " (--key-type, --value-type)";
       case "not_json" -> " (--grep)";
+      case "missing_field" ->
+          filter.fieldPresence().entrySet().stream()
+                  .anyMatch(field -> !field.getValue() && field.getKey().contains("."))
+              ? "; if a name contains a dot, use the form --where 'value[\"a.b\"]==3'"
+              : "";
       default -> "";
     };
   }

@@ -120,9 +120,8 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     String write = RequiredAccess.grant("--write", topic);
     return new RequiredAccess(
         cluster,
-        topicMissing
-            ? List.of(write, RequiredAccess.grant("create topic", topic))
-            : List.of(write));
+        topicMissing ? List.of(write, RequiredAccess.grant("create topic", topic)) : List.of(write),
+        List.of(topic));
   }
 
   @Override

@@ -5,6 +5,8 @@ import java.util.stream.Collectors;
 
 /** Formats regular English nouns in the singular or the plural. */
 public final class Plural {
+  private static final int MAX_SHOWN = 10;
+
   private Plural() {}
 
   /** Returns a count with its noun, such as {@code 1 partition} or {@code 6 partitions}. */
@@ -22,5 +24,11 @@ public final class Plural {
     return noun(items.size(), noun)
         + " "
         + items.stream().map(String::valueOf).collect(Collectors.joining(", "));
+  }
+
+  /** Like {@link #list}, but only counts the items after the first ten. */
+  public static String shortList(String noun, Collection<?> items) {
+    return list(noun, items.stream().limit(MAX_SHOWN).toList())
+        + (items.size() > MAX_SHOWN ? " and " + (items.size() - MAX_SHOWN) + " more" : "");
   }
 }
