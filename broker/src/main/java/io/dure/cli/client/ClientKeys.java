@@ -79,7 +79,12 @@ public final class ClientKeys {
 
   /** Fails if there are keys but none is known, because the file then has another format. */
   public static void requireKnown(Set<String> keys) throws ConfigException {
-    if (!keys.isEmpty() && keys.stream().noneMatch(ClientKeys::isKnown)) {
+    boolean isUnknown = !keys.isEmpty() && keys.stream().noneMatch(ClientKeys::isKnown);
+    if (keys.contains("spring") && (isUnknown || hasMisnamedAddress(keys))) {
+      throw new ConfigException(
+          "YAML is not supported; use a properties file with spring.kafka.bootstrap-servers=HOST:PORT");
+    }
+    if (isUnknown) {
       throw new ConfigException(
           keys.stream().anyMatch(key -> key.matches("export|[A-Z]+(_[A-Z]+)+"))
               ? "it sets environment variables; use a properties file with keys such as"
@@ -105,7 +110,10 @@ public final class ClientKeys {
       known.addAll(ConsumerConfig.configNames());
       known.add("schema.registry.url");
       Optional<String> similar = key.length() > 100 ? Optional.empty() : SimilarName.of(key, known);
-      if (similar.isPresent() || SHOWN.matcher(key).matches()) {
+      if (key.matches("spring\\.kafka\\.[a-z]+\\.bootstrap[-_]?[sS]ervers")) {
+        names.add(
+            key + " (applies to one of Spring's clients only; use spring.kafka.bootstrap-servers)");
+      } else if (similar.isPresent() || SHOWN.matcher(key).matches()) {
         names.add(key + similar.map(it -> " (did you mean " + it + "?)").orElse(""));
       }
     }

@@ -47,7 +47,11 @@ class ClientSettingsTest {
     assertRejected("export KAFKA_BOOTSTRAP_SERVERS=a:1\n", "environment variables");
     assertRejected(
         "bootstrap_server=a:1\nhidden\n", "(did you mean bootstrap.servers?), 1 unrecognized line");
-    assertRejected("spring:\n  kafka:\n    bootstrap-servers: a:1\n", "no client setting");
+    assertRejected("spring:\n  kafka:\n    bootstrap-servers: a:1\n", "YAML is not supported");
+    assertRejected(
+        "spring:\n  kafka:\n    bootstrap-servers: a:1\n    producer:\n      acks: all\n", "YAML");
+    assertRejected(
+        "spring.kafka.consumer.bootstrap-servers=a:1", "use spring.kafka.bootstrap-servers");
   }
 
   @Test
