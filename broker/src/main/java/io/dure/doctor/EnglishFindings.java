@@ -222,7 +222,7 @@ final class EnglishFindings {
               "{count} {count:partition is not led by its|partitions are not led by their}"
                   + " preferred leader.",
               "Leadership returns to the preferred leader automatically within seconds of a"
-                  + " restart. If this persists, run kafka-leader-election.sh or "
+                  + " restart. If this persists, run "
                   + DURE
                   + " broker balance.");
       case BROKER_EMPTY ->
@@ -235,8 +235,7 @@ final class EnglishFindings {
           new FindingText(
               "{count} {count:topic has|topics have} only one replica: {topics}. Losing a"
                   + " broker loses the partitions that it stores.",
-              "Increase the replication factor to 3 with kafka-reassign-partitions.sh, or"
-                  + " recreate the {count:topic|topics} with the default replication factor.");
+              "Increase the replication factor to 3 with " + DURE + " topic reassign NAME -r 3.");
       case RACK_HAS_MAJORITY ->
           new FindingText(
               "Rack {rack} holds a majority of the replicas of {count} {count:partition|partitions}: {partitions}. If this rack fails, {count:the partition is|they are} unavailable, and acknowledged records may exist only there.",

@@ -188,10 +188,7 @@ final class KoreanFindings {
       case LEADERS_UNEVEN ->
           new FindingText(
               "파티션 {count}개의 리더가 선호 리더가 아닙니다.",
-              "재시작 후 몇 초 안에 자동으로 선호 리더로 돌아갑니다. 이 상태가 계속되면"
-                  + " kafka-leader-election.sh 또는 "
-                  + DURE
-                  + " broker balance 명령을 실행하세요.");
+              "재시작 후 몇 초 안에 자동으로 선호 리더로 돌아갑니다. 이 상태가 계속되면 " + DURE + " broker balance 명령을 실행하세요.");
       case BROKER_EMPTY ->
           new FindingText(
               "브로커 {broker}에 복제본이 없습니다.",
@@ -201,7 +198,7 @@ final class KoreanFindings {
       case SINGLE_COPY ->
           new FindingText(
               "토픽 {count}개의 복제본이 하나뿐입니다: {topics}. 브로커가 손실되면 그" + " 브로커의 파티션도 손실됩니다.",
-              "kafka-reassign-partitions.sh로 복제 팩터를 3으로 늘리거나, 기본" + " 복제 팩터로 토픽을 다시 만드세요.");
+              DURE + " topic reassign NAME -r 3 명령으로 복제 팩터를 3으로 늘리세요.");
       case RACK_HAS_MAJORITY ->
           new FindingText(
               "파티션 {count}개의 복제본 과반수가 랙 {rack}에 있습니다: {partitions}. 이 랙에 장애가"
