@@ -102,8 +102,10 @@ class TopicChangesIT {
     dure("produce copies");
 
     for (int factor : List.of(1, 2)) {
-      assertThat(dure("topic reassign copies -r " + factor).out())
-          .contains("reassigned 6 partitions");
+      var result = dure("topic reassign copies -r " + factor);
+      assertThat(result.out()).contains("reassigned 6 partitions");
+      assertThat(result.errors().contains("deletes 12 replicas")).isEqualTo(factor == 1);
+      assertThat(result.errors().contains("warning")).isEqualTo(factor == 1);
       assertThat(dure("broker balance -o json").out()).doesNotContain("copies");
       assertThat(dure("topic list -l copies -o json").out())
           .contains("\"replicationFactor\":" + factor);

@@ -13,9 +13,12 @@ import io.dure.cli.client.Topics;
 import io.dure.cli.cluster.BrokerModes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
+import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.Progress;
+import io.dure.cli.terminal.StandardStreams;
 import io.dure.cli.terminal.TerminalOutput;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +79,9 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
   @Option(names = "--no-wait", description = "Return without waiting for the move to complete.")
   boolean noWait;
 
+  @Option(names = "--yes", description = "Do not ask before lowering the number of replicas.")
+  boolean yes;
+
   @Override
   public RequiredAccess requiredAccess() {
     return new RequiredAccess(
@@ -95,6 +101,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           factor.isPresent()
               ? plan(admin, factor.get())
               : Map.of(Topics.partitions(topic, index.stream().toList()).getFirst(), brokers);
+      confirmFewerReplicas(admin, topic, plan);
       var request = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
       plan.forEach(
           (partition, to) -> request.put(partition, Optional.of(new NewPartitionReassignment(to))));
@@ -127,6 +134,31 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
                   .formatted(change, DURE, CommandWords.last(name))
               : "reassigned " + change);
       return 0;
+    }
+  }
+
+  private void confirmFewerReplicas(
+      Admin admin, TopicDescription topic, Map<TopicPartition, List<Integer>> plan)
+      throws IOException, InterruptedException {
+    Map<TopicPartition, PartitionReassignment> moves =
+        OptionalDetails.await(admin.listPartitionReassignments(plan.keySet()).reassignments())
+            .orElse(Map.of());
+    long removed = 0;
+    for (var it : plan.entrySet()) {
+      PartitionReassignment move = moves.get(it.getKey());
+      int adding = move == null ? 0 : move.addingReplicas().size();
+      int current = replicas(topic, it.getKey().partition()).size() - adding;
+      removed += Math.max(0, current - it.getValue().size());
+    }
+    if (removed > 0) {
+      TerminalOutput.standardError()
+          .line(
+              "warning: this deletes %s of %s, which then tolerates fewer broker failures"
+                  .formatted(Plural.count(removed, "replica"), name));
+      cluster.announceFallback();
+      if (!yes && StandardStreams.isInteractive()) {
+        Confirmation.require("Lower the number of replicas?");
+      }
     }
   }
 
