@@ -466,6 +466,16 @@ class ConsolePagesTest {
   }
 
   @Test
+  void unassignedPartitionWithRecordsButNoOffsetIsCounted() throws Exception {
+    node.brokers(1);
+    node.topic("orders", 4, 1); // Partition 3 is not assigned.
+    node.committed = List.of(committed(0, false), committed(1, false), committed(2, false));
+
+    assertThat(get("/api/groups").body()).contains("\"commits\":3,\"unmeasured\":1,");
+    assertThat(get("/api/group?group=billing").body()).contains("\"partition\":3,\"end\":100");
+  }
+
+  @Test
   void groupPartitionsAreSortedByLag() throws Exception {
     node.brokers(1);
     node.topic("orders", 250, 1);

@@ -119,6 +119,43 @@ class GroupOperationsIT {
   }
 
   @Test
+  void partitionWithoutAnOffsetIsReported() throws Exception {
+    createTopic("shop");
+    commit("partial", "shop", 2);
+
+    assertThat(dure("group describe partial"))
+        .contains("lag at least 3 (unknown for 1 partition)", "shop-1");
+    assertThat(run("", "group reset partial --shift-by 1").errors()).contains("shop-1");
+  }
+
+  @Test
+  void onlyAResetToAPositionCreatesAGroupUnasked() throws Exception {
+    createTopic("typo");
+
+    var rejected = run("typo,0,1\n", "group reset bil --from-file -");
+    assertThat(rejected.status()).isEqualTo(1);
+    assertThat(rejected.errors()).contains("does not exist", "--create");
+    assertThat(run("", "group reset bil --topic typo --to 1").errors())
+        .contains("creates bil anyway");
+  }
+
+  @Test
+  void resetThatChangesNothingOffersNoUndo() throws Exception {
+    createTopic("same");
+    commit("same", "same", 2);
+
+    assertThat(dure("group reset same --shift-by 0"))
+        .contains("No offset changed")
+        .doesNotContain("To undo");
+  }
+
+  @Test
+  void startupSynonymPointsToTheDynamicSetting() throws Exception {
+    assertThat(run("", "config set broker all log.retention.hours=1").errors())
+        .contains("only at startup; use log.retention.ms");
+  }
+
+  @Test
   void openTransactionIsDescribedAbortedAndAudited() throws Exception {
     createTopic("open");
     commit("waiting", "open", 5);

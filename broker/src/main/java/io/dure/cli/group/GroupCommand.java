@@ -70,6 +70,15 @@ public final class GroupCommand {
         } else {
           terminalOutput.table(
               List.of("GROUP", "STATE", "TYPE", "MEMBERS", "PARTITIONS", "LAG"), rows(groups));
+          var partial =
+              groups.stream().filter(GroupView::hasPartialLag).map(GroupView::id).toList();
+          if (!partial.isEmpty()) {
+            TerminalOutput.standardError()
+                .line(
+                    "the lag of "
+                        + Plural.list("group", partial)
+                        + " omits partitions without an offset or a leader");
+          }
         }
         if (!cluster.json()) {
           int queues = ShareGroups.availableNames(admin, OptionalDetails.timeoutMs(cluster)).size();
@@ -133,8 +142,7 @@ public final class GroupCommand {
         }
         for (GroupView group : groups) {
           TimeLags timeLags = TimeLags.read(cluster, group);
-          long unknown =
-              group.partitionStates().stream().filter(share -> share.lag().isEmpty()).count();
+          long unknown = group.unmeasured();
           terminalOutput.line(
               terminalOutput.style(Style.BOLD, "group " + group.id())
                   + "  "
@@ -142,7 +150,7 @@ public final class GroupCommand {
                   + "  "
                   + group.members()
                   + (group.members() == 1 ? " member" : " members")
-                  + "  lag "
+                  + (group.hasPartialLag() ? "  lag at least " : "  lag ")
                   + text(group.lag())
                   + (unknown == 0
                       ? ""

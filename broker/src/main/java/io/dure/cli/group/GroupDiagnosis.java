@@ -37,10 +37,8 @@ record GroupDiagnosis(
           List.of(new TopicPartition(it.topic(), it.partition()), it.offset()), it.durationMs());
     }
     var lags = new ArrayList<LagDiagnosis.Lag>();
-    long unmeasured = 0;
     for (GroupView.PartitionState it : group.partitionStates()) {
       TopicPartition at = it.partition();
-      unmeasured += it.lag().isEmpty() && it.end().orElse(-1) != 0 ? 1 : 0;
       if (it.committed().isPresent()) {
         lags.add(
             new LagDiagnosis.Lag(
@@ -56,7 +54,8 @@ record GroupDiagnosis(
     if (!trend.isEmpty() && lags.stream().allMatch(it -> it.records() >= 0)) {
       trend.add(new LagPoint(trend.getLast().atMs(), group.lag().orElse(0)));
     }
-    var facts = new LagDiagnosis.Facts(group.state(), group.members() > 0, lags, unmeasured, trend);
+    var facts =
+        new LagDiagnosis.Facts(group.state(), group.members() > 0, lags, group.unmeasured(), trend);
     return new GroupDiagnosis(
         facts.diagnosis().kind(),
         facts.diagnosis().partitions().stream()

@@ -41,7 +41,11 @@ final class GroupOffsets {
   /**
    * @param changes what the history records, or restores in the case of an undo
    */
-  record Plan(List<OffsetReset<TopicPartition>> resets, List<Change> changes) {}
+  record Plan(List<OffsetReset<TopicPartition>> resets, List<Change> changes) {
+    boolean changesNoOffset() {
+      return resets.stream().allMatch(it -> it.previous().equals(it.offset()));
+    }
+  }
 
   private final Admin admin;
   private final String group;
@@ -200,8 +204,7 @@ final class GroupOffsets {
 
   /** Returns whether the plan only repeats a reset, as a retry after a timeout does. */
   private static boolean isRepeatedBy(Reset earlier, Plan plan) {
-    return plan.resets().stream().allMatch(it -> it.previous().equals(it.offset()))
-        && targets(earlier.changes()).equals(targets(plan.changes()));
+    return plan.changesNoOffset() && targets(earlier.changes()).equals(targets(plan.changes()));
   }
 
   private static Set<Change> targets(List<Change> changes) {

@@ -8,6 +8,7 @@ import io.dure.admin.Position;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.Topics;
 import io.dure.cli.client.UserFiles;
 import io.dure.cli.group.GroupOffsets.Plan;
 import io.dure.cli.terminal.CommandException;
@@ -170,6 +171,17 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     if (!selected.isEmpty()) {
       throw new CommandException("there is no offset for " + Plural.list("partition", selected));
     }
+    if (options.partitions.isEmpty() && (target.shift.isPresent() || target.source.isPresent())) {
+      for (String topic : options.topics) {
+        var omitted = new ArrayList<>(Topics.partitions(Topics.describe(admin, topic), List.of()));
+        omitted.removeAll(partitions);
+        if (!omitted.isEmpty()) {
+          warn(
+              "skipping %s, for which group %s has no offset"
+                  .formatted(Plural.list("partition", omitted), target.source.orElse(group)));
+        }
+      }
+    }
     return offsets;
   }
 
@@ -179,16 +191,23 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     String verb = target.delete ? "delete" : "reset";
     String done = target.delete ? "deleted" : "reset";
     show(plan, members, (options.dryRun ? "would " + verb : done) + " the offsets of " + group);
-    if (!options.dryRun && !cluster.json()) {
-      if (canUndo) {
-        TerminalOutput.standard().line("To undo this reset: " + command("--undo"));
-      }
-      TerminalOutput.standard().line("To undo it from any machine: " + undoCommand(plan));
+    if (options.dryRun || cluster.json()) {
+      return;
     }
+    if (plan.changesNoOffset()) {
+      TerminalOutput.standard().line("No offset changed, so this reset needs no undo.");
+      return;
+    }
+    if (canUndo) {
+      TerminalOutput.standard().line("To undo this reset: " + command("--undo"));
+    }
+    TerminalOutput.standard().line("To undo it from any machine: " + undoCommand(plan));
   }
 
   private String undoCommand(Plan plan) {
-    return command(ResetTarget.undoOptions(plan.resets()) + (target.delete ? " --create" : ""));
+    // A group can disappear with its last offset.
+    boolean deletes = plan.resets().stream().anyMatch(it -> it.offset().isEmpty());
+    return command(ResetTarget.undoOptions(plan.resets()) + (deletes ? " --create" : ""));
   }
 
   private String command(String arguments) {
@@ -240,8 +259,12 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     MissingName missing = MissingName.among("group", group, GroupView.names(admin));
     if (!options.dryRun && StandardStreams.isInteractive()) {
       missing.confirm();
+    } else if (target.to.isPresent()) {
+      // Scripts rely on --to creating the group.
+      missing.warn("The reset creates " + group + " anyway; --create suppresses this warning.");
     } else {
-      missing.warn("The reset creates " + group + ". Add --create if that is intended.");
+      throw new CommandException(
+          missing.description() + "\nNo changes were made. Add --create to create the group.");
     }
   }
 

@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.CommandWords;
 import io.dure.text.JsonWriter.Inline;
@@ -28,6 +29,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -40,7 +42,8 @@ record GroupView(
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
   /**
-   * A partition that is assigned to the group or has a committed offset.
+   * A partition that is assigned to the group, has a committed offset, or may have records in a
+   * topic for which the group has offsets.
    *
    * @param committed the next offset to read; empty before the first commit
    * @param end the offset after the last readable record (exclusive); empty if the partition has no
@@ -48,8 +51,11 @@ record GroupView(
    */
   record PartitionState(
       TopicPartition partition, OptionalLong committed, OptionalLong end, Optional<Member> reader) {
-    /** Returns the lag in records, or empty if either offset is unknown. */
+    /** Returns the lag in records, if known. A partition that has never had a record has none. */
     OptionalLong lag() {
+      if (end.orElse(-1) == 0) {
+        return OptionalLong.of(0);
+      }
       return committed.isPresent() && end.isPresent()
           ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
           : OptionalLong.empty();
@@ -65,14 +71,25 @@ record GroupView(
   }
 
   /**
-   * Returns the sum of the known lags, or empty if the group has partitions but no lag is known.
+   * Returns the sum of the known lags, or empty if some are unknown and no committed offset has
+   * one.
    */
   OptionalLong lag() {
-    List<OptionalLong> known =
-        partitionStates.stream().map(PartitionState::lag).filter(OptionalLong::isPresent).toList();
-    return known.isEmpty() && !partitionStates.isEmpty()
+    return unmeasured() > 0
+            && partitionStates.stream()
+                .noneMatch(it -> it.committed().isPresent() && it.lag().isPresent())
         ? OptionalLong.empty()
-        : OptionalLong.of(known.stream().mapToLong(OptionalLong::getAsLong).sum());
+        : OptionalLong.of(partitionStates.stream().mapToLong(it -> it.lag().orElse(0)).sum());
+  }
+
+  /** Returns the number of partitions whose lag is unknown. */
+  long unmeasured() {
+    return partitionStates.stream().filter(it -> it.lag().isEmpty()).count();
+  }
+
+  /** Returns whether {@link #lag} is only a lower bound. */
+  boolean hasPartialLag() {
+    return unmeasured() > 0 && lag().isPresent();
   }
 
   @SuppressWarnings("removal") // removed in kafka-clients 5
@@ -104,9 +121,17 @@ record GroupView(
       all.addAll(committed.getOrDefault(group.groupId(), Map.of()).keySet());
       group.members().forEach(m -> all.addAll(m.assignment().topicPartitions()));
     }
+    Map<String, List<TopicPartition>> topics = new HashMap<>();
+    var topicNames = all.stream().map(TopicPartition::topic).distinct().toList();
+    for (KafkaFuture<TopicDescription> topic :
+        admin.describeTopics(topicNames).topicNameValues().values()) {
+      OptionalDetails.await(topic)
+          .ifPresent(it -> topics.put(it.name(), Topics.partitions(it, List.of())));
+    }
+    topics.values().forEach(all::addAll);
     Map<TopicPartition, Long> ends = ends(admin, all);
     return groups.stream()
-        .map(group -> of(group, committed.getOrDefault(group.groupId(), Map.of()), ends))
+        .map(group -> of(group, committed.getOrDefault(group.groupId(), Map.of()), topics, ends))
         .toList();
   }
 
@@ -149,6 +174,7 @@ record GroupView(
   private static GroupView of(
       ConsumerGroupDescription group,
       Map<TopicPartition, OffsetAndMetadata> committed,
+      Map<String, List<TopicPartition>> topics,
       Map<TopicPartition, Long> ends) {
     Map<TopicPartition, Member> readers = new HashMap<>();
     for (MemberDescription member : group.members()) {
@@ -157,11 +183,17 @@ record GroupView(
     }
     Map<TopicPartition, PartitionState> partitionStates = new TreeMap<>(PARTITION_ORDER);
     Set<TopicPartition> known = new HashSet<>(readers.keySet());
+    Set<String> consumed = new HashSet<>();
     committed.forEach((partition, offset) -> {
       if (offset != null) {
         known.add(partition);
+        consumed.add(partition.topic());
       }
     });
+    consumed.stream()
+        .flatMap(topic -> topics.getOrDefault(topic, List.of()).stream())
+        .filter(it -> ends.getOrDefault(it, -1L) != 0)
+        .forEach(known::add);
     for (TopicPartition partition : known) {
       OffsetAndMetadata offset = committed.get(partition);
       Long end = ends.get(partition);

@@ -67,7 +67,7 @@ record ProduceTopic(Admin admin, String name) {
       MissingName missing = MissingName.among("topic", name, admin.listTopics().names().get());
       if (!StandardStreams.isInteractive()) {
         missing.warn(
-            "The first record creates %s if auto.create.topics.enable is true. Add --create if that is intended."
+            "The first record creates %s if auto.create.topics.enable is true; --create suppresses this warning."
                 .formatted(name));
         return;
       }

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Computes the lag of groups, in records and as the age of the oldest unconsumed record. Queries
@@ -144,7 +146,8 @@ public final class GroupLag {
   }
 
   /**
-   * A partition that is assigned to a member but has no committed offset, so its lag is unknown.
+   * A partition without a committed offset, so its lag is unknown. It is assigned to a member, or
+   * may have records in a topic for which the group has offsets.
    *
    * @param end as in {@link Lag}
    */
@@ -156,34 +159,46 @@ public final class GroupLag {
     return cached(group).lags().get(() -> measure(reader.committed(group), nowMs));
   }
 
-  /** Returns the assigned partitions without a committed offset, sorted by topic and partition. */
+  /** Returns the partitions without a committed offset, sorted by topic and partition. */
   public List<Uncommitted> uncommitted(GroupReader.Group group) {
     long nowMs = nodeView.wallMs();
     Set<TopicPartition> committed =
         of(group).stream()
             .map(each -> new TopicPartition(each.topic(), each.partition()))
             .collect(Collectors.toSet());
-    return cached(group).uncommitted().get(() -> assigned(group, committed, nowMs)).stream()
+    return cached(group).uncommitted().get(() -> findUncommitted(group, committed, nowMs)).stream()
         .filter(each -> !committed.contains(new TopicPartition(each.topic(), each.partition())))
         .toList();
   }
 
-  private List<Uncommitted> assigned(
-      GroupReader.Group group, Set<TopicPartition> except, long nowMs) {
-    List<GroupReader.Committed> ends =
+  private List<Uncommitted> findUncommitted(
+      GroupReader.Group group, Set<TopicPartition> committed, long nowMs) {
+    Set<TopicPartition> assigned =
         members(group).stream()
             .flatMap(member -> member.partitions().entrySet().stream())
             .flatMap(topic ->
-                topic.getValue().stream()
-                    // For an offset past the end, the leader returns the end offset without reading
-                    // a record.
-                    .map(index -> new GroupReader.Committed(topic.getKey(), index, Long.MAX_VALUE)))
-            .filter(each ->
-                exists(each)
-                    && !except.contains(new TopicPartition(each.topic(), each.partition())))
+                topic.getValue().stream().map(index -> new TopicPartition(topic.getKey(), index)))
+            .collect(Collectors.toSet());
+    Stream<TopicPartition> consumed =
+        committed.stream()
+            .map(TopicPartition::topic)
             .distinct()
+            .flatMap(name -> nodeView.image().topic(name).stream())
+            .flatMap(topic ->
+                IntStream.range(0, topic.partitions().size())
+                    .mapToObj(index -> new TopicPartition(topic.name(), index)));
+    List<GroupReader.Committed> ends =
+        Stream.concat(assigned.stream(), consumed)
+            .distinct()
+            .filter(each -> !committed.contains(each))
+            // For an offset past the end, the leader returns the end offset without reading a
+            // record.
+            .map(each -> new GroupReader.Committed(each.topic(), each.partition(), Long.MAX_VALUE))
+            .filter(this::exists)
             .toList();
     return measure(ends, nowMs).stream()
+        .filter(it ->
+            it.end() != 0 || assigned.contains(new TopicPartition(it.topic(), it.partition())))
         .map(each -> new Uncommitted(each.topic(), each.partition(), each.end()))
         .sorted(Comparator.comparing(Uncommitted::topic).thenComparingInt(Uncommitted::partition))
         .toList();

@@ -18,6 +18,20 @@ class GroupViewTest {
     assertThat(group().lag()).hasValue(0);
   }
 
+  @Test
+  void emptyPartitionHasNoLagButDoesNotMakeAnUnknownLagKnown() {
+    var empty =
+        new GroupView.PartitionState(
+            new TopicPartition("orders", 1),
+            OptionalLong.empty(),
+            OptionalLong.of(0),
+            Optional.empty());
+
+    assertThat(empty.lag()).hasValue(0);
+    assertThat(group(empty).lag()).hasValue(0);
+    assertThat(group(empty, partitionState(OptionalLong.empty())).lag()).isEmpty();
+  }
+
   private static GroupView group(GroupView.PartitionState... partitions) {
     return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions));
   }
