@@ -53,6 +53,16 @@ const EVENTS = [
   [99, 'TOPIC_CREATED', {topic: 'one', count: '1'}],
 ].map(([seconds, kind, facts], i) => ({id: i + 1, at: Date.UTC(2030, 0) + 1000 * seconds, kind, facts: {partitions: 'a-0', ...facts}}));
 
+/** The expected sizes of the incidents, newest first, and the events after broker 2 has joined. */
+const ARRIVALS = [
+  ['2', [5, 'MOVE_BEGUN', {from: '1', to: '2'}], [60, 'MOVE_DONE', {to: '2'}]],
+  ['0', [180, 'MOVE_BEGUN', {from: '1', to: '2'}], [181, 'MOVE_DONE', {to: '2'}]],
+  ['0', [30, 'MOVE_BEGUN', {from: '2, 1', to: '2'}], [31, 'MOVE_DONE', {to: '2'}]],
+  ['1,0', [40, 'LEADER_MOVED', {from: '3', to: '2'}], [43, 'BROKER_AWAY', {broker: '3'}]],
+  ['0,0', [10, 'BROKER_AWAY', {broker: '3'}], [50, 'LEADER_HOME', {from: '1', to: '2'}]],
+  ['0,1', [1, 'BROKER_JOINED', {broker: '3'}], [5, 'MOVE_BEGUN', {from: '1', to: '2'}]],
+];
+
 export default async function ({page, startBroker, check, until, capture}) {
   const broker = await startBroker('overview');
   const shows = (what, locator) => until(what, () => locator.first().isVisible());
@@ -88,6 +98,12 @@ export default async function ({page, startBroker, check, until, capture}) {
     'The replica of a-0 on broker 2 is out of sync.',
     'Broker 1 went offline. 2 replicas fell out of sync, the controller moved, 40 leaders changed',
   ].join('|'));
+  const folded = await page.evaluate(async (cases) => {
+    const {incidents} = await import('/views/incidents.js');
+    return cases.map((rows) => incidents(rows.map(([seconds, kind, facts], id) => ({id, at: 1000 * seconds, kind, facts})))
+      .filter(({cause}) => cause).map(({details}) => details.length).join());
+  }, ARRIVALS.map(([, ...rows]) => [[0, 'BROKER_JOINED', {broker: '2'}], ...rows]));
+  check('an incident has only its own consequences: ' + folded.join('|'), folded.join('|') === ARRIVALS.map(([sizes]) => sizes).join('|'));
   await isLegible('the overview');
   await capture('first');
   await page.unrouteAll({behavior: 'ignoreErrors'});
@@ -133,4 +149,13 @@ export default async function ({page, startBroker, check, until, capture}) {
   await shows('a filter brings the tiles back', page.locator('#broker-1 .tile.leader'));
   await isLegible('the map');
   await capture('tiles');
+
+  await page.route(/api\/(map|pulse)/, async (route) => {
+    const text = await page.request.get(route.request().url()).then((response) => response.text()).catch(() => '');
+    const body = text.replaceAll('"leader":1', '"leader":-1').replaceAll('"live":true', '"live":false');
+    await route.fulfill({contentType: 'application/json', body}).catch(() => {});
+  });
+  await page.reload();
+  await shows('a partition without a leader is red on an offline broker', page.locator('#broker-1.away .tile.orphan'));
+  await page.unrouteAll({behavior: 'ignoreErrors'});
 }

@@ -67,8 +67,7 @@ export const EN = {
   nocommits: 'no commits',
   atleast: 'at least {n}',
   uncommitted: 'Partitions without committed offsets',
-  uncommittedhint:
-    'These partitions are assigned to members, but the group has not committed offsets for them, so their lag is unknown.',
+  uncommittedhint: 'The group has not committed offsets for these partitions, so their lag is unknown.',
   failed: 'Failed to load: {why}',
   loading: 'loading …',
   filter: 'Filter',
@@ -308,6 +307,7 @@ export const EN = {
   e_MOVE_DONE: 'Reassignment of {count} partitions ended with replicas {to}: {partitions}{and}.',
   e_TOPIC_CREATED_1: 'Topic {topic} was created with 1 partition.',
   e_TOPIC_CREATED: 'Topic {topic} was created with {count} partitions.',
+  e_TOPIC_RESTORED: 'Topic {topic} was restored.',
   e_TOPIC_DELETED: 'Topic {topic} was deleted.',
   e_TOPIC_SET: 'The settings of topic {topic} changed: {formatted}.',
   and: ' and others',

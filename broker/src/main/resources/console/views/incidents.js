@@ -3,7 +3,7 @@
 /** The replicas and the controller can notice a failure before the broker is declared offline. */
 const LEAD_MS = 30_000;
 /** The longest pause within an incident, for an event that names its broker and for any other event. */
-const NAMED_MS = 10 * 60_000;
+const NAMED_MS = 90_000;
 const UNNAMED_MS = 15_000;
 
 /** For each event that opens an incident: the kinds of its consequences, and the fact in which they name the broker. */
@@ -23,33 +23,38 @@ const CONSEQUENCES = {
 const RECOVERY = ['LEADER_FOUND', 'COPY_IN_STEP', 'LEADER_HOME', 'LEADER_MOVED'];
 
 const names = (cause, event) =>
-  event.facts[CONSEQUENCES[cause.kind][event.kind]]?.split(', ').includes(cause.facts.broker);
-const subjectOf = ({kind, facts}) => (kind.startsWith('COPY_') ? facts.to : 'leaders');
+  event.facts[CONSEQUENCES[cause.kind][event.kind]]?.split(', ').includes(cause.facts.broker) &&
+  !(event.kind === 'MOVE_BEGUN' && event.facts.from.split(', ').includes(cause.facts.broker));
+const subjectOf = ({kind, facts}) => (/^(COPY|MOVE)_/.test(kind) ? kind.slice(0, 5) + facts.to : 'leaders');
+/** Returns whether two brokers failed, returned or joined together. */
+const coincides = (older, newer) =>
+  older.kind === newer.kind && older.facts.broker !== newer.facts.broker && newer.at - older.at < UNNAMED_MS;
 const pauseMs = (incident, event) => event.at - Math.max(incident.cause.at, incident.details.at(-1)?.at ?? 0);
 
 /** Returns the entries {cause, details} for events in order, newest first. A burst has no cause. */
 export function incidents(events) {
   const ofBrokers = events.filter(e => e.kind in CONSEQUENCES).map(cause => ({cause, details: []}));
   const entries = [];
-  /** The latest incident of each broker, the newest first. */
+  /** The latest incident and those that coincide with it, the newest first. */
   let current = [];
   let next = 0;
-  /** The latest problem of each subject, as {id, incident}. */
+  /** The latest problem or reassignment of each subject, as {id, incident}. */
   const problems = new Map();
   for (const event of events) {
     if (event === ofBrokers[next]?.cause) {
-      current = [ofBrokers[next], ...current.filter(({cause}) => cause.facts.broker !== event.facts.broker)];
+      current = [ofBrokers[next], ...current.filter(({cause}) => coincides(cause, event))];
       entries.push(ofBrokers[next++]);
       continue;
     }
     // A recovery must not be hidden in an incident that is older than its problem.
-    const problem = /LEADER_FOUND|COPY_IN_STEP/.test(event.kind) && problems.get(subjectOf(event));
+    const problem = /LEADER_FOUND|COPY_IN_STEP|MOVE_DONE/.test(event.kind) && problems.get(subjectOf(event));
     const candidates = current.filter(it => !problem || problem.incident === it || problem.id < it.cause.id);
     const incident =
-      candidates.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
       ofBrokers.slice(next).find(it => names(it.cause, event) && announces(event, it.cause, events)) ??
+      candidates.find(it => names(it.cause, event) && pauseMs(it, event) < NAMED_MS) ??
       candidates.find(it => RECOVERY.includes(event.kind) && pauseMs(it, event) < UNNAMED_MS);
-    if (/LEADER_MISSING|COPY_BEHIND/.test(event.kind)) problems.set(subjectOf(event), {id: event.id, incident});
+    if (/LEADER_MISSING|COPY_BEHIND|MOVE_BEGUN/.test(event.kind))
+      problems.set(subjectOf(event), {id: event.id, incident});
     const burst = entries.at(-1)?.cause ? null : entries.at(-1)?.details;
     if (incident) incident.details.push(event);
     else if (burst && isSimilar(burst.at(-1), event)) burst.push(event);
@@ -61,7 +66,10 @@ export function incidents(events) {
 /** Returns whether an event is an early sign of a failure, from which the broker did not recover in between. */
 function announces(event, cause, events) {
   const isRecovery = ({id, kind, facts}) =>
-    id > event.id && id < cause.id && kind === 'COPY_IN_STEP' && facts.to === cause.facts.broker;
+    id > event.id &&
+    id < cause.id &&
+    /COPY_IN_STEP|BROKER_BACK/.test(kind) &&
+    (facts.to ?? facts.broker) === cause.facts.broker;
   return cause.kind === 'BROKER_AWAY' && cause.at - event.at < LEAD_MS && !events.some(isRecovery);
 }
 

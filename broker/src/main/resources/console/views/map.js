@@ -207,7 +207,7 @@ export function open(main, {values, state}) {
     const is = list => list?.includes(id);
     if (!is(p.replicas) && !is(p.adding) && !is(p.removing)) return 'none';
     if (p.leader === id) return 'leader';
-    if (p.leader < 0) return live ? 'orphan' : 'gone';
+    if (p.leader < 0) return 'orphan';
     if (!live) return 'gone';
     if (is(p.removing)) return 'removing';
     if (is(p.adding) && !is(p.inSync)) return 'adding';

@@ -29,6 +29,7 @@ public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
     MOVE_DONE,
     TOPIC_CREATED,
     TOPIC_DELETED,
+    TOPIC_RESTORED,
     TOPIC_SET
   }
 

@@ -111,7 +111,9 @@ public final class Events {
   private void onTopics(ClusterImage older, ClusterDelta delta) {
     for (TopicImage topic : delta.changedTopics()) {
       Optional<TopicImage> before = older.topic(topic.id());
-      if (before.isEmpty()) {
+      if (before.isEmpty() && older.deletedTopic(topic.id()).isPresent()) {
+        add(Event.Kind.TOPIC_RESTORED, Map.of("topic", topic.name()));
+      } else if (before.isEmpty()) {
         add(
             Event.Kind.TOPIC_CREATED,
             Map.of("topic", topic.name(), "count", String.valueOf(topic.partitions().size())));

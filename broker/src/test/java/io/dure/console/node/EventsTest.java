@@ -11,6 +11,8 @@ import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import io.dure.metadata.MetadataRecord.TopicConfigured;
 import io.dure.metadata.MetadataRecord.TopicDeleted;
+import io.dure.metadata.MetadataRecord.TopicRestored;
+import io.dure.metadata.MetadataRecord.TopicRetained;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,17 @@ class EventsTest {
 
   private List<Event> allEvents() {
     return events.after(0, 100);
+  }
+
+  @Test
+  void restoredTopicIsNotReportedAsCreated() {
+    events.onImage(node.apply(new TopicRetained(FakeNode.topicId("orders"), 1)).forClients());
+    events.onImage(
+        node.apply(new TopicRestored(FakeNode.topicId("orders"), "orders")).forClients());
+
+    assertThat(allEvents())
+        .map(it -> it.kind().name())
+        .containsExactly("TOPIC_DELETED", "TOPIC_RESTORED");
   }
 
   @Test
