@@ -240,10 +240,10 @@ class ConsoleLoginTest {
   void permissionQueriesAreNotLoggedAsDenials() throws Exception {
     assertThat(get("/api/pulse", basic("ann", "secret")).body())
         .contains(
-            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false,\"configure\":false}");
+            "\"may\":{\"cluster\":false,\"create\":false,\"denials\":false,\"mirrors\":false,\"security\":false,\"configure\":false,\"audit\":false}");
     assertThat(get("/api/pulse", basic("root", "r:oot")).body())
         .contains(
-            "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true,\"configure\":true}");
+            "\"may\":{\"cluster\":true,\"create\":true,\"denials\":true,\"mirrors\":false,\"security\":true,\"configure\":true,\"audit\":true}");
     assertThat(get("/api/rights?topic=shown", basic("ann", "secret")).body())
         .startsWith("{\"read\":true,\"write\":false,\"delete\":false,\"settings\":false,");
     assertThat(get("/api/topic?topic=shown", basic("ann", "secret")).body())

@@ -159,7 +159,7 @@ class ConsoleIT {
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(() ->
             assertThat(get(3, "/api/findings").body())
-                .contains("\"code\":\"BROKER_AWAY\"", "Broker 2", "브로커 2"));
+                .contains("\"code\":\"BROKER_AWAY\"", "Broker 2", "2번 브로커"));
     assertThat(get(3, "/api/numbers").body())
         .contains("{\"node\":1,", "{\"node\":3,")
         .doesNotContain("{\"node\":2,");
