@@ -7,6 +7,7 @@ import io.dure.net.tls.TrustWatch;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
 import io.dure.wire.RequestSink;
+import io.dure.wire.ResponseFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -185,7 +186,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     if (written > 0) {
       lastWriteMs = inbound.nowMs();
       lastTrafficMs = lastWriteMs;
-      sockets.traffic().written(written);
+      sockets.traffic().written(peer.isEmpty() ? written : 0);
     }
     responses.afterWrite(lastWriteMs);
   }
@@ -297,6 +298,10 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   private void onHello(int correlationId, PeerHello hello) {
+    if (hello.forReplication() && admission.isExcess()) {
+      close(""); // the reserve is for control connections, which can also carry the records
+      return;
+    }
     PeerHello.Response response = inbound.peers().onHello(hello, this);
     remoteEnd.sendHelloResponse(correlationId, response);
     if (response instanceof PeerHello.Response.Welcome) {
@@ -395,6 +400,9 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       return;
     }
     if (peer.isPresent()) {
+      if (peer.get().forReplication() && unsent.isEmpty()) {
+        unsent.add(new ResponseFrame.Bytes(ByteBuffer.allocate(1))); // shows that the path works
+      }
       return;
     }
     if (frames.isWaitingForMemory() || decodedClaim.isWaiting()) {

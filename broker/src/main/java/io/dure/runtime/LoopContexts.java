@@ -22,7 +22,7 @@ import io.dure.runtime.storage.StrayDirectories;
 import io.dure.runtime.tail.TailCache;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Opens what the event loops of a node share, and creates the context of each loop. */
 final class LoopContexts {
@@ -37,7 +37,7 @@ final class LoopContexts {
       NodeSettings settings,
       NodeEnvironment environment,
       PeerLiveness peerLiveness,
-      Function<Loop, PeerSender> senders) {
+      BiFunction<Loop, Integer, PeerSender> senders) {
     this.settings = settings;
     this.environment = environment;
     PartitionDirectories.deleteAllRetired(environment.disk());
@@ -55,7 +55,7 @@ final class LoopContexts {
               settings,
               loop,
               environment.loops().size(),
-              senders.apply(loop),
+              senders.apply(loop, contexts.size()),
               environment.flushes(),
               environment.reads(),
               environment.backgroundTasks(),

@@ -104,7 +104,7 @@ public final class Node {
             settings,
             environment,
             peerLiveness,
-            loop -> new PeerSender(settings.self(), loop, gate, this::onPeerMessage));
+            (loop, i) -> new PeerSender(settings.self(), loop, i, gate, this::onPeerMessage));
     this.contexts = shared.contexts();
     this.states = contexts.getFirst().states();
     this.metadata =

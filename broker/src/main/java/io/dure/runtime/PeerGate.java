@@ -68,6 +68,13 @@ final class PeerGate implements Outbox {
   }
 
   @Override
+  public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
+    if (isOpen()) {
+      outbox.sendToReplicas(loop, to, messages);
+    }
+  }
+
+  @Override
   public long waitingBytes(NodeId to) {
     return outbox.waitingBytes(to);
   }
@@ -79,6 +86,9 @@ final class PeerGate implements Outbox {
         router.get().onPeerWithdrawn(from);
       }
       return;
+    }
+    if (message.isForReplica() && withdrawnPeers.contains(from)) {
+      return; // the announcement has overtaken it, so it does not mean that the peer has returned
     }
     liveness.onHeard(from);
     if (withdrawnPeers.remove(from) && connected.contains(from)) {

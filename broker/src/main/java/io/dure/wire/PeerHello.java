@@ -31,6 +31,8 @@ import java.util.function.Consumer;
  * @param configuredClusterId the node's {@code cluster.id} setting. Nodes of earlier releases do
  *     not send this field and ignore it.
  * @param versions the peer protocol versions that the node supports
+ * @param forReplication whether the request opens a replication connection rather than the control
+ *     connection
  */
 public record PeerHello(
     NodeId node,
@@ -45,7 +47,8 @@ public record PeerHello(
     Optional<UUID> missing,
     List<ListenerAddress> furtherListeners,
     Optional<String> configuredClusterId,
-    Versions versions) {
+    Versions versions,
+    boolean forReplication) {
   public static final short API_KEY = 10_000;
 
   /**
@@ -60,7 +63,12 @@ public record PeerHello(
      * The versions that this release supports. A new message or tagged field does not require a new
      * version; a change that older nodes must not ignore does.
      */
-    public static final Versions CURRENT = new Versions(11, 11);
+    public static final Versions CURRENT = new Versions(11, 12);
+
+    /** Returns whether the node accepts replication connections. */
+    public boolean hasReplicationConnections() {
+      return max >= 12;
+    }
 
     /** Describes the conflict and its remedy if the ranges have no version in common. */
     public Optional<String> mismatch(Versions other) {
@@ -110,7 +118,8 @@ public record PeerHello(
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Versions.CURRENT);
+        Versions.CURRENT,
+        false);
   }
 
   public PeerHello {
@@ -196,6 +205,11 @@ public record PeerHello(
     return copy(to -> to.clusterId = clusterId);
   }
 
+  /** Returns a copy that opens a replication connection. */
+  public PeerHello toReplicate() {
+    return copy(to -> to.forReplication = true);
+  }
+
   /** The fields that a copy may change. */
   private final class Changes {
     Optional<UUID> cluster = cluster();
@@ -206,6 +220,7 @@ public record PeerHello(
     Optional<UUID> missing = missing();
     List<ListenerAddress> listeners = furtherListeners();
     Optional<String> clusterId = configuredClusterId();
+    boolean forReplication = forReplication();
   }
 
   private PeerHello copy(Consumer<Changes> change) {
@@ -224,7 +239,8 @@ public record PeerHello(
         to.missing,
         to.listeners,
         to.clusterId,
-        versions);
+        versions,
+        to.forReplication);
   }
 
   /** Encodes the request as a complete frame, including the length prefix. */

@@ -24,12 +24,17 @@ import java.util.function.Supplier;
  */
 final class PeerHelloCodec {
   /** The last part of a hello. New fields are added here as tagged fields. */
-  record Extension(Versions versions, @Tag(0) Optional<String> configuredClusterId) {}
+  record Extension(
+      Versions versions,
+      @Tag(0) Optional<String> configuredClusterId,
+      @Tag(1) boolean forReplication) {}
 
   /** A node whose hello has no extension supports only the version in the header. */
   private static final Extension NO_EXTENSION =
       new Extension(
-          new Versions(PeerHello.HANDSHAKE_VERSION, PeerHello.HANDSHAKE_VERSION), Optional.empty());
+          new Versions(PeerHello.HANDSHAKE_VERSION, PeerHello.HANDSHAKE_VERSION),
+          Optional.empty(),
+          false);
 
   private PeerHelloCodec() {}
 
@@ -45,7 +50,9 @@ final class PeerHelloCodec {
     optionalUuid(out.int64(hello.dataDirectoryHistory().registeredAt()), hello.missing());
     list(out, hello.furtherListeners(), it -> endpoint(out.string(it.name()), it.address()));
     Schema.of(Extension.class)
-        .write(new Extension(hello.versions(), hello.configuredClusterId()), out);
+        .write(
+            new Extension(hello.versions(), hello.configuredClusterId(), hello.forReplication()),
+            out);
   }
 
   /** Reads the fields after the version. Throws an unchecked exception if they are malformed. */
@@ -83,7 +90,8 @@ final class PeerHelloCodec {
         missing,
         listeners,
         extension.configuredClusterId(),
-        extension.versions());
+        extension.versions(),
+        extension.forReplication());
   }
 
   private static void optionalUuid(FieldWriter out, Optional<UUID> id) {

@@ -309,7 +309,7 @@ class PeerLinksTest {
               PeerHello.Response.Rejection.class,
               rejection ->
                   assertThat(rejection.reason())
-                      .contains("version 11", "40 to 41", "one release at a time"));
+                      .contains("versions 11 to 12", "40 to 41", "one release at a time"));
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }

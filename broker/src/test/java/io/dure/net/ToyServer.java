@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
@@ -35,6 +37,9 @@ final class ToyServer implements AutoCloseable {
   final PeerHello hello;
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final Queue<PeerMessage> messages = new ConcurrentLinkedQueue<>();
+
+  /** The threads that have read messages. */
+  final Set<Thread> readers = ConcurrentHashMap.newKeySet();
 
   ToyServer(int node, int port, int loopCount, NetSettings settings) throws IOException {
     this(node, port, loopCount, settings, Optional.empty());
@@ -121,6 +126,10 @@ final class ToyServer implements AutoCloseable {
     loops.forEach(loop -> loop.execute(end::join));
   }
 
+  EventLoop loop(int index) {
+    return loops.get(index);
+  }
+
   void open(RequestSink sink) {
     listener.open(sink);
   }
@@ -158,6 +167,7 @@ final class ToyServer implements AutoCloseable {
 
     @Override
     public void message(NodeId from, PeerMessage message) {
+      readers.add(Thread.currentThread());
       messages.add(message);
     }
 

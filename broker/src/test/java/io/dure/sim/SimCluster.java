@@ -33,7 +33,7 @@ public final class SimCluster {
   private final Map<NodeId, SimNode> nodes = new TreeMap<>();
   private final Set<Link> blockedLinks = new HashSet<>();
   // Arrival time of the last frame on a connection; the next frame must not overtake it.
-  private final Map<Link, Long> lastArrivalUs = new HashMap<>();
+  private final Map<List<Object>, Long> lastArrivalUs = new HashMap<>();
   private SimLinks links = new SimLinks();
   private SimNode.Tuning tuning = settings -> settings;
   private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
@@ -138,21 +138,22 @@ public final class SimCluster {
     }
   }
 
-  private void send(NodeId from, NodeId to, byte[] frame) {
+  private void send(NodeId from, NodeId to, int connection, byte[] frame) {
     Link link = new Link(from, to);
     SimNode life = nodes.get(to);
     if (blockedLinks.contains(link) || life == null || life.isDead()) {
       return;
     }
     long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
-    long atUs = Math.max(crossedUs + rng.between(50, 400), lastArrivalUs.getOrDefault(link, 0L));
-    lastArrivalUs.put(link, atUs);
+    List<Object> key = List.of(link, connection);
+    long atUs = Math.max(crossedUs + rng.between(50, 400), lastArrivalUs.getOrDefault(key, 0L));
+    lastArrivalUs.put(key, atUs);
     SimNode sender = nodes.get(from);
     scheduler.afterUs(
         atUs - scheduler.nowUs(),
         () -> {
           if (!life.isDead() && nodes.get(from) == sender) {
-            life.receive(from, frame);
+            life.receive(from, connection, frame);
           }
         });
   }

@@ -116,7 +116,10 @@ public final class SimNode {
 
   /** Carries frames to other nodes. */
   public interface Wire {
-    void send(NodeId from, NodeId to, byte[] frame);
+    /** The connection that is not the replication connection of the loop with this index. */
+    int CONTROL = -1;
+
+    void send(NodeId from, NodeId to, int connection, byte[] frame);
   }
 
   public SimNode(
@@ -161,7 +164,18 @@ public final class SimNode {
                         voters))
                 .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
                 .get());
-    Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
+    Outbox outbox =
+        new Outbox() {
+          @Override
+          public void send(NodeId to, List<PeerMessage> messages) {
+            wire.send(id, to, Wire.CONTROL, frame(messages));
+          }
+
+          @Override
+          public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
+            wire.send(id, to, loop, frame(messages));
+          }
+        };
     FatalHandler stop = (reason, _) -> die(reason);
     var memory = SmallBudgets.of(memoryLimits);
     // A quarter of the processes in hectic runs constantly close and reopen their segments.
@@ -390,8 +404,9 @@ public final class SimNode {
     }
   }
 
-  public void receive(NodeId from, byte[] frame) {
-    loop()
+  public void receive(NodeId from, int connection, byte[] frame) {
+    loops
+        .get((connection + 1) % loops.size())
         .execute(() -> {
           try {
             for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {

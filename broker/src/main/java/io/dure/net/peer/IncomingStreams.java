@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections on which peers send messages to this broker. Thread-safe.
+ * The control connections on which peers send messages to this broker. Thread-safe.
  *
  * <p>A peer that knows two addresses for this broker connects to both and keeps the connection that
  * it opened first. An additional connection from the same process therefore replaces the earlier
@@ -35,6 +35,12 @@ final class IncomingStreams {
     return Optional.ofNullable(incoming.get(node))
         .filter(each -> each.newest().idleMs() < IDLE_TIMEOUT_MS)
         .map(Incoming::hello);
+  }
+
+  /** Returns whether this process of the peer has a control connection. */
+  boolean isConnected(PeerHello peer) {
+    Incoming seen = incoming.get(peer.node());
+    return seen != null && seen.hello().process().equals(peer.process());
   }
 
   void welcomed(PeerHello hello, Connection connection) {

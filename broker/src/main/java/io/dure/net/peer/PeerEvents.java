@@ -15,9 +15,9 @@ public interface PeerEvents {
   void onPeerHello(PeerHello peer);
 
   /**
-   * Called when this broker's connection to the peer is open. Subsequent messages are delivered
-   * unless the connection breaks. Called again after messages were dropped because the queue was
-   * full.
+   * Called when this broker's control connection to the peer is open. Subsequent messages are
+   * delivered unless the connection breaks. Called again after messages were dropped because a
+   * queue was full or a replication connection broke.
    */
   void connected(NodeId peer);
 

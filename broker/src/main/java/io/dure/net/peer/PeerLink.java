@@ -23,6 +23,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.network.PlaintextTransportLayer;
 import org.apache.kafka.common.network.TransportLayer;
@@ -30,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The outgoing connection to a peer address. Connects, sends a hello, sends frames, and reconnects
+ * An outgoing connection to a peer address. Connects, sends a hello, sends frames, and reconnects
  * whenever the connection breaks. Confined to an event loop, except for {@link #offer}.
  *
  * <pre>
@@ -50,32 +51,33 @@ final class PeerLink implements SocketLoop.Channel {
   private static final long HANDSHAKE_TIMEOUT_MS = 5_000;
   private static final int RESPONSE_BYTES = 1 << 20;
 
-  /**
-   * The owner of all links. Decides which of several links to the same peer is kept, and forwards
-   * events.
-   */
+  /** Decides what a link is used for, and receives its events. */
   interface Owner {
     PeerHello self();
 
-    /**
-     * Called when a peer has accepted the connection. Returns false if another link to it is open.
-     */
+    /** Called when a peer has accepted the connection. Returns false if it is not wanted. */
     boolean welcomed(PeerLink link, PeerHello peer);
 
-    void lost(PeerLink link, NodeId peer);
+    /** Called when an attempt has failed, or when the connection to {@code peer} has closed. */
+    void closed(PeerLink link, Optional<NodeId> peer, String reason);
+
+    /** Called when the peer sends data on an open connection. Returns false if it should not. */
+    default boolean onData() {
+      return false;
+    }
 
     /** Called when the peer's queue has space again after messages were dropped. */
     void onQueueDrained(NodeId peer);
 
-    void onPeerExited(NodeId peer);
+    default void onPeerExited(NodeId peer) {}
 
-    void onHelloRejected(String reason);
+    default void onHelloRejected(String reason) {}
 
     /** See {@link PeerEvents#onAuthenticationFailed}. */
-    void onAuthenticationFailed(Endpoint address, String reason);
+    default void onAuthenticationFailed(Endpoint address, String reason) {}
 
     /** See {@link PeerEvents#onClosedImmediately}. */
-    void onClosedImmediately(Endpoint address);
+    default void onClosedImmediately(Endpoint address) {}
   }
 
   private enum State {
@@ -120,12 +122,16 @@ final class PeerLink implements SocketLoop.Channel {
   private boolean nextInPlaintext;
 
   PeerLink(
-      Endpoint address, SocketLoop sockets, InboundConnections inboundConnections, Owner owner) {
+      Endpoint address,
+      SocketLoop sockets,
+      InboundConnections inboundConnections,
+      AtomicLong queuedBytes,
+      Owner owner) {
     this.address = address;
     this.sockets = sockets;
     this.inboundConnections = inboundConnections;
     this.owner = owner;
-    this.unsent = new PeerSendQueue(sockets, this, inboundConnections);
+    this.unsent = new PeerSendQueue(sockets, this, inboundConnections, queuedBytes);
     this.reader = newAnswerReader();
   }
 
@@ -135,10 +141,6 @@ final class PeerLink implements SocketLoop.Channel {
 
   Endpoint address() {
     return address;
-  }
-
-  long queuedBytes() {
-    return unsent.queuedBytes();
   }
 
   // ---- connecting
@@ -342,7 +344,9 @@ final class PeerLink implements SocketLoop.Channel {
     }
     in.flip();
     if (in.hasRemaining() && state != State.GREETING && state != State.AUTHENTICATING) {
-      close("the peer sent unexpected data on an outgoing connection");
+      if (state != State.STREAMING || !owner.onData()) {
+        close("the peer sent unexpected data on an outgoing connection");
+      }
       return;
     }
     switch (reader.next(in)) {
@@ -432,7 +436,6 @@ final class PeerLink implements SocketLoop.Channel {
     exitUnreported = true;
     delayMs = FIRST_DELAY_MS;
     reportedOtherVersion = false;
-    log.info("connected to broker {} at {}", peer.node().value(), address);
   }
 
   private void onRejection(PeerHello peer, String reason) {
@@ -478,6 +481,10 @@ final class PeerLink implements SocketLoop.Channel {
       return;
     }
     unsent.flush(transport.orElseThrow());
+    reportDropped();
+  }
+
+  private void reportDropped() {
     if (unsent.isEmpty() && state == State.STREAMING && lastPeer.isPresent()) {
       long dropped = unsent.takeDropped();
       if (dropped > 0) {
@@ -489,6 +496,7 @@ final class PeerLink implements SocketLoop.Channel {
 
   @Override
   public void check() {
+    reportDropped(); // another queue may have used up the shared limit
     boolean waitsForPeer =
         switch (state) {
           case CONNECTING, HANDSHAKING, AUTHENTICATING, GREETING -> true;
@@ -515,13 +523,7 @@ final class PeerLink implements SocketLoop.Channel {
     boolean wasStreaming = state == State.STREAMING;
     state = State.WAITING;
     release();
-    if (wasStreaming && lastPeer.isPresent()) {
-      log.info(
-          "disconnected from broker {} at {}: {}", lastPeer.get().node().value(), address, reason);
-      owner.lost(this, lastPeer.get().node());
-    } else {
-      log.debug("cannot connect to {}: {}", address, reason);
-    }
+    owner.closed(this, lastPeer.filter(_ -> wasStreaming).map(PeerHello::node), reason);
     if (wasStreaming && delayMs == FIRST_DELAY_MS) {
       sockets.loop().execute(this::dial);
     } else {

@@ -20,16 +20,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections between this broker and its peers. Each broker connects to every other broker and
- * sends messages on its outgoing connection, so there is one connection per direction. Thread-safe;
- * outgoing connections are confined to the first event loop.
+ * The connections between this broker and its peers. A broker sends only on connections that it has
+ * opened: a control connection to each peer, which is confined to the first event loop, and the
+ * {@link ReplicationLinks} that last as long as that connection. Thread-safe.
  */
 public final class PeerLinks implements Outbox {
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -37,12 +39,18 @@ public final class PeerLinks implements Outbox {
   /** Messages sent together share a frame up to this size. */
   private static final int FRAME_BYTES = 4 << 20;
 
+  private static final String NO_CONTROL_CONNECTION = "the broker has no control connection";
+
+  /** The outgoing connections to a peer, and the bytes that wait on its control connection. */
+  private record Open(PeerLink control, AtomicLong controlBytes, ReplicationLinks replication) {}
+
+  private final List<SocketLoop> loops;
   private final SocketLoop sockets;
   private final Clock clock;
   private final PeerEvents events;
   private final InboundConnections inboundConnections;
   private volatile PeerHello self;
-  private final Map<NodeId, PeerLink> openLinks = new ConcurrentHashMap<>();
+  private final Map<NodeId, Open> openLinks = new ConcurrentHashMap<>();
 
   // Confined to the first event loop.
   private final Map<Endpoint, PeerLink> links = new HashMap<>();
@@ -63,6 +71,7 @@ public final class PeerLinks implements Outbox {
       BrokerSecurity security,
       PeerHello self,
       PeerEvents events) {
+    this.loops = List.copyOf(loops);
     this.sockets = loops.getFirst();
     this.clock = clock;
     this.events = events;
@@ -99,7 +108,9 @@ public final class PeerLinks implements Outbox {
   }
 
   private PeerLink newLink(Endpoint address) {
-    return new PeerLink(address, sockets, inboundConnections, new Links());
+    var queuedBytes = new AtomicLong();
+    return new PeerLink(
+        address, sockets, inboundConnections, queuedBytes, new ControlLink(queuedBytes));
   }
 
   /** Closes and reopens the outgoing connections, so that both sides exchange hellos again. */
@@ -108,7 +119,7 @@ public final class PeerLinks implements Outbox {
         .loop()
         .run(() ->
             List.copyOf(openLinks.values())
-                .forEach(link -> link.close("reconnecting to repeat the handshake")));
+                .forEach(open -> open.control().close("reconnecting to repeat the handshake")));
   }
 
   /** Exchanges hellos with the peer at {@code address}, even if a connection to it is open. */
@@ -123,8 +134,8 @@ public final class PeerLinks implements Outbox {
 
   @Override
   public long waitingBytes(NodeId peer) {
-    PeerLink link = openLinks.get(peer);
-    return link == null ? 0 : link.queuedBytes();
+    Open open = openLinks.get(peer);
+    return open == null ? 0 : open.controlBytes().get() + open.replication().queuedBytes();
   }
 
   /** Closes the outgoing connections permanently. */
@@ -139,11 +150,18 @@ public final class PeerLinks implements Outbox {
 
   @Override
   public void send(NodeId to, List<PeerMessage> messages) {
-    PeerLink link = openLinks.get(to);
-    if (link == null) {
-      return;
+    Open open = openLinks.get(to);
+    if (open != null) {
+      sendFrames(open.control(), messages);
     }
-    sendFrames(link, messages);
+  }
+
+  @Override
+  public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
+    Open open = openLinks.get(to);
+    if (open != null) {
+      sendFrames(open.replication().use(loop).orElse(open.control()), messages);
+    }
   }
 
   /** Sends the messages in one frame, or in several if it would be too large. */
@@ -168,6 +186,11 @@ public final class PeerLinks implements Outbox {
   private final class Streams implements InboundConnections.PeerStreams {
     @Override
     public PeerHello.Response onHello(PeerHello hello, Connection connection) {
+      if (hello.forReplication()) {
+        return incoming.isConnected(hello)
+            ? new PeerHello.Response.Welcome(currentHello())
+            : new PeerHello.Response.Rejection(NO_CONTROL_CONNECTION, currentHello());
+      }
       if (hello.process().equals(self.process())) {
         return new PeerHello.Response.Rejection(
             "a broker cannot connect to itself", currentHello());
@@ -222,6 +245,10 @@ public final class PeerLinks implements Outbox {
     @Override
     public boolean onFrame(PeerHello peer, Connection connection, ByteBuffer frame) {
       NodeId from = peer.node();
+      if (peer.forReplication() && !incoming.isConnected(peer)) {
+        connection.close(NO_CONTROL_CONNECTION); // another process may have taken over the node ID
+        return true;
+      }
       incoming.onMessage(from, connection);
       List<PeerMessage> messages;
       try {
@@ -242,8 +269,14 @@ public final class PeerLinks implements Outbox {
     }
   }
 
-  /** Handles the connections that this broker has opened. Called on the first event loop. */
-  private final class Links implements PeerLink.Owner {
+  /** Handles a control connection that this broker opens. Called on the first event loop. */
+  private final class ControlLink implements PeerLink.Owner {
+    private final AtomicLong queuedBytes;
+
+    ControlLink(AtomicLong queuedBytes) {
+      this.queuedBytes = queuedBytes;
+    }
+
     @Override
     public PeerHello self() {
       return currentHello();
@@ -252,10 +285,18 @@ public final class PeerLinks implements Outbox {
     @Override
     public boolean welcomed(PeerLink link, PeerHello peer) {
       events.accepted(link.address());
-      PeerLink other = openLinks.putIfAbsent(peer.node(), link);
-      if (other != null && other != link) {
+      var replication =
+          new ReplicationLinks(
+              loops,
+              inboundConnections,
+              link.address(),
+              peer,
+              this::self,
+              () -> events.connected(peer.node()));
+      if (openLinks.putIfAbsent(peer.node(), new Open(link, queuedBytes, replication)) != null) {
         return false;
       }
+      log.info("connected to broker {} at {}", peer.node().value(), link.address());
       events.onPeerHello(peer);
       peer.missing().ifPresent(events::onMissingProcess);
       events.connected(peer.node());
@@ -263,8 +304,13 @@ public final class PeerLinks implements Outbox {
     }
 
     @Override
-    public void lost(PeerLink link, NodeId peer) {
-      openLinks.remove(peer, link);
+    public void closed(PeerLink link, Optional<NodeId> peer, String reason) {
+      if (peer.isEmpty()) {
+        log.debug("cannot connect to {}: {}", link.address(), reason);
+        return;
+      }
+      log.info("disconnected from broker {} at {}: {}", peer.get().value(), link.address(), reason);
+      Objects.requireNonNull(openLinks.remove(peer.get())).replication().close();
     }
 
     @Override

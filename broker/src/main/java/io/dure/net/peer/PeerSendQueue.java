@@ -13,7 +13,7 @@ import org.apache.kafka.common.network.TransportLayer;
 /**
  * The frames waiting to be sent to a peer, limited in bytes. Frames that exceed the limit are
  * dropped, and the protocols resend what was lost. Confined to the event loop of its {@link
- * PeerLink}, except for {@link #reserve} and {@link #queuedBytes}.
+ * PeerLink}, except for {@link #reserve}.
  */
 final class PeerSendQueue {
   /**
@@ -28,9 +28,10 @@ final class PeerSendQueue {
   private final InboundConnections inbound;
 
   /**
-   * Includes frames that other threads have passed to the event loop but that are not queued yet.
+   * Includes frames that other threads have passed to the event loop but that are not queued yet,
+   * and those of the queues that share the limit.
    */
-  private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicLong queuedBytes;
 
   private long progressMs;
   private long droppedFrames;
@@ -38,13 +39,14 @@ final class PeerSendQueue {
   /**
    * @param inbound provides the settings and the clock
    */
-  PeerSendQueue(SocketLoop sockets, SocketLoop.Channel link, InboundConnections inbound) {
+  PeerSendQueue(
+      SocketLoop sockets,
+      SocketLoop.Channel link,
+      InboundConnections inbound,
+      AtomicLong queuedBytes) {
+    this.queuedBytes = queuedBytes;
     this.frames = new SendQueue(sockets, link);
     this.inbound = inbound;
-  }
-
-  long queuedBytes() {
-    return queuedBytes.get();
   }
 
   /** Reserves space for a frame. Returns false if the queue is full. */

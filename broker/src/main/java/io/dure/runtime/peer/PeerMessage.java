@@ -19,15 +19,25 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Messages between nodes. Each node connects to every other node, so there is one connection per
- * direction. Messages on one connection are ordered. A broken connection may lose any number of its
- * last messages. Responses are sent on the connection in the opposite direction.
+ * Messages between nodes. Each node opens a control connection to every other node, and each of its
+ * event loops may open a replication connection. Messages on one connection are ordered. A broken
+ * connection may lose any number of its last messages. Responses are sent on a connection in the
+ * opposite direction.
  *
  * <p>These declarations define the wire format; see {@link io.dure.codec.Schema}.
  */
 public sealed interface PeerMessage {
   /** Throws {@link MalformedData} if the fields of a received message are inconsistent. */
   default void verify() {}
+
+  /**
+   * Returns whether the message is between two replicas of a topic's partition. It then uses a
+   * replication connection, and is not ordered relative to other kinds of message.
+   */
+  default boolean isForReplica() {
+    return this instanceof LogStart
+        || (this instanceof Replication it && !it.partition().equals(PartitionId.METADATA));
+  }
 
   /** Messages from brokers to the controller, which become events of its core. */
   sealed interface ToController extends PeerMessage {}
@@ -235,7 +245,8 @@ public sealed interface PeerMessage {
    * An event loop or the disk of the sender is slow. Repeated while that lasts.
    *
    * @param withdrawn whether the sender drops all other messages, in both directions, so that it
-   *     should be replaced. Its next message of any other kind means that it has returned
+   *     should be replaced. Its next other message on the control connection means that it has
+   *     returned
    */
   @Id(18)
   record Stall(boolean withdrawn) implements PeerMessage {}

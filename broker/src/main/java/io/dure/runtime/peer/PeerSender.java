@@ -13,23 +13,31 @@ import java.util.function.BiConsumer;
 
 /**
  * Batches the messages that one event loop sends to its peers within a turn, so that each peer
- * receives them in one frame. Messages to this node are delivered within the turn, in order with
- * its other tasks. Accessed only from that loop.
+ * receives them in one frame per connection. Messages to this node are delivered within the turn,
+ * in order with its other tasks. Accessed only from that loop.
  */
 public final class PeerSender {
   private final NodeId self;
   private final Loop loop;
+  private final int loopIndex;
   private final Outbox outbox;
   private final BiConsumer<NodeId, PeerMessage> toSelf;
-  private final Map<NodeId, List<PeerMessage>> gathered = new HashMap<>();
+  private final Map<NodeId, List<PeerMessage>> control = new HashMap<>();
+  private final Map<NodeId, List<PeerMessage>> forReplicas = new HashMap<>();
   // record bytes in the batched messages
   private final Map<NodeId, Long> gatheredBytes = new HashMap<>();
   private final Set<NodeId> contacted = new HashSet<>();
   private boolean flushScheduled;
 
-  public PeerSender(NodeId self, Loop loop, Outbox outbox, BiConsumer<NodeId, PeerMessage> toSelf) {
+  public PeerSender(
+      NodeId self,
+      Loop loop,
+      int loopIndex,
+      Outbox outbox,
+      BiConsumer<NodeId, PeerMessage> toSelf) {
     this.self = self;
     this.loop = loop;
+    this.loopIndex = loopIndex;
     this.outbox = outbox;
     this.toSelf = toSelf;
   }
@@ -39,7 +47,9 @@ public final class PeerSender {
       loop.execute(() -> toSelf.accept(self, message));
       return;
     }
-    gathered.computeIfAbsent(to, _ -> new ArrayList<>(4)).add(message);
+    (message.isForReplica() ? forReplicas : control)
+        .computeIfAbsent(to, _ -> new ArrayList<>(4))
+        .add(message);
     if (message instanceof PeerMessage.Replication(var _, ReplicaMessage.Append append)) {
       gatheredBytes.merge(to, (long) append.records().sizeBytes(), Long::sum);
     }
@@ -54,7 +64,7 @@ public final class PeerSender {
     return gatheredBytes.getOrDefault(to, 0L) + outbox.waitingBytes(to) < bound;
   }
 
-  /** Returns true if anything was sent to {@code peer} since the last call. */
+  /** Returns true if the control connection to {@code peer} was used since the last call. */
   public boolean removeContacted(NodeId peer) {
     return contacted.remove(peer);
   }
@@ -62,12 +72,22 @@ public final class PeerSender {
   private void flush() {
     flushScheduled = false;
     gatheredBytes.clear();
+    drain(
+        control,
+        (to, messages) -> {
+          contacted.add(to);
+          outbox.send(to, messages);
+        });
+    drain(forReplicas, (to, messages) -> outbox.sendToReplicas(loopIndex, to, messages));
+  }
+
+  private static void drain(
+      Map<NodeId, List<PeerMessage>> gathered, BiConsumer<NodeId, List<PeerMessage>> send) {
     for (Map.Entry<NodeId, List<PeerMessage>> each : gathered.entrySet()) {
       List<PeerMessage> messages = each.getValue();
       if (!messages.isEmpty()) {
         each.setValue(new ArrayList<>(4));
-        contacted.add(each.getKey());
-        outbox.send(each.getKey(), messages);
+        send.accept(each.getKey(), messages);
       }
     }
   }

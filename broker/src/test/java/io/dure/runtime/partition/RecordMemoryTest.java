@@ -88,11 +88,16 @@ class RecordMemoryTest {
           }
 
           @Override
+          public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
+            send(to, messages);
+          }
+
+          @Override
           public long waitingBytes(NodeId to) {
             return waiting[0];
           }
         };
-    var sender = new PeerSender(new NodeId(1), loop, outbox, (_, _) -> {});
+    var sender = new PeerSender(new NodeId(1), loop, 0, outbox, (_, _) -> {});
     var append =
         new PeerMessage.Replication(
             new PartitionId(TopicId.ZERO, 0), new ReplicaMessage.Append(0, span(0, MIB), 0));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
@@ -142,6 +143,18 @@ class StallTest {
     cluster.runUntil("the broker withdraws", 3_000, stalled::isWithdrawn);
 
     cluster.runUntil("it is fenced", 200, () -> !other.node().image().isLive(stalled.id()));
+  }
+
+  @Test
+  void recordsThatTheAnnouncementHasOvertakenAreNoSignOfLife() {
+    start(3, 4, 3);
+    NodeId peer = node(false).id();
+    Node observer = node(true).node();
+
+    observer.onPeerMessage(peer, new PeerMessage.Stall(true));
+    observer.onPeerMessage(peer, new PeerMessage.LogStart(partitions.getFirst(), 0, 0, 0));
+
+    assertThat(observer.reachable(peer)).isFalse();
   }
 
   @Test

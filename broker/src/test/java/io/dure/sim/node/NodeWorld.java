@@ -663,9 +663,9 @@ final class NodeWorld {
 
   // ---- streams ----
 
-  private void receive(NodeId from, NodeId to, byte[] frame) {
+  private void receive(NodeId from, NodeId to, int connection, byte[] frame) {
     damagedDisks.onMessage(from, to);
-    sims.get(to).receive(from, frame);
+    sims.get(to).receive(from, connection, frame);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.dure.sim.node;
 
+import static io.dure.sim.SimNode.Wire.CONTROL;
+
 import io.dure.base.NodeId;
 import io.dure.sim.SimLinks;
 import io.dure.sim.SimRng;
@@ -10,19 +12,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * The streams between nodes, one for each direction. A stream preserves order until it breaks.
- * Messages in flight at that time are lost, duplicated, or delivered late and interleaved with
- * those of the next stream. A blocked stream accepts messages but delivers none.
+ * The streams between nodes: in each direction a control stream, and replication streams that open
+ * at their first frame and end with it. A stream preserves order until it breaks. Messages in
+ * flight at that time are lost, duplicated, or delivered late and interleaved with those of the
+ * next stream. A blocked stream accepts messages but delivers none.
  */
 final class Streams {
   /** Receives the delivered frames. */
   interface Receiver {
-    void receive(NodeId from, NodeId to, byte[] frame);
+    void receive(NodeId from, NodeId to, int connection, byte[] frame);
   }
 
   private enum Fate {
@@ -37,11 +41,18 @@ final class Streams {
   /** One stream, from connection to close. */
   private static final class Stream {
     private final int targetIncarnation;
+    private final int connection;
+
+    /** The replication streams of a control stream, by the sender's loop. */
+    private final TreeMap<Integer, Stream> replication = new TreeMap<>();
+
+    private long opensUs;
     private Fate fate = Fate.UNBROKEN;
     private long lastArrivalUs;
     private long pausedUntilUs;
 
-    Stream(int targetIncarnation) {
+    Stream(int targetIncarnation, int connection) {
+      this.connection = connection;
       this.targetIncarnation = targetIncarnation;
     }
   }
@@ -79,17 +90,30 @@ final class Streams {
     return messages;
   }
 
-  void send(NodeId from, NodeId to, byte[] frame) {
+  void send(NodeId from, NodeId to, int connection, byte[] frame) {
     Link link = new Link(from, to);
-    Stream stream = streams.get(link);
+    Stream control = streams.get(link);
     messages++;
-    if (stream == null || blockedLinks.contains(link)) {
+    if (control == null || blockedLinks.contains(link)) {
       return;
     }
+    Stream stream = connection == CONTROL ? control : replicationStream(link, control, connection);
     long earliest = Math.max(stream.lastArrivalUs, stream.pausedUntilUs);
     long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
     stream.lastArrivalUs = Math.max(crossedUs + rng.between(50, 400), earliest);
     scheduler.afterUs(stream.lastArrivalUs - scheduler.nowUs(), () -> arrive(link, stream, frame));
+  }
+
+  /** Returns the loop's own stream, or the control stream until that has opened. */
+  private Stream replicationStream(Link link, Stream control, int loop) {
+    if (!control.replication.containsKey(loop)) {
+      var opening = new Stream(control.targetIncarnation, loop);
+      long connectUs = links.connectMs(link.from, link.to) * 1000 + rng.between(200, 20_000);
+      opening.opensUs = scheduler.nowUs() + connectUs;
+      control.replication.put(loop, opening);
+    }
+    Stream own = control.replication.get(loop);
+    return own.opensUs <= scheduler.nowUs() ? own : control;
   }
 
   private void arrive(Link link, Stream stream, byte[] frame) {
@@ -106,7 +130,7 @@ final class Streams {
 
   private void deliver(Link link, Stream stream, byte[] frame) {
     if (alive.test(link.to) && stream.targetIncarnation == incarnations.getOrDefault(link.to, 0)) {
-      receiver.receive(link.from, link.to, frame);
+      receiver.receive(link.from, link.to, stream.connection, frame);
     }
   }
 
@@ -132,29 +156,55 @@ final class Streams {
     Stream stream = streams.remove(link);
     if (stream != null) {
       stream.fate = fate;
+      stream.replication.values().forEach(each -> each.fate = rng.below(2) == 0 ? fate : Fate.LOST);
     }
   }
 
   /** Breaks a stream, which then reconnects. Returns false if the stream did not exist. */
   boolean breakStream(NodeId from, NodeId to) {
     Link link = new Link(from, to);
-    boolean there = streams.containsKey(link);
-    end(
-        link,
-        switch (rng.below(5)) {
-          case 0 -> Fate.LATE;
-          case 1 -> Fate.DUPLICATED;
-          default -> Fate.LOST;
-        });
-    connectLater(link, 1, 120);
-    return there;
+    Stream control = streams.get(link);
+    if (control == null || control.replication.isEmpty() || rng.below(3) > 0) {
+      reconnect(link);
+    } else {
+      List<Integer> loops = List.copyOf(control.replication.keySet());
+      control.replication.remove(loops.get(rng.below(loops.size()))).fate = brokenFate();
+      scheduler.afterMs(
+          100,
+          () -> {
+            if (control.fate == Fate.UNBROKEN && !blockedLinks.contains(link)) {
+              onConnected.accept(from, to);
+            }
+          });
+    }
+    return control != null;
   }
 
-  /** Delays all messages for the given time, then delivers them. */
+  private void reconnect(Link link) {
+    end(link, brokenFate());
+    connectLater(link, 1, 120);
+  }
+
+  private Fate brokenFate() {
+    return switch (rng.below(5)) {
+      case 0 -> Fate.LATE;
+      case 1 -> Fate.DUPLICATED;
+      default -> Fate.LOST;
+    };
+  }
+
+  /** Delays the messages of some or all streams for the given time, then delivers them. */
   void pause(NodeId from, NodeId to, long ms) {
     Stream stream = streams.get(new Link(from, to));
     if (stream != null) {
-      stream.pausedUntilUs = scheduler.nowUs() + ms * 1000;
+      boolean all = rng.below(2) == 0;
+      var candidates = new ArrayList<>(stream.replication.values());
+      candidates.add(stream);
+      for (Stream each : candidates) {
+        if (all || rng.below(2) == 0) {
+          each.pausedUntilUs = scheduler.nowUs() + ms * 1000;
+        }
+      }
     }
   }
 
@@ -165,7 +215,7 @@ final class Streams {
 
   void unblock(NodeId from, NodeId to) {
     if (blockedLinks.remove(new Link(from, to))) {
-      breakStream(from, to);
+      reconnect(new Link(from, to));
     }
   }
 
@@ -192,7 +242,7 @@ final class Streams {
       connectLater(link, 50, 100);
       return;
     }
-    streams.put(link, new Stream(incarnations.getOrDefault(link.to, 0)));
+    streams.put(link, new Stream(incarnations.getOrDefault(link.to, 0), CONTROL));
     onConnected.accept(link.from, link.to);
   }
 }

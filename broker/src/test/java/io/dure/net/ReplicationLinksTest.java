@@ -1,0 +1,193 @@
+package io.dure.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.base.Endpoint;
+import io.dure.base.Modified;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.runtime.peer.PeerCodec;
+import io.dure.runtime.peer.PeerMessage;
+import io.dure.wire.PeerHello;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+
+/** The connections that each event loop opens for its replicas. */
+class ReplicationLinksTest {
+  private static final NetSettings SETTINGS =
+      new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
+  private static final NodeId TWO = new NodeId(2);
+  private static final PeerHello FAKE =
+      new PeerHello(
+          TWO, UUID.randomUUID(), Optional.empty(), new Endpoint("x", 1), List.of(), List.of());
+
+  private int sent;
+
+  @Test
+  void loopReplicatesWhileTheFirstLoopIsBlocked() throws Exception {
+    var unblocked = new CompletableFuture<Void>();
+    try (var one = new ToyServer(1, 0, 3, SETTINGS);
+        var two = new ToyServer(2, 0, 3, SETTINGS)) {
+      connect(one, two.endpoint());
+      one.loop(0).execute(unblocked::join);
+      try {
+        soon()
+            .until(() -> {
+              replicate(one, 1);
+              replicate(one, 2);
+              return two.readers.size() == 2;
+            });
+      } finally {
+        unblocked.complete(null);
+      }
+    }
+  }
+
+  @Test
+  void earlierReleaseReceivesEverythingOnTheControlConnection() throws Exception {
+    try (var one = new ToyServer(1, 0, 2, SETTINGS);
+        var two = new ToyServer(2, 0, 3, SETTINGS)) {
+      two.peers.setHello(
+          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(11, 11)).get());
+      connect(one, two.endpoint());
+
+      assertOneReaderReceivesAll(one, two);
+    }
+  }
+
+  @Test
+  void reservedConnectionsAreLeftToControlConnections() throws Exception {
+    try (var one = new ToyServer(1, 0, 2, SETTINGS);
+        var two = new ToyServer(2, 0, 3, SETTINGS)) {
+      two.listener.setMaxConnections(0);
+      connect(one, two.endpoint());
+
+      assertOneReaderReceivesAll(one, two);
+    }
+  }
+
+  private void assertOneReaderReceivesAll(ToyServer one, ToyServer two) {
+    for (int i = 0; i < 20; i++) {
+      replicate(one, 1);
+      soon().until(() -> two.messages.size() == sent);
+    }
+    assertThat(two.readers).hasSize(1);
+  }
+
+  @Test
+  void silentConnectionIsReplacedByTheControlConnection() throws Exception {
+    try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var one = new ToyServer(1, 0, 2, SETTINGS)) {
+      server.setSoTimeout(10_000);
+      one.peers.dial(new Endpoint("127.0.0.1", server.getLocalPort()));
+      try (Socket control = welcome(server, FAKE)) {
+        soon().until(() -> one.events.remove("connected 2"));
+        replicate(one, 1);
+        assertThat(receive(control)).containsExactly(message(1));
+        try (Socket _ = welcome(server, FAKE)) {
+          soon().until(() -> one.events.contains("connected 2"));
+          replicate(one, 1);
+
+          assertThat(receive(control)).containsExactly(message(2));
+        }
+      }
+    }
+  }
+
+  @Test
+  void anotherProcessAtTheAddressReceivesNoMessages() throws Exception {
+    try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var one = new ToyServer(1, 0, 2, SETTINGS)) {
+      server.setSoTimeout(10_000);
+      one.peers.dial(new Endpoint("127.0.0.1", server.getLocalPort()));
+      try (Socket _ = welcome(server, FAKE)) {
+        soon().until(() -> one.events.contains("connected 2"));
+        replicate(one, 1);
+        PeerHello restarted = Modified.of(FAKE).with(PeerHello::process, UUID.randomUUID()).get();
+        try (Socket other = welcome(server, restarted)) {
+          other.setSoTimeout(3_000); // before the timeout of a silent connection
+
+          assertThat(other.getInputStream().read()).isNegative();
+        }
+      }
+    }
+  }
+
+  @Test
+  void connectionIsAcceptedOnlyWhileItsProcessHasAControlConnection() throws Exception {
+    try (var one = new ToyServer(1, 0, 1, SETTINGS);
+        var early = new Socket("127.0.0.1", one.port());
+        var control = new Socket("127.0.0.1", one.port());
+        var replication = new Socket("127.0.0.1", one.port());
+        var successor = new Socket("127.0.0.1", one.port())) {
+      assertThat(greet(early, FAKE.toReplicate())).isInstanceOf(PeerHello.Response.Rejection.class);
+      greet(control, FAKE);
+      assertThat(greet(replication, FAKE.toReplicate()))
+          .isInstanceOf(PeerHello.Response.Welcome.class);
+      assertThat(replication.getInputStream().read()).as("the sign of life").isZero();
+
+      greet(successor, Modified.of(FAKE).with(PeerHello::process, UUID.randomUUID()).get());
+      ByteBuffer body = PeerCodec.encode(List.of(message(1))).getFirst();
+      var frame = ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body);
+      replication.getOutputStream().write(frame.array());
+
+      assertThat(replication.getInputStream().readNBytes(3)).hasSizeLessThan(3);
+      assertThat(one.messages).isEmpty();
+    }
+  }
+
+  private static void connect(ToyServer from, Endpoint to) {
+    from.peers.dial(to);
+    soon().until(() -> from.events.contains("connected 2"));
+  }
+
+  private void replicate(ToyServer from, int loop) {
+    PeerMessage message = message(++sent);
+    from.loop(loop).execute(() -> from.peers.sendToReplicas(loop, TWO, List.of(message)));
+  }
+
+  private static PeerMessage message(int n) {
+    return new PeerMessage.LogStart(new PartitionId(TopicId.ZERO, 1), n, 0, 0);
+  }
+
+  private static Socket welcome(ServerSocket server, PeerHello as) throws IOException {
+    Socket socket = server.accept();
+    frame(socket);
+    socket
+        .getOutputStream()
+        .write(PeerHello.responseFrame(0, new PeerHello.Response.Welcome(as)).array());
+    return socket;
+  }
+
+  private static PeerHello.Response greet(Socket socket, PeerHello as) throws IOException {
+    socket.getOutputStream().write(as.requestFrame().array());
+    return PeerHello.readResponse(frame(socket));
+  }
+
+  private static List<PeerMessage> receive(Socket socket) throws IOException {
+    return PeerCodec.decode(frame(socket));
+  }
+
+  private static ByteBuffer frame(Socket socket) throws IOException {
+    socket.setSoTimeout(10_000);
+    var in = new DataInputStream(socket.getInputStream());
+    return ByteBuffer.wrap(in.readNBytes(in.readInt()));
+  }
+
+  private static ConditionFactory soon() {
+    return await().atMost(Duration.ofSeconds(10)).pollInterval(Duration.ofMillis(5));
+  }
+}
