@@ -64,9 +64,12 @@ public final class PartitionRouter implements Partitions {
 
   /**
    * Returns the index of the loop that owns a partition. The result depends only on the arguments.
+   * A topic's partitions go to the loops in turn. Each round starts one loop further, because a
+   * broker often has every n-th partition.
    */
   public static int loopOf(PartitionId partition, int loops) {
-    return loops == 1 ? 0 : Math.floorMod((partition.hashCode() * 0x9E3779B9) >>> 7, loops);
+    long first = (partition.topic().hashCode() * 0x9E3779B9) >>> 7;
+    return Math.floorMod(first + partition.index() + (partition.index() / loops), loops);
   }
 
   @Override
