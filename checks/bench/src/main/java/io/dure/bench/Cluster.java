@@ -97,6 +97,11 @@ final class Cluster implements AutoCloseable {
     return "127.0.0.1:" + ports.get(node - 1);
   }
 
+  /** Returns the address of Dure's console, or of Kafka's controller. */
+  String secondAddress(int node) {
+    return "127.0.0.1:" + ports.get(nodes + node - 1);
+  }
+
   String bootstrap() {
     return IntStream.rangeClosed(1, nodes).mapToObj(this::address).collect(Collectors.joining(","));
   }
@@ -175,6 +180,7 @@ final class Cluster implements AutoCloseable {
         .withJvmOptions(MAX_HEAP, WarmTurn.JVM_FLAG)
         .withNodeId(node)
         .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
+        .withArguments(List.of("--console", secondAddress(node)))
         .withArguments(options)
         .withFounders(IntStream.rangeClosed(1, nodes).mapToObj(n -> n + "@" + address(n)).toList());
   }

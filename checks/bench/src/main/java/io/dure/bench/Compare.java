@@ -65,6 +65,7 @@ final class Compare implements Callable<Integer> {
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: queue and keyed, which"
               + " measure share groups; backlog, which measures producers during a large read;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
+              + " loops, which compares Dure's event loops;"
               + " and rest, which measures idle partitions and takes ten minutes.")
   List<String> what = List.of();
 
@@ -133,6 +134,12 @@ final class Compare implements Callable<Integer> {
   long warmLimit = Long.MAX_VALUE;
 
   private final long commandStartNs = System.nanoTime();
+
+  @Option(
+      names = "--loops",
+      paramLabel = "N",
+      description = "Number of Dure's event loops (default: as the broker chooses).")
+  Optional<Integer> loops = Optional.empty();
 
   @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
   boolean flush;
@@ -262,6 +269,7 @@ final class Compare implements Callable<Integer> {
     if (system.equals(REPLICATED)) {
       cluster.with("-c", "durability=replicated");
     }
+    loops.ifPresent(number -> cluster.with("-c", "num.network.threads=" + number));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> close(cluster)));
     cluster.prepare();
     long startedNs = System.nanoTime();
@@ -319,7 +327,8 @@ final class Compare implements Callable<Integer> {
 
     /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
     boolean isSteady() {
-      return List.of("encoded", "small", "latency", "produce", "consume", "queue").contains(what);
+      return List.of("encoded", "small", "latency", "produce", "consume", "queue", "loops")
+          .contains(what);
     }
   }
 
@@ -403,6 +412,22 @@ final class Compare implements Callable<Integer> {
             _ -> {},
             each -> new FirstWrites(each.cluster(), "new-" + turn, brief ? 500 : 10_000).measure(),
             each -> new ManyPartitions(each.cluster()).delete("new-" + turn)));
+    rows.add(
+        new Row(
+            "first-writes",
+            "first writes after kill -9",
+            _ -> {},
+            each ->
+                new FirstWrites(each.cluster(), "new-" + turn, brief ? 500 : 10_000)
+                    .measureRestart(),
+            each -> new ManyPartitions(each.cluster()).delete("new-" + turn)));
+    rows.add(
+        new Row(
+            "loops",
+            "32 producers, 96 partitions",
+            _ -> {},
+            each -> new LoopBalance(each.cluster(), "loops-" + turn).measure(seconds),
+            each -> each.cluster().clients().deleteTopic("loops-" + turn)));
     for (int count : brief ? new int[] {500} : new int[] {1_000, 10_000}) {
       rows.add(
           new Row(
@@ -467,7 +492,10 @@ final class Compare implements Callable<Integer> {
             "produce",
             "produce " + name,
             _ -> {},
-            each -> each.loads().produce(topic + "-" + turn, size, seconds, settings),
+            each ->
+                RequestStages.of(
+                    each.cluster(),
+                    () -> each.loads().produce(topic + "-" + turn, size, seconds, settings)),
             each -> each.cluster().clients().deleteTopic(topic + "-" + turn)));
   }
 

@@ -33,6 +33,24 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
   private static final long RETRY_MS = 100;
 
   Figures measure() throws Exception {
+    double cpu = ProcStat.cpuSeconds(cluster.pids());
+    long startedNs = System.nanoTime();
+    cluster.clients().createTopicWithoutWaiting(topic, partitions);
+    return writeToAll(startedNs, cpu);
+  }
+
+  /** Writes to the new topic, kills all brokers, and measures the same from their launch. */
+  Figures measureRestart() throws Exception {
+    measure();
+    Leftovers.await();
+    cluster.killAll();
+    long startedNs = System.nanoTime();
+    cluster.startAll();
+    new Workloads(cluster.clients(), List.of()).untilFirstAck(startedNs, "first");
+    return writeToAll(startedNs, 0);
+  }
+
+  private Figures writeToAll(long startedNs, double cpu) throws Exception {
     Set<Integer> left = IntStream.range(0, partitions).boxed().collect(Collectors.toSet());
     Map<Integer, Wire> brokers = new TreeMap<>();
     try {
@@ -40,9 +58,6 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
         String[] address = cluster.address(node).split(":", 2);
         brokers.put(node, new Wire(address[0], Integer.parseInt(address[1])));
       }
-      double cpu = ProcStat.cpuSeconds(cluster.pids());
-      long startedNs = System.nanoTime();
-      cluster.clients().createTopicWithoutWaiting(topic, partitions);
       for (write(brokers, left); !left.isEmpty(); write(brokers, left)) {
         if (System.nanoTime() - startedNs > TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES)) {
           throw new IOException(

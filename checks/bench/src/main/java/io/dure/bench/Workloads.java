@@ -79,6 +79,7 @@ final class Workloads {
           .put("brokers CPU s/GiB", (ProcStat.cpuSeconds(pids) - cpu) / gib)
           .put("client CPU s/GiB", (ProcStat.cpuSeconds(self()) - ownCpu) / gib)
           .put("KB/request", Clients.metric(producer, "records-per-request-avg") * sizeBytes / 1e3)
+          .put("request ms", Clients.metric(producer, "request-latency-avg"))
           .latencies(latencies)
           .put("errors", errors.get());
     }

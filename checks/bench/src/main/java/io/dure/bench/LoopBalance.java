@@ -1,0 +1,72 @@
+package io.dure.bench;
+
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Measures how evenly Dure's event loops share a full load. The busiest loop limits the gain from
+ * more cores, and its share can be measured on a machine that has few.
+ */
+record LoopBalance(Cluster cluster, String topic) {
+  private static final int PARTITIONS = 96;
+
+  /** A connection is read by one loop, so each loop needs one. */
+  private static final int PRODUCERS = 32;
+
+  private static final int RECORDS_PER_BATCH = 15;
+
+  Figures measure(int seconds) throws Exception {
+    cluster.clients().createTopic(topic, PARTITIONS);
+    List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
+    try {
+      for (int i = 0; i < PRODUCERS; i++) {
+        producers.add(cluster.clients().producer(Map.of("acks", "all", "buffer.memory", 1 << 20)));
+      }
+      write(producers, seconds / 2 + 1);
+      List<ThreadStat> before = usage();
+      long startedNs = System.nanoTime();
+      long records = write(producers, seconds);
+      double rate = records * 1e9 / (System.nanoTime() - startedNs);
+      List<ThreadStat> after = usage();
+      double busiest = 0;
+      for (int i = 0; i < after.size(); i++) {
+        DoubleSummaryStatistics loops = after.get(i).since(before.get(i)).threadsNamed("loop");
+        busiest = Math.max(busiest, loops.getMax() / loops.getAverage());
+      }
+      return new Figures().put("records/s", rate).put("busiest loop / mean", busiest);
+    } finally {
+      producers.forEach(KafkaProducer::close);
+    }
+  }
+
+  private List<ThreadStat> usage() throws Exception {
+    List<ThreadStat> byBroker = new ArrayList<>();
+    for (long pid : cluster.pids()) {
+      byBroker.add(ThreadStat.of(List.of(pid)));
+    }
+    return byBroker;
+  }
+
+  /** Writes a batch to each partition in turn. Returns the number of acknowledged records. */
+  private long write(List<KafkaProducer<byte[], byte[]>> producers, int seconds) {
+    var acknowledged = new AtomicLong();
+    byte[] value = Workloads.value(1_024);
+    long untilNs = System.nanoTime() + seconds * 1_000_000_000L;
+    for (int batch = 0; System.nanoTime() < untilNs; batch++) {
+      var record = new ProducerRecord<byte[], byte[]>(topic, batch % PARTITIONS, null, value);
+      for (int i = 0; i < RECORDS_PER_BATCH; i++) {
+        var _ =
+            producers
+                .get(batch % PRODUCERS)
+                .send(record, (_, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
+      }
+    }
+    producers.forEach(KafkaProducer::flush);
+    return acknowledged.get();
+  }
+}
