@@ -13,6 +13,6 @@ public record DirectSettings(
     long cacheBytes, int chunkBytes, int preallocatedBytes, DirectLimits limits) {
   /** Returns the default settings with the given cache size. */
   public static DirectSettings of(long cacheBytes) {
-    return new DirectSettings(cacheBytes, 256 << 10, 16 << 20, new DirectLimits(128, 48 << 10));
+    return new DirectSettings(cacheBytes, 256 << 10, 16 << 20, new DirectLimits(128, 32 << 10));
   }
 }
