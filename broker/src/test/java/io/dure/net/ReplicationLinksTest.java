@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -120,7 +121,8 @@ class ReplicationLinksTest {
         try (Socket other = welcome(server, restarted)) {
           other.setSoTimeout(3_000); // before the timeout of a silent connection
 
-          assertThat(other.getInputStream().read()).isNegative();
+          assertThatCode(() -> assertThat(other.getInputStream().read()).isNegative())
+              .doesNotThrowAnyException();
         }
       }
     }
