@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -112,11 +113,15 @@ final class Clients {
 
   void createTopicWithoutWaiting(String topic, int partitions)
       throws ExecutionException, InterruptedException {
+    int first = Math.min(partitions, 9_000); // Apache Kafka rejects 10,000 in one request
     try (Admin admin = admin()) {
       admin
-          .createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty())))
+          .createTopics(List.of(new NewTopic(topic, Optional.of(first), Optional.empty())))
           .all()
           .get();
+      if (first < partitions) {
+        admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all().get();
+      }
     }
   }
 
