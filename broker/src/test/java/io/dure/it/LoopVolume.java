@@ -60,9 +60,12 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
   void remount() throws Throwable {
     requireMounted();
     shutDown();
-    assertThat(run("umount", path.toString()) && mountImage())
-        .as("the file system is remounted")
-        .isTrue();
+    close();
+    // A killed process's mount namespace can keep the file system, which a mount would then reuse.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> run("sh", "-c", "[ -z \"$(losetup -j \"$0\")\" ]", image.toString()));
+    assertThat(mountImage()).as("the file system is remounted").isTrue();
   }
 
   /**
