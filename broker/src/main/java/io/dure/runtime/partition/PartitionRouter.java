@@ -68,7 +68,7 @@ public final class PartitionRouter implements Partitions {
    * broker often has every n-th partition.
    */
   public static int loopOf(PartitionId partition, int loops) {
-    long first = (partition.topic().hashCode() * 0x9E3779B9) >>> 7;
+    int first = (partition.topic().hashCode() * 0x9E3779B9) >>> 7;
     return Math.floorMod(first + partition.index() + (partition.index() / loops), loops);
   }
 
