@@ -25,7 +25,7 @@ export default async function ({page, broker, check, until, capture}) {
   await broker.dure(['group', 'reset', GROUP, '--create', '--topic', 'groups-orders', '--partition', '0', '--to', '2']);
 
   await page.goto(broker.url + '/#/topics/groups-orders/groups');
-  await until('a topic lists its group with lag and diagnosis', async () => /groups <b>\s+3\s.*no members/s.test(await page.locator('main').innerText()));
+  await until('a topic lists its group with lag and diagnosis', async () => /groups <b>\s+at least 3\s.*no members/s.test(await page.locator('main').innerText()));
   await page.locator('#to-groups').click();
   await page.getByLabel('Filter').fill('groups ');
   await click('Lag');
