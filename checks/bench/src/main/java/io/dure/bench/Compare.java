@@ -26,10 +26,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Starts the systems and measures them in turn.")
 final class Compare implements Callable<Integer> {
-  private static final Map<String, Object> LARGE_BATCHES =
-      Map.of("acks", "all", "batch.size", 131_072, "linger.ms", 10);
-  private static final Map<String, Object> LZ4 = Map.of("acks", "all", "compression.type", "lz4");
-
   /** The rows of {@code --short}. Apache Kafka alone needs minutes to fail over and restart. */
   private static final Pattern MAIN_ROWS =
       Pattern.compile("^50 producers|5000/s$|acks=all$|1 KB, acks=all, 128|consume 1 KB");
@@ -174,30 +170,6 @@ final class Compare implements Callable<Integer> {
   private int turn;
 
   private static final String REPLICATED = "replicated";
-  private static final String ENCODED_PRODUCE = "pre-encoded produce";
-
-  private record Subject(String name, Cluster cluster) {
-    /** Returns workloads for the current broker processes, since some workloads restart brokers. */
-    Workloads loads() {
-      return new Workloads(cluster.clients(), cluster.pids());
-    }
-
-    EncodedLoads encoded() {
-      return new EncodedLoads(cluster.clients(), cluster.pids());
-    }
-
-    int replicas() {
-      return Math.min(3, cluster.nodes());
-    }
-  }
-
-  private interface Step {
-    void run(Subject subject) throws Exception;
-  }
-
-  private interface Load {
-    Figures run(Subject subject) throws Exception;
-  }
 
   /** The results by measurement and system. Medians are computed at the end. */
   private final Map<String, Map<String, List<Map<String, Double>>>> results = new LinkedHashMap<>();
@@ -300,7 +272,7 @@ final class Compare implements Callable<Integer> {
       Leftovers.sync();
     }
     for (Row row : wantedRows()) {
-      if (row.name().equals(ENCODED_PRODUCE)) {
+      if (row.name().equals(Rows.ENCODED_PRODUCE)) {
         measureFloor(subjects.getFirst());
       }
       turns(subjects, row);
@@ -319,195 +291,9 @@ final class Compare implements Callable<Integer> {
         .forEach((probe, all) -> floors.put(measurement(subject, probe), Map.of("machine", all)));
   }
 
-  /** A measurement. {@code before} runs once for each system, {@code after} after every turn. */
-  private record Row(String what, String name, Step before, Load load, Step after) {
-    Row(String what, String name, Load load) {
-      this(what, name, _ -> {}, load, _ -> {});
-    }
-
-    /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
-    boolean isSteady() {
-      return List.of("encoded", "small", "latency", "produce", "consume", "queue", "loops")
-          .contains(what);
-    }
-  }
-
   private List<Row> wantedRows() {
-    return rows().stream().filter(row -> isWanted(row.what(), row.name())).toList();
-  }
-
-  private List<Row> rows() {
-    var rows = new ArrayList<Row>();
-    // This load warms up the brokers' request path fastest.
-    rows.add(
-        new Row(
-            "encoded",
-            "pre-encoded small requests",
-            _ -> {},
-            each -> each.encoded().small("encoded-" + turn, seconds),
-            each -> each.cluster().clients().deleteTopic("encoded-" + turn)));
-    // Measure latencies first, because the large workloads leave background work behind.
-    for (int producers : new int[] {50, 500}) {
-      rows.add(
-          new Row(
-              "small",
-              producers + " producers, 100 B, one by one",
-              each -> each.loads().small("tiny", producers, seconds)));
-    }
-    for (int rate : new int[] {500, 5_000}) {
-      rows.add(
-          new Row(
-              "latency",
-              "end to end, " + rate + "/s",
-              each -> each.loads().endToEnd("paced-" + rate, 6, rate, seconds)));
-    }
-    rows.add(
-        new Row(
-            "latency",
-            "end to end, 5000/s to 300 partitions",
-            each -> each.loads().endToEnd("paced-300", 300, 5_000, seconds)));
-    encoded(rows);
-    produce(rows, "kb", 1_024, "1 KB, acks=all", Main.ACKS_ALL);
-    produce(rows, "kb-one", 1_024, "1 KB, acks=1", Map.of("acks", "1"));
-    produce(rows, "kb-big", 1_024, "1 KB, acks=all, 128 KiB batches", LARGE_BATCHES);
-    produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
-    produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
-    produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
-    consume(rows, 1_024, "1 KB");
-    consume(rows, 100, "100 B");
-    rows.add(
-        new Row(
-            "backlog",
-            "producer beside a reader of " + backlogMib + " MiB",
-            each -> new ColdRead(each.cluster(), seconds, !brief).measure(backlogMib << 20, turn)));
-    // Apache Kafka reads less from its log with the smaller limit.
-    drain(rows, "fetch.max.bytes 128 KiB", Map.of("fetch.max.bytes", 128 << 10));
-    drain(rows, "default settings", Map.of());
-    rows.add(
-        new Row(
-            "queue",
-            "share group, keeping up with " + QueueFlow.RECORDS_PER_SECOND + " records/s",
-            _ -> {},
-            each -> new QueueFlow(each.cluster(), "flow-" + turn).run(seconds),
-            each -> each.cluster().clients().deleteTopic("flow-" + turn)));
-    rows.add(
-        new Row(
-            "keyed",
-            "share group, 1 partition, 1000 keys, 10 ms per record",
-            each -> new KeyedQueue(each.cluster(), seconds).fill(),
-            each -> new KeyedQueue(each.cluster(), seconds).measure("keyed-" + turn),
-            _ -> {}));
-    for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
-      rows.add(
-          new Row(
-              "growth",
-              "requests to " + count + " partitions in turn",
-              each ->
-                  new ManyPartitions(each.cluster()).requests(count, brief ? 10_000 : 300_000)));
-    }
-    rows.add(
-        new Row(
-            "first-writes",
-            "first writes to a new topic",
-            _ -> {},
-            each -> new FirstWrites(each.cluster(), "new-" + turn, brief ? 500 : 10_000).measure(),
-            each -> new ManyPartitions(each.cluster()).delete("new-" + turn)));
-    rows.add(
-        new Row(
-            "first-writes",
-            "first writes after kill -9",
-            _ -> {},
-            each ->
-                new FirstWrites(each.cluster(), "new-" + turn, brief ? 500 : 10_000)
-                    .measureRestart(),
-            each -> new ManyPartitions(each.cluster()).delete("new-" + turn)));
-    rows.add(
-        new Row(
-            "loops",
-            "32 producers, 96 partitions",
-            _ -> {},
-            each -> new LoopBalance(each.cluster(), "loops-" + turn).measure(seconds),
-            each -> each.cluster().clients().deleteTopic("loops-" + turn)));
-    for (int count : brief ? new int[] {500} : new int[] {1_000, 10_000}) {
-      rows.add(
-          new Row(
-              "partitions",
-              count + " partitions",
-              each -> new ManyPartitions(each.cluster()).measure(count)));
-    }
-    rows.add(
-        new Row(
-            "rest",
-            "10000 partitions at rest",
-            each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
-    // Prepared requests are sent without TLS.
-    rows.removeIf(
-        row -> tls && List.of("growth", "encoded", "backlog", "first-writes").contains(row.what()));
-    return rows;
-  }
-
-  private void drain(List<Row> rows, String name, Map<String, Object> settings) {
-    rows.add(
-        new Row(
-            "queue",
-            "share group, backlog of 100 B records, " + name,
-            each -> new QueueBacklog(each.cluster(), brief).fill(),
-            each ->
-                new QueueBacklog(each.cluster(), brief).drain("drain-" + turn, settings, seconds),
-            _ -> {}));
-  }
-
-  private void encoded(List<Row> rows) {
-    Step delete = each -> each.cluster().clients().deleteTopic("encoded-" + turn);
-    Load produce = each -> floor.addDiskShares(encodedProduce(each, false), each.replicas());
-    Load withTail = each -> encodedProduce(each, true);
-    rows.add(new Row("encoded", ENCODED_PRODUCE, _ -> {}, produce, delete));
-    rows.add(
-        new Row("encoded", ENCODED_PRODUCE + " with a tail reader", _ -> {}, withTail, delete));
-    rows.add(
-        new Row(
-            "encoded",
-            "pre-encoded fetch",
-            each -> {
-              each.encoded().produce("encoded", seconds, (mib << 20) / 4, false);
-              // The first read may come from disk.
-              try (var reader = new TopicReader(each.cluster().clients(), "encoded")) {
-                reader.readToEnd();
-              }
-            },
-            each -> each.encoded().fetch("encoded", seconds),
-            _ -> {}));
-  }
-
-  private Figures encodedProduce(Subject subject, boolean tailReader) throws Exception {
-    long valueBytes = (mib << 20) / subject.replicas();
-    return subject.encoded().produce("encoded-" + turn, seconds, valueBytes, tailReader);
-  }
-
-  private void produce(
-      List<Row> rows, String topic, int size, String name, Map<String, Object> settings) {
-    // Each turn uses a new topic and deletes it, so that any number of turns fits on the disk.
-    rows.add(
-        new Row(
-            "produce",
-            "produce " + name,
-            _ -> {},
-            each ->
-                RequestStages.of(
-                    each.cluster(),
-                    () -> each.loads().produce(topic + "-" + turn, size, seconds, settings)),
-            each -> each.cluster().clients().deleteTopic(topic + "-" + turn)));
-  }
-
-  private void consume(List<Row> rows, int size, String name) {
-    String topic = "read-" + size;
-    rows.add(
-        new Row(
-            "consume",
-            "consume " + name,
-            each -> each.loads().produce(topic, size, Math.min(seconds, 5), Main.ACKS_ALL),
-            each -> each.loads().consume(topic, seconds),
-            _ -> {}));
+    var rows = new Rows(seconds, mib, backlogMib, brief, tls, () -> turn, () -> floor);
+    return rows.all().stream().filter(row -> isWanted(row.what(), row.name())).toList();
   }
 
   /**

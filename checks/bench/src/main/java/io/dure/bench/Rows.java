@@ -1,0 +1,212 @@
+package io.dure.bench;
+
+import io.dure.bench.Row.Load;
+import io.dure.bench.Row.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The measurements of {@link Compare}, with the values of its options.
+ *
+ * @param turn the number of the current turn, which makes the names of topics and groups unique
+ * @param floor the latest measurements of the machine
+ */
+record Rows(
+    int seconds,
+    long mib,
+    long backlogMib,
+    boolean brief,
+    boolean tls,
+    IntSupplier turn,
+    Supplier<MachineFloor> floor) {
+  static final String ENCODED_PRODUCE = "pre-encoded produce";
+
+  private static final Map<String, Object> LARGE_BATCHES =
+      Map.of("acks", "all", "batch.size", 131_072, "linger.ms", 10);
+  private static final Map<String, Object> LZ4 = Map.of("acks", "all", "compression.type", "lz4");
+
+  /** Returns all measurements in the order in which they run. */
+  List<Row> all() {
+    var rows = new ArrayList<Row>();
+    // This load warms up the brokers' request path fastest.
+    rows.add(
+        new Row(
+            "encoded",
+            "pre-encoded small requests",
+            _ -> {},
+            each -> each.encoded().small("encoded-" + turn.getAsInt(), seconds),
+            each -> each.cluster().clients().deleteTopic("encoded-" + turn.getAsInt())));
+    // Measure latencies first, because the large workloads leave background work behind.
+    for (int producers : new int[] {50, 500}) {
+      rows.add(
+          new Row(
+              "small",
+              producers + " producers, 100 B, one by one",
+              each -> each.loads().small("tiny", producers, seconds)));
+    }
+    for (int rate : new int[] {500, 5_000}) {
+      rows.add(
+          new Row(
+              "latency",
+              "end to end, " + rate + "/s",
+              each -> each.loads().endToEnd("paced-" + rate, 6, rate, seconds)));
+    }
+    rows.add(
+        new Row(
+            "latency",
+            "end to end, 5000/s to 300 partitions",
+            each -> each.loads().endToEnd("paced-300", 300, 5_000, seconds)));
+    encoded(rows);
+    produce(rows, "kb", 1_024, "1 KB, acks=all", Main.ACKS_ALL);
+    produce(rows, "kb-one", 1_024, "1 KB, acks=1", Map.of("acks", "1"));
+    produce(rows, "kb-big", 1_024, "1 KB, acks=all, 128 KiB batches", LARGE_BATCHES);
+    produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
+    produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
+    produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
+    consume(rows, 1_024, "1 KB");
+    consume(rows, 100, "100 B");
+    rows.add(
+        new Row(
+            "backlog",
+            "producer beside a reader of " + backlogMib + " MiB",
+            each ->
+                new ColdRead(each.cluster(), seconds, !brief)
+                    .measure(backlogMib << 20, turn.getAsInt())));
+    // Apache Kafka reads less from its log with the smaller limit.
+    drain(rows, "fetch.max.bytes 128 KiB", Map.of("fetch.max.bytes", 128 << 10));
+    drain(rows, "default settings", Map.of());
+    rows.add(
+        new Row(
+            "queue",
+            "share group, keeping up with " + QueueFlow.RECORDS_PER_SECOND + " records/s",
+            _ -> {},
+            each -> new QueueFlow(each.cluster(), "flow-" + turn.getAsInt()).run(seconds),
+            each -> each.cluster().clients().deleteTopic("flow-" + turn.getAsInt())));
+    rows.add(
+        new Row(
+            "keyed",
+            "share group, 1 partition, 1000 keys, 10 ms per record",
+            each -> new KeyedQueue(each.cluster(), seconds).fill(),
+            each -> new KeyedQueue(each.cluster(), seconds).measure("keyed-" + turn.getAsInt()),
+            _ -> {}));
+    for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
+      rows.add(
+          new Row(
+              "growth",
+              "requests to " + count + " partitions in turn",
+              each ->
+                  new ManyPartitions(each.cluster()).requests(count, brief ? 10_000 : 300_000)));
+    }
+    rows.add(
+        new Row(
+            "first-writes",
+            "first writes to a new topic",
+            _ -> {},
+            each ->
+                new FirstWrites(each.cluster(), "new-" + turn.getAsInt(), brief ? 500 : 10_000)
+                    .measure(),
+            each -> new ManyPartitions(each.cluster()).delete("new-" + turn.getAsInt())));
+    rows.add(
+        new Row(
+            "first-writes",
+            "first writes after kill -9",
+            _ -> {},
+            each ->
+                new FirstWrites(each.cluster(), "new-" + turn.getAsInt(), brief ? 500 : 10_000)
+                    .measureRestart(),
+            each -> new ManyPartitions(each.cluster()).delete("new-" + turn.getAsInt())));
+    rows.add(
+        new Row(
+            "loops",
+            "32 producers, 96 partitions",
+            _ -> {},
+            each -> new LoopBalance(each.cluster(), "loops-" + turn.getAsInt()).measure(seconds),
+            each -> each.cluster().clients().deleteTopic("loops-" + turn.getAsInt())));
+    for (int count : brief ? new int[] {500} : new int[] {1_000, 10_000}) {
+      rows.add(
+          new Row(
+              "partitions",
+              count + " partitions",
+              each -> new ManyPartitions(each.cluster()).measure(count)));
+    }
+    rows.add(
+        new Row(
+            "rest",
+            "10000 partitions at rest",
+            each -> new ManyPartitions(each.cluster()).measureIdle(10_000)));
+    // Prepared requests are sent without TLS.
+    rows.removeIf(
+        row -> tls && List.of("growth", "encoded", "backlog", "first-writes").contains(row.what()));
+    return rows;
+  }
+
+  private void drain(List<Row> rows, String name, Map<String, Object> settings) {
+    rows.add(
+        new Row(
+            "queue",
+            "share group, backlog of 100 B records, " + name,
+            each -> new QueueBacklog(each.cluster(), brief).fill(),
+            each ->
+                new QueueBacklog(each.cluster(), brief)
+                    .drain("drain-" + turn.getAsInt(), settings, seconds),
+            _ -> {}));
+  }
+
+  private void encoded(List<Row> rows) {
+    Step delete = each -> each.cluster().clients().deleteTopic("encoded-" + turn.getAsInt());
+    Load produce = each -> floor.get().addDiskShares(encodedProduce(each, false), each.replicas());
+    Load withTail = each -> encodedProduce(each, true);
+    rows.add(new Row("encoded", ENCODED_PRODUCE, _ -> {}, produce, delete));
+    rows.add(
+        new Row("encoded", ENCODED_PRODUCE + " with a tail reader", _ -> {}, withTail, delete));
+    rows.add(
+        new Row(
+            "encoded",
+            "pre-encoded fetch",
+            each -> {
+              each.encoded().produce("encoded", seconds, (mib << 20) / 4, false);
+              // The first read may come from disk.
+              try (var reader = new TopicReader(each.cluster().clients(), "encoded")) {
+                reader.readToEnd();
+              }
+            },
+            each -> each.encoded().fetch("encoded", seconds),
+            _ -> {}));
+  }
+
+  private Figures encodedProduce(Subject subject, boolean tailReader) throws Exception {
+    long valueBytes = (mib << 20) / subject.replicas();
+    return subject.encoded().produce("encoded-" + turn.getAsInt(), seconds, valueBytes, tailReader);
+  }
+
+  private void produce(
+      List<Row> rows, String topic, int size, String name, Map<String, Object> settings) {
+    // Each turn uses a new topic and deletes it, so that any number of turns fits on the disk.
+    rows.add(
+        new Row(
+            "produce",
+            "produce " + name,
+            _ -> {},
+            each ->
+                RequestStages.of(
+                    each.cluster(),
+                    () ->
+                        each.loads()
+                            .produce(topic + "-" + turn.getAsInt(), size, seconds, settings)),
+            each -> each.cluster().clients().deleteTopic(topic + "-" + turn.getAsInt())));
+  }
+
+  private void consume(List<Row> rows, int size, String name) {
+    String topic = "read-" + size;
+    rows.add(
+        new Row(
+            "consume",
+            "consume " + name,
+            each -> each.loads().produce(topic, size, Math.min(seconds, 5), Main.ACKS_ALL),
+            each -> each.loads().consume(topic, seconds),
+            _ -> {}));
+  }
+}
