@@ -14,18 +14,27 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Measures the disk and the loopback interface without a broker. Each probe uses one thread and
- * stops after a second or 1 GiB.
+ * Measures the disk and the loopback interface without a broker. Each probe stops after a second or
+ * 1 GiB.
  */
 final class MachineFloor {
   private static final String OVERWRITE = "direct write and fdatasync, 192 KiB, overwriting";
   private static final String APPEND = "direct write and fdatasync, 1 MiB, appending";
+  private static final String SPREAD =
+      "direct write and fdatasync, 44 KiB, appending to 6 files at once";
+  private static final String BUSY =
+      "direct write and fdatasync, 4 KiB, overwriting, all cores busy";
   private static final String LOOPBACK = "loopback TCP, 96 KiB per write, receiver";
   private static final int MIB = 1 << 20;
   private static final int ALIGNMENT = 4 << 10;
@@ -40,7 +49,40 @@ final class MachineFloor {
   void measure(Path directory) throws Exception {
     add(OVERWRITE, disk(directory, 2 * REQUEST_BYTES, OVERWRITTEN_BYTES));
     add(APPEND, disk(directory, MIB, 0));
+    add(SPREAD, spread(directory));
+    add(BUSY, busy(directory));
     add(LOOPBACK, loopback());
+  }
+
+  /** Writes as a broker does for a default producer. Returns the figures of one of the files. */
+  private static Figures spread(Path directory) throws Exception {
+    Callable<Figures> append = () -> disk(directory, 44 << 10, 0);
+    try (var threads = Executors.newCachedThreadPool()) {
+      Figures last = new Figures();
+      for (Future<Figures> each : threads.invokeAll(Collections.nCopies(6, append))) {
+        last = each.get();
+      }
+      return last;
+    }
+  }
+
+  /** Writes as the journal does, while a thread spins on each core. */
+  private static Figures busy(Path directory) throws IOException {
+    var done = new AtomicBoolean();
+    try (var threads = Executors.newCachedThreadPool()) {
+      for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+        threads.execute(() -> {
+          while (!done.get()) {
+            Thread.yield();
+          }
+        });
+      }
+      try {
+        return disk(directory, ALIGNMENT, 32 * MIB);
+      } finally {
+        done.set(true);
+      }
+    }
   }
 
   private void add(String probe, Figures figures) {
@@ -122,11 +164,24 @@ final class MachineFloor {
 
   private static Figures repeat(Transfer transfer) throws IOException {
     var interval = new Interval();
+    var machine = MachineUse.start();
     long bytes = 0;
-    while (bytes < MAX_BYTES && System.nanoTime() - interval.startedNs() < MAX_NS) {
+    int count = 0;
+    long longestNs = 0;
+    long nowNs = System.nanoTime();
+    for (; bytes < MAX_BYTES && nowNs - interval.startedNs() < MAX_NS; count++) {
+      long beforeNs = nowNs;
       bytes += transfer.run();
+      nowNs = System.nanoTime();
+      longestNs = Math.max(longestNs, nowNs - beforeNs);
     }
-    return interval.figures(bytes);
+    Figures figures =
+        interval
+            .figures(bytes)
+            .put("mean ms", (nowNs - interval.startedNs()) / 1e6 / count)
+            .put("max ms", longestNs / 1e6);
+    machine.figures().values().forEach(figures::put);
+    return figures;
   }
 
   /** The start of a measurement on the current thread. */

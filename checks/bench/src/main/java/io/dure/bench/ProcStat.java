@@ -36,10 +36,18 @@ final class ProcStat {
 
   /** Returns the CPU time of the whole machine without idle, I/O wait and stolen time. */
   static double machineBusySeconds() throws IOException {
+    return machineSeconds(1, 2, 3, 6, 7);
+  }
+
+  /** Returns the time for which the host has withheld a runnable core, summed over the cores. */
+  static double machineStolenSeconds() throws IOException {
+    return machineSeconds(8);
+  }
+
+  private static double machineSeconds(int... columns) throws IOException {
     // The first line is: cpu user nice system idle iowait irq softirq steal ...
     String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
-    return IntStream.of(1, 2, 3, 6, 7).mapToLong(i -> Long.parseLong(fields[i])).sum()
-        / TICKS_PER_SECOND;
+    return IntStream.of(columns).mapToLong(i -> Long.parseLong(fields[i])).sum() / TICKS_PER_SECOND;
   }
 
   /** Returns the total number of bytes that the processes have read from disk. */

@@ -55,6 +55,7 @@ final class Workloads {
       producer.flush();
       double cpu = ProcStat.cpuSeconds(pids);
       double ownCpu = ProcStat.cpuSeconds(self());
+      var machine = MachineUse.start();
       long startedNs = System.nanoTime();
       long untilNs = startedNs + seconds * 1_000_000_000L;
       while (System.nanoTime() < untilNs) {
@@ -73,7 +74,8 @@ final class Workloads {
       producer.flush();
       double tookSeconds = (System.nanoTime() - startedNs) / 1e9;
       double gib = acknowledged.get() * (double) sizeBytes / GIB;
-      return new Figures()
+      return machine
+          .figures()
           .put("records/s", acknowledged.get() / tookSeconds)
           .put("MB/s", acknowledged.get() * (double) sizeBytes / 1e6 / tookSeconds)
           .put("brokers CPU s/GiB", (ProcStat.cpuSeconds(pids) - cpu) / gib)
@@ -213,12 +215,14 @@ final class Workloads {
       pace(perSecond, Math.max(2, seconds / 2), send);
       measuring.set(true);
       double cpu = ProcStat.cpuSeconds(pids);
+      var machine = MachineUse.start();
       pace(perSecond, seconds, send);
+      Figures figures = machine.figures();
       double used = ProcStat.cpuSeconds(pids) - cpu;
       Thread.sleep(300);
       ended.set(true);
       reader.join();
-      return new Figures()
+      return figures
           .latencies(latencies)
           .put("max ms", latencies.getMaxValue() / 1e3)
           .put("brokers CPU us/record", used * 1e6 / (perSecond * (double) seconds))
