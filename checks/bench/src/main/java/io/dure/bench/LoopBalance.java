@@ -1,5 +1,6 @@
 package io.dure.bench;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -33,15 +34,32 @@ record LoopBalance(Cluster cluster, String topic) {
       long records = write(producers, seconds);
       double rate = records * 1e9 / (System.nanoTime() - startedNs);
       List<ThreadStat> after = usage();
+      // The first loop also has the metadata, whose cost does not depend on the load.
+      Thread.sleep(Duration.ofNanos(System.nanoTime() - startedNs));
+      List<ThreadStat> rested = usage();
       double busiest = 0;
+      double busiestNet = 0;
+      double mostIdle = 0;
       for (int i = 0; i < after.size(); i++) {
-        DoubleSummaryStatistics loops = after.get(i).since(before.get(i)).threadsNamed("loop");
-        busiest = Math.max(busiest, loops.getMax() / loops.getAverage());
+        ThreadStat loaded = after.get(i).since(before.get(i));
+        ThreadStat idle = rested.get(i).since(after.get(i));
+        busiest = Math.max(busiest, imbalance(loaded));
+        busiestNet = Math.max(busiestNet, imbalance(loaded.since(idle)));
+        mostIdle = Math.max(mostIdle, idle.threadsNamed("loop").getMax());
       }
-      return new Figures().put("records/s", rate).put("busiest loop / mean", busiest);
+      return new Figures()
+          .put("records/s", rate)
+          .put("busiest loop / mean", busiest)
+          .put("the same without the idle cost", busiestNet)
+          .put("busiest idle loop, % of a core", 100 * mostIdle / seconds);
     } finally {
       producers.forEach(KafkaProducer::close);
     }
+  }
+
+  private static double imbalance(ThreadStat threads) {
+    DoubleSummaryStatistics loops = threads.threadsNamed("loop");
+    return loops.getMax() / loops.getAverage();
   }
 
   private List<ThreadStat> usage() throws Exception {
