@@ -2,6 +2,7 @@ package io.dure.bench;
 
 import io.dure.bench.ProduceFrames.Shape;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,11 +56,10 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
     Map<Integer, Wire> brokers = new TreeMap<>();
     try {
       for (int node = 1; node <= cluster.nodes(); node++) {
-        String[] address = cluster.address(node).split(":", 2);
-        brokers.put(node, new Wire(address[0], Integer.parseInt(address[1])));
+        brokers.put(node, connect(node, startedNs));
       }
       for (write(brokers, left); !left.isEmpty(); write(brokers, left)) {
-        if (System.nanoTime() - startedNs > TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES)) {
+        if (hasTimedOut(startedNs)) {
           throw new IOException(
               "%d partitions of %s are not writable after %d minutes; check the broker logs"
                   .formatted(left.size(), topic, TIMEOUT_MINUTES));
@@ -74,6 +74,25 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
         broker.close();
       }
     }
+  }
+
+  /** Waits until the broker listens, which Apache Kafka does only after it has loaded its logs. */
+  private Wire connect(int node, long startedNs) throws Exception {
+    String[] address = cluster.address(node).split(":", 2);
+    while (true) {
+      try {
+        return new Wire(address[0], Integer.parseInt(address[1]));
+      } catch (ConnectException e) {
+        if (hasTimedOut(startedNs)) {
+          throw e;
+        }
+        Thread.sleep(RETRY_MS);
+      }
+    }
+  }
+
+  private static boolean hasTimedOut(long startedNs) {
+    return System.nanoTime() - startedNs > TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
   }
 
   /** Writes to the partitions that have a leader, and removes those that acknowledge. */
