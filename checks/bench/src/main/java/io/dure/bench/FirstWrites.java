@@ -83,8 +83,8 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
       try {
         return new Wire(address[0], Integer.parseInt(address[1]));
       } catch (ConnectException e) {
-        if (hasTimedOut(startedNs)) {
-          throw e;
+        if (cluster.pids().size() < cluster.nodes() || hasTimedOut(startedNs)) {
+          throw new IOException("a broker has exited or does not listen; check its log", e);
         }
         Thread.sleep(RETRY_MS);
       }
