@@ -81,8 +81,8 @@ final class ClientAdmission {
   }
 
   /** Exempts the connection of a broker from the limits. */
-  void exempt() {
-    accepted.slot().exempt();
+  void exempt(boolean forReplication) {
+    accepted.slot().exempt(forReplication);
   }
 
   /** Returns false if the frame is now held, or was freed because the connection is closed. */

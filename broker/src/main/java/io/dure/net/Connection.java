@@ -298,15 +298,15 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   }
 
   private void onHello(int correlationId, PeerHello hello) {
-    if (hello.forReplication() && admission.isExcess()) {
-      close(""); // the reserve is for control connections, which can also carry the records
+    if (hello.forReplication() && !inbound.slots().hasRoomForReplication()) {
+      close(""); // the control connection carries the records instead
       return;
     }
     PeerHello.Response response = inbound.peers().onHello(hello, this);
     remoteEnd.sendHelloResponse(correlationId, response);
     if (response instanceof PeerHello.Response.Welcome) {
       peer = Optional.of(hello);
-      admission.exempt();
+      admission.exempt(hello.forReplication());
       remoteEnd.watchBrokerCertificate();
       sockets.traffic().connected(-1);
       frames.limit(

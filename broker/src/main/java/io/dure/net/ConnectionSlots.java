@@ -14,11 +14,17 @@ import java.util.SequencedSet;
  * Counts the incoming connections, in total and by address. Clients and brokers share a port, so a
  * connection above a limit may be from a broker. It is therefore kept in a reserve until its first
  * frame shows which it is, and brokers are not counted against their address. The table has entries
- * only for addresses with open connections. Thread-safe.
+ * only for addresses with open connections. Replication connections have a limit of their own, so
+ * that they neither displace clients nor use the reserve. Thread-safe.
  */
 public final class ConnectionSlots {
   /** The part of the reserve that one address may use; its oldest connections make room. */
   static final int RESERVE_PER_ADDRESS = NetSettings.PEER_RESERVE / 2;
+
+  /**
+   * For this many of {@code max.connections}, one replication connection is allowed in addition.
+   */
+  private static final int CONNECTIONS_PER_REPLICATION = 8;
 
   /** A limit that a connection exceeds. */
   public record Excess(String setting, int limit) {}
@@ -32,6 +38,8 @@ public final class ConnectionSlots {
     /** Whether the connection counts against {@code max.connections} instead of the reserve. */
     private boolean isAdmitted;
 
+    private boolean isForReplication;
+
     private Slot(InetAddress address, Optional<Excess> excess, Runnable evict) {
       this.address = address;
       this.excess = excess;
@@ -44,8 +52,8 @@ public final class ConnectionSlots {
     }
 
     /** Stops counting the connection against its address, because it is from a broker. */
-    void exempt() {
-      admitBroker(this);
+    void exempt(boolean forReplication) {
+      admitBroker(this, forReplication);
     }
 
     /** Frees the slot. Called once, when the connection is closed. */
@@ -63,6 +71,7 @@ public final class ConnectionSlots {
   private Map<InetAddress, Integer> overrides = Map.of();
   private int open;
   private int admitted;
+  private int replicating;
 
   ConnectionSlots(int maxConnections) {
     this.maxConnections = maxConnections;
@@ -119,6 +128,10 @@ public final class ConnectionSlots {
     return open > capacity();
   }
 
+  synchronized boolean hasRoomForReplication() {
+    return replicating < maxConnections / CONNECTIONS_PER_REPLICATION;
+  }
+
   private long capacity() {
     return maxConnections + (long) NetSettings.PEER_RESERVE;
   }
@@ -147,12 +160,22 @@ public final class ConnectionSlots {
     }
   }
 
-  private synchronized void admitBroker(Slot slot) {
-    removeFromAddress(slot);
-    admit(slot);
+  private synchronized void admitBroker(Slot slot, boolean forReplication) {
+    if (forReplication) {
+      remove(slot);
+      slot.isForReplication = true;
+      replicating++;
+    } else {
+      removeFromAddress(slot);
+      admit(slot);
+    }
   }
 
   private synchronized void remove(Slot slot) {
+    if (slot.isForReplication) {
+      replicating--;
+      return;
+    }
     removeFromAddress(slot);
     open--;
     if (slot.isAdmitted) {

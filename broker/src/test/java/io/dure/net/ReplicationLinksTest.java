@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +78,30 @@ class ReplicationLinksTest {
       connect(one, two.endpoint());
 
       assertOneReaderReceivesAll(one, two);
+    }
+  }
+
+  @Test
+  void connectionsAreExemptFromTheLimitPerAddressAndLeaveAllSlotsToClients() throws Exception {
+    try (var one = new ToyServer(1, 0, 2, SETTINGS);
+        var two = new ToyServer(2, 0, 3, SETTINGS)) {
+      two.listener.setMaxConnections(16);
+      two.listener.setMaxPerAddress(0, Map.of(InetAddress.getByName("127.0.0.2"), 100));
+      connect(one, two.endpoint());
+
+      soon()
+          .until(() -> {
+            replicate(one, 0);
+            replicate(one, 1);
+            return two.readers.size() == 3;
+          });
+
+      ConnectionSlots slots = two.peers.inbound().slots();
+      // The control connection has one slot.
+      for (int client = 0; client < 15; client++) {
+        assertThat(slots.acquire(InetAddress.getByName("127.0.0.2"), () -> {}).excess()).isEmpty();
+      }
+      assertThat(slots.hasRoomForReplication()).isFalse();
     }
   }
 
