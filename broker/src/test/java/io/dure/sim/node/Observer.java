@@ -30,6 +30,7 @@ final class Observer {
     private int ledEpoch = -1;
     private boolean open;
     private boolean joined;
+    private int joinedEpoch;
     private long joinedEnd;
     private long generation;
     private long cleanedEnd;
@@ -243,8 +244,8 @@ final class Observer {
           incarnation, partition, () -> "has compacted up to " + replica.log().cleanedEnd());
     }
     EpochHistory history = replica.log().history();
-    if (committed.of(partition).isCopied() && hasLed) {
-      // The leader of a copy deletes the range before the source's start as soon as it commits it.
+    if (hasLed) {
+      // A leader can commit records and delete them between two observations.
       committed.of(partition).droppedBefore(Math.min(history.start(), replica.highWatermark()));
     }
     last.history
@@ -266,12 +267,14 @@ final class Observer {
   private void inspectJoin(
       NodeIncarnation incarnation, NodeProbe.Replica replica, Observation last) {
     boolean joined = replica.durablyJoined() == replica.epoch();
-    if (joined || last.joined) {
+    // A replica can join an epoch and be fenced for the next between two observations.
+    if (joined || last.joined || replica.durablyJoined() != last.joinedEpoch) {
       last.joinedEnd = replica.log().endOffset();
     } else {
       report(new NodeFact.Joining(incarnation, replica.partition(), last.joinedEnd, replica));
     }
     last.joined = joined;
+    last.joinedEpoch = replica.durablyJoined();
   }
 
   /**
