@@ -4,6 +4,7 @@ import io.dure.group.consumer.ClassicMemberMetadata;
 import io.dure.group.consumer.ClassicMembers;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
+import io.dure.group.consumer.ConsumerMembership;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.GroupEnvironment;
@@ -162,12 +163,11 @@ public final class ClassicBridge {
     if (otherType || sync.protocol().filter(p -> !p.equals(protocol)).isPresent()) {
       return GroupResponse.Synced.rejected(WireError.INCONSISTENT_GROUP_PROTOCOL);
     }
-    GroupEnvironment environment = groupClusterView.environment(group.id());
     if (ClassicMembers.hasStaleAssignment(group, member)) {
-      ClassicMembers.expectJoin(group, member, decision.journal());
+      membership(group, decision).expectStep(member);
       return GroupResponse.Synced.rejected(WireError.REBALANCE_IN_PROGRESS);
     }
-    ClassicMembers.renewSession(group, member, environment, decision.journal());
+    membership(group, decision).renewSession(member);
     return new GroupResponse.Synced(
         WireError.NONE,
         Optional.of(ConsumerProtocol.TYPE),
@@ -183,10 +183,9 @@ public final class ClassicBridge {
     WireError rejection = rejection(group, beat.member(), beat.generation());
     if (rejection == WireError.NONE) {
       ConsumerMember member = group.member(beat.member().memberId()).orElseThrow();
-      ClassicMembers.renewSession(
-          group, member, groupClusterView.environment(group.id()), decision.journal());
+      membership(group, decision).renewSession(member);
       if (ClassicMembers.shouldRejoin(group, member)) {
-        ClassicMembers.expectJoin(group, member, decision.journal());
+        membership(group, decision).expectStep(member);
         rejection = WireError.REBALANCE_IN_PROGRESS;
       }
     }
@@ -213,6 +212,11 @@ public final class ClassicBridge {
       return WireError.UNKNOWN_MEMBER_ID;
     }
     return member.get().epoch() == generation ? WireError.NONE : WireError.ILLEGAL_GENERATION;
+  }
+
+  private ConsumerMembership membership(ConsumerGroup group, GroupDecisionBuilder decision) {
+    return new ConsumerMembership(
+        group, groupClusterView.environment(group.id()), decision.journal());
   }
 
   // ---- leave

@@ -2,6 +2,7 @@ package io.dure.group;
 
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
+import io.dure.group.consumer.ConsumerMembership;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.Heartbeats;
@@ -104,12 +105,9 @@ final class ConsumerGroups {
         .find(hint.groupId())
         .flatMap(Group::consumer)
         .ifPresent(group ->
-            MemberRemovals.connectionLost(
-                group,
-                hint.memberId(),
-                hint.lastHeartbeatId(),
-                groupClusterView.environment(hint.groupId()),
-                decision.journal()));
+            new ConsumerMembership(
+                    group, groupClusterView.environment(hint.groupId()), decision.journal())
+                .connectionLost(hint.memberId(), hint.lastHeartbeatId()));
     decision.reply(ticket, new GroupResponse.Noted());
   }
 
@@ -137,7 +135,7 @@ final class ConsumerGroups {
   /** Removes the members whose session has expired or that have not revoked partitions in time. */
   void onTime(ConsumerGroup group, GroupDecisionBuilder decision) {
     GroupEnvironment environment = groupClusterView.environment(group.id());
-    List<ConsumerMember> overdue = MemberRemovals.overdue(group, decision.nowMs());
+    List<ConsumerMember> overdue = group.overdue(decision.nowMs());
     if (!overdue.isEmpty()) {
       MemberRemovals.remove(group, overdue, environment, decision.journal());
     }

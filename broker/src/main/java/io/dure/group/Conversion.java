@@ -1,5 +1,6 @@
 package io.dure.group;
 
+import io.dure.base.TopicId;
 import io.dure.codec.Blob;
 import io.dure.group.classic.Member;
 import io.dure.group.classic.Rebalance;
@@ -10,12 +11,13 @@ import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.MemberAssignment;
 import io.dure.group.consumer.MemberRemovals;
 import io.dure.group.consumer.MemberSubscription;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.RecordSink;
 import io.dure.group.consumer.TargetAssignments;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.MemberRejection;
+import io.dure.group.member.PartitionSet;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,10 +74,7 @@ final class Conversion {
     if (group.size() >= environment.settings().maxMembers()) {
       return Optional.of(
           HeartbeatResponse.rejected(
-              WireError.GROUP_MAX_SIZE_REACHED,
-              "The consumer group has reached its maximum capacity of "
-                  + environment.settings().maxMembers()
-                  + " members."));
+              MemberRejection.full(ConsumerProtocol.TYPE, environment.settings().maxMembers())));
     }
     return upgradeNonEmpty(group, environment, decision);
   }
@@ -96,13 +95,13 @@ final class Conversion {
       Group group, GroupEnvironment environment, GroupDecisionBuilder decision) {
     List<Member> settled = group.members().stream().filter(m -> !m.isNew()).toList();
     var terms = new HashMap<String, MemberSubscription>();
-    var holdings = new HashMap<String, PartitionSet>();
-    var owned = new HashMap<String, PartitionSet>();
-    PartitionSet taken = PartitionSet.NONE;
+    var holdings = new HashMap<String, PartitionSet<TopicId>>();
+    var owned = new HashMap<String, PartitionSet<TopicId>>();
+    PartitionSet<TopicId> taken = PartitionSet.none();
     for (Member member : settled) {
       Optional<ConsumerProtocol.Subscription> subscription =
           ConsumerProtocol.subscription(member.metadataForAny(group.protocol().orElse("")));
-      Optional<PartitionSet> assigned =
+      Optional<PartitionSet<TopicId>> assigned =
           ConsumerProtocol.assignment(member.assignment(), environment.topics());
       if (subscription.isEmpty() || assigned.isEmpty()) {
         return Optional.of(
@@ -131,7 +130,8 @@ final class Conversion {
     for (Member member : settled) {
       // A cooperative member keeps consuming a partition until it is instructed to revoke it, so
       // the partitions that it reported as owned count as assigned.
-      PartitionSet more = owned.getOrDefault(member.id(), PartitionSet.NONE).minus(taken);
+      PartitionSet<TopicId> more =
+          owned.getOrDefault(member.id(), PartitionSet.none()).minus(taken);
       holdings.merge(member.id(), more, PartitionSet::plus);
       taken = taken.plus(more);
     }
@@ -178,14 +178,14 @@ final class Conversion {
       Group group,
       List<Member> settled,
       Map<String, MemberSubscription> terms,
-      Map<String, PartitionSet> holdings,
+      Map<String, PartitionSet<TopicId>> holdings,
       GroupEnvironment environment,
       GroupDecisionBuilder decision) {
     String id = group.id();
     int epoch = Math.max(group.generation(), 1);
     RecordSink recordSink = decision.journal();
     for (Member member : settled) {
-      PartitionSet held = holdings.getOrDefault(member.id(), PartitionSet.NONE);
+      PartitionSet<TopicId> held = holdings.getOrDefault(member.id(), PartitionSet.none());
       MemberSubscription its = terms.getOrDefault(member.id(), MemberSubscription.UNKNOWN);
       recordSink.store(new ConsumerRecord.MemberStored(id, member.id(), its));
       recordSink.store(new ConsumerRecord.TargetStored(id, member.id(), held));
@@ -193,7 +193,7 @@ final class Conversion {
           new ConsumerRecord.AssignmentStored(
               id,
               member.id(),
-              new MemberAssignment(epoch, epoch, MemberAssignment.Stage.STABLE, held)));
+              new MemberAssignment<>(epoch, epoch, MemberAssignment.Stage.STABLE, held)));
     }
     recordSink.store(new ConsumerRecord.TargetEpochStored(id, epoch, decision.wallMs()));
     Set<String> topics = new HashSet<>();

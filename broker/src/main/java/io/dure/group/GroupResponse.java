@@ -5,8 +5,8 @@ import io.dure.codec.Blob;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.Topics;
+import io.dure.group.member.PartitionSet;
 import io.dure.rpc.GroupUse;
 import io.dure.wire.WireError;
 import java.util.HashMap;
@@ -112,7 +112,7 @@ public sealed interface GroupResponse {
       int targetEpoch,
       String assignor,
       List<ConsumerMember> members,
-      Map<String, PartitionSet> targets,
+      Map<String, PartitionSet<TopicId>> targets,
       Map<TopicId, String> topicNames)
       implements GroupResponse {
     public ConsumerDescribed {
@@ -126,13 +126,13 @@ public sealed interface GroupResponse {
     }
 
     static ConsumerDescribed of(ConsumerGroup group, String assignor, Topics topics) {
-      var targets = new HashMap<String, PartitionSet>();
+      var targets = new HashMap<String, PartitionSet<TopicId>>();
       var names = new HashMap<TopicId, String>();
       for (ConsumerMember member : group.members()) {
-        PartitionSet target = group.targetOf(member.id());
+        PartitionSet<TopicId> target = group.targetOf(member.id());
         targets.put(member.id(), target);
-        for (PartitionSet partitions : List.of(target, member.memberAssignment().held())) {
-          partitions.topics().forEach(t -> topics.nameOf(t).ifPresent(n -> names.put(t, n)));
+        for (PartitionSet<TopicId> partitions : List.of(target, member.memberAssignment().held())) {
+          partitions.keys().forEach(t -> topics.nameOf(t).ifPresent(n -> names.put(t, n)));
         }
       }
       return new ConsumerDescribed(

@@ -8,7 +8,7 @@ import io.dure.group.classic.Member;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSize;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,8 +210,8 @@ final class Offsets {
     return table.size() < settings.maxGroups() ? WireError.NONE : WireError.POLICY_VIOLATION;
   }
 
-  private static PartitionSet partitions(List<GroupCommand.OffsetToCommit> offsets) {
-    var draft = new PartitionSet.Builder();
+  private static PartitionSet<TopicId> partitions(List<GroupCommand.OffsetToCommit> offsets) {
+    var draft = new PartitionSet.Builder<TopicId>();
     offsets.forEach(o -> draft.add(o.key().topicId(), o.key().partition()));
     return draft.build();
   }

@@ -10,8 +10,8 @@ import io.dure.base.TopicId;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -69,7 +69,7 @@ class ConsumerGroupTest {
 
   private HeartbeatResponse join(String member, Optional<String> instance) {
     return send(
-        newHeartbeat(member, 0, instance, Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
+        newHeartbeat(member, 0, instance, Optional.of("t"), "", Optional.of(PartitionSet.none())));
   }
 
   private HeartbeatResponse join(String member) {
@@ -98,7 +98,7 @@ class ConsumerGroupTest {
       Optional<String> instance,
       Optional<String> topic,
       String regex,
-      Optional<PartitionSet> owned) {
+      Optional<PartitionSet<TopicId>> owned) {
     return new HeartbeatRequest(
         "g",
         member,
@@ -131,7 +131,7 @@ class ConsumerGroupTest {
   /** Apache Kafka 4.3.1 assigns the same epochs to the same members. */
   @Test
   void initialEpochsMatchKafka() {
-    Optional<PartitionSet> nothing = Optional.of(PartitionSet.NONE);
+    Optional<PartitionSet<TopicId>> nothing = Optional.of(PartitionSet.none());
     HeartbeatRequest noSuchTopic =
         newHeartbeat("a", 0, Optional.empty(), Optional.empty(), "nope.*", nothing);
 
@@ -159,7 +159,7 @@ class ConsumerGroupTest {
             Optional.of(topics),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(PartitionSet.NONE),
+            Optional.of(PartitionSet.none()),
             permissions));
   }
 
@@ -174,8 +174,8 @@ class ConsumerGroupTest {
     int first = join("a").memberEpoch();
     assertThat(heartbeatOwning("a", first, 0, 1, 2, 3).error()).isEqualTo(WireError.NONE);
     HeartbeatResponse joined = join("b");
-    assertThat(joined.assignment()).contains(PartitionSet.NONE);
-    PartitionSet keeps = heartbeat("a", first).assignment().orElseThrow();
+    assertThat(joined.assignment()).contains(PartitionSet.none());
+    PartitionSet<TopicId> keeps = heartbeat("a", first).assignment().orElseThrow();
     assertThat(keeps.size()).isEqualTo(2);
     assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
 
@@ -186,7 +186,8 @@ class ConsumerGroupTest {
     List<Integer> kept = keeps.partitionsOf(T);
     assertThat(heartbeatOwning("a", first, kept.get(0), kept.get(1)).memberEpoch())
         .isGreaterThan(first);
-    PartitionSet obtained = heartbeat("b", joined.memberEpoch()).assignment().orElseThrow();
+    PartitionSet<TopicId> obtained =
+        heartbeat("b", joined.memberEpoch()).assignment().orElseThrow();
     assertThat(obtained.size()).isEqualTo(2);
     assertThat(obtained.overlaps(keeps)).isFalse();
     assertThat(describe().state()).isEqualTo("Stable");
@@ -248,7 +249,8 @@ class ConsumerGroupTest {
     assertThat(early.memberEpoch()).isEqualTo(first);
     assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
 
-    PartitionSet keeps = heartbeatOwning("a", first, 0, 1, 2, 3).assignment().orElseThrow();
+    PartitionSet<TopicId> keeps =
+        heartbeatOwning("a", first, 0, 1, 2, 3).assignment().orElseThrow();
     assertThat(keeps.size()).isEqualTo(2);
     assertThat(heartbeat("b", joined.memberEpoch()).assignment()).isEmpty();
     List<Integer> kept = keeps.partitionsOf(T);
@@ -268,7 +270,7 @@ class ConsumerGroupTest {
   void disconnectedMemberIsRemovedBeforeSessionTimeout() {
     int first = join("a").memberEpoch();
     HeartbeatResponse joined = join("b");
-    assertThat(joined.assignment()).contains(PartitionSet.NONE);
+    assertThat(joined.assignment()).contains(PartitionSet.none());
     disconnect("a", "fresh");
     assertThat(heartbeat("b", joined.memberEpoch()).heartbeatIntervalMs())
         .as("partitions may become available soon")
@@ -302,7 +304,7 @@ class ConsumerGroupTest {
     assertThat(describe().members()).hasSize(1);
 
     HeartbeatResponse other = join("b");
-    assertThat(other.assignment()).contains(PartitionSet.NONE);
+    assertThat(other.assignment()).contains(PartitionSet.none());
     advanceTime(100);
     assertThat(heartbeat("b", other.memberEpoch()).assignment().orElseThrow().size()).isEqualTo(4);
   }
@@ -339,7 +341,7 @@ class ConsumerGroupTest {
   void disconnectedStaticMemberKeepsFullSession() {
     send(
         newHeartbeat(
-            "a", 0, Optional.of("one"), Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
+            "a", 0, Optional.of("one"), Optional.of("t"), "", Optional.of(PartitionSet.none())));
     join("b");
     disconnect("a", "fresh");
     advanceTime(7_000);
@@ -377,7 +379,7 @@ class ConsumerGroupTest {
     join("a", Optional.of("i"));
     assertThat(join("b", Optional.of("i")).error()).isEqualTo(WireError.UNRELEASED_INSTANCE_ID);
     send(newHeartbeat("a", -2, Optional.of("i"), Optional.empty(), "", Optional.empty()));
-    assertThat(join("c").assignment()).contains(PartitionSet.NONE);
+    assertThat(join("c").assignment()).contains(PartitionSet.none());
     HeartbeatResponse back = join("b", Optional.of("i"));
     assertThat(back.error()).isEqualTo(WireError.NONE);
     HeartbeatRequest former =
@@ -411,20 +413,25 @@ class ConsumerGroupTest {
           .isEqualTo(WireError.INVALID_REGULAR_EXPRESSION);
     }
     assertThat(joinWithRegex("a", "(t|u){1,3}").assignment().orElseThrow().size()).isEqualTo(4);
-    assertThat(joinWithRegex("b", "(x*)*y").assignment()).contains(PartitionSet.NONE);
+    assertThat(joinWithRegex("b", "(x*)*y").assignment()).contains(PartitionSet.none());
   }
 
   private HeartbeatResponse joinWithRegex(String member, String regex) {
     return send(
         newHeartbeat(
-            member, 0, Optional.empty(), Optional.empty(), regex, Optional.of(PartitionSet.NONE)));
+            member,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            regex,
+            Optional.of(PartitionSet.none())));
   }
 
   @Test
   void unsupportedAssignorIsRejected() {
     HeartbeatRequest join =
         newHeartbeat(
-            "a", 0, Optional.empty(), Optional.of("t"), "", Optional.of(PartitionSet.NONE));
+            "a", 0, Optional.empty(), Optional.of("t"), "", Optional.of(PartitionSet.none()));
     var request =
         new HeartbeatRequest(
             join.groupId(),

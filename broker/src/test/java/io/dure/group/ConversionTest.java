@@ -12,9 +12,9 @@ import io.dure.coordinator.Decision;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -114,7 +114,7 @@ class ConversionTest {
     return member;
   }
 
-  private GroupResponse.Synced sync(GroupResponse.Joined member, PartitionSet all) {
+  private GroupResponse.Synced sync(GroupResponse.Joined member, PartitionSet<TopicId> all) {
     return call(
         new GroupCommand.Sync(
             "g",
@@ -166,7 +166,7 @@ class ConversionTest {
             joins ? Optional.of(Set.of("t")) : Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            joins ? Optional.of(PartitionSet.NONE) : Optional.empty(),
+            joins ? Optional.of(PartitionSet.none()) : Optional.empty(),
             TopicPermissions.ALL);
     return call(new GroupCommand.ConsumerHeartbeat(heartbeatRequest)).response();
   }
@@ -174,7 +174,7 @@ class ConversionTest {
   private GroupResponse.Joined rejoin(GroupResponse.Joined member) {
     GroupResponse.Joined again = joined(join(member.memberId()));
     assertThat(again.error()).isEqualTo(WireError.NONE);
-    assertThat(sync(again, PartitionSet.NONE).error()).isEqualTo(WireError.NONE);
+    assertThat(sync(again, PartitionSet.none()).error()).isEqualTo(WireError.NONE);
     return again;
   }
 
@@ -257,7 +257,7 @@ class ConversionTest {
     assertThat(response.error()).isEqualTo(WireError.NONE);
     assertThat(response.assignment())
         .as("the classic member still owns all partitions")
-        .contains(PartitionSet.NONE);
+        .contains(PartitionSet.none());
     assertThat(joined(pendingJoin).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(member)).isEqualTo(WireError.NONE);
     assertThat(joined(join(member.memberId())).error()).isEqualTo(WireError.NONE);
@@ -274,7 +274,7 @@ class ConversionTest {
     HeartbeatResponse response = consumerHeartbeat("new", 0);
 
     assertThat(response.error()).isEqualTo(WireError.NONE);
-    assertThat(response.assignment()).contains(PartitionSet.NONE);
+    assertThat(response.assignment()).contains(PartitionSet.none());
   }
 
   @Test

@@ -13,8 +13,8 @@ import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.group.member.PartitionSet;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
@@ -182,7 +182,7 @@ final class LimitedShard {
             Optional.of(topics),
             Optional.of(regex),
             Optional.empty(),
-            Optional.of(PartitionSet.NONE),
+            Optional.of(PartitionSet.none()),
             permissions);
     return call(new GroupCommand.ConsumerHeartbeat(request)).response();
   }

@@ -14,9 +14,9 @@ import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.MigrationPolicy;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.consumer.Topics;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -126,7 +126,7 @@ class MigrationPolicyTest {
             joins ? Optional.of(Set.of("t")) : Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            joins ? Optional.of(PartitionSet.NONE) : Optional.empty(),
+            joins ? Optional.of(PartitionSet.none()) : Optional.empty(),
             TopicPermissions.ALL);
     return ((GroupResponse.ConsumerHeartbeatAccepted)
             call(shard, new GroupCommand.ConsumerHeartbeat(heartbeatRequest)))

@@ -8,8 +8,8 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
@@ -96,7 +96,7 @@ class PatternPermissionsTest {
   /** Sends one heartbeat that acknowledges the member's previous assignment. */
   private void heartbeat(String member, TopicPermissions permissions) {
     int epoch = epochs.getOrDefault(member, 0);
-    var owned = PartitionSet.NONE;
+    PartitionSet<TopicId> owned = PartitionSet.none();
     for (String topic : assigned.getOrDefault(member, Set.of())) {
       owned = owned.plus(PartitionSet.of(image.topic(topic).orElseThrow().id(), 0));
     }
@@ -129,7 +129,7 @@ class PatternPermissionsTest {
         .assignment()
         .ifPresent(partitions -> {
           var names = new TreeSet<String>();
-          partitions.topics().forEach(topic -> names.add(image.topic(topic).orElseThrow().name()));
+          partitions.keys().forEach(topic -> names.add(image.topic(topic).orElseThrow().name()));
           assigned.put(member, names);
         });
   }

@@ -13,7 +13,7 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.MemberSubscription;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -136,7 +136,8 @@ public final class ConsumerGroupDescribeHandler
   private static Member member(
       ConsumerMember member, GroupResponse.ConsumerDescribed described, short version) {
     MemberSubscription terms = member.subscription();
-    PartitionSet target = described.targets().getOrDefault(member.id(), PartitionSet.NONE);
+    PartitionSet<TopicId> target =
+        described.targets().getOrDefault(member.id(), PartitionSet.none());
     var wire =
         new Member()
             .setMemberId(member.id())
@@ -157,9 +158,10 @@ public final class ConsumerGroupDescribeHandler
   }
 
   /** Converts an assignment. Deleted topics no longer have a name and are omitted. */
-  private static Assignment assignment(PartitionSet partitions, Map<TopicId, String> names) {
+  private static Assignment assignment(
+      PartitionSet<TopicId> partitions, Map<TopicId, String> names) {
     var topics = new ArrayList<TopicPartitions>();
-    for (TopicId topic : partitions.topics()) {
+    for (TopicId topic : partitions.keys()) {
       if (names.containsKey(topic)) {
         topics.add(
             new TopicPartitions()

@@ -13,8 +13,8 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -134,8 +134,8 @@ public final class ConsumerGroupHeartbeatHandler
   }
 
   /** Returns the reported partitions, excluding those that do not exist. */
-  private static PartitionSet existing(List<TopicPartitions> topics, ClusterImage image) {
-    var draft = new PartitionSet.Builder();
+  private static PartitionSet<TopicId> existing(List<TopicPartitions> topics, ClusterImage image) {
+    var draft = new PartitionSet.Builder<TopicId>();
     for (TopicPartitions topic : topics) {
       TopicId id = Ids.topic(topic.topicId());
       int end = image.topic(id).map(t -> t.partitions().size()).orElse(0);
@@ -163,10 +163,11 @@ public final class ConsumerGroupHeartbeatHandler
         .setAssignment(answer.assignment().map(ConsumerGroupHeartbeatHandler::wire).orElse(null));
   }
 
-  private static ConsumerGroupHeartbeatResponseData.Assignment wire(PartitionSet assigned) {
+  private static ConsumerGroupHeartbeatResponseData.Assignment wire(
+      PartitionSet<TopicId> assigned) {
     var topics = new ArrayList<ConsumerGroupHeartbeatResponseData.TopicPartitions>();
     assigned
-        .topics()
+        .keys()
         .forEach(topic ->
             topics.add(
                 new ConsumerGroupHeartbeatResponseData.TopicPartitions()

@@ -1,7 +1,7 @@
 package io.dure.group.assignor;
 
 import io.dure.base.TopicId;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +13,7 @@ public interface Assignor {
    * Returns the partitions of each member. Each partition of a subscribed topic is assigned to
    * exactly one of its subscribers.
    */
-  Map<String, PartitionSet> assign(List<MemberSpec> members, Map<TopicId, Topic> topics);
+  Map<String, PartitionSet<TopicId>> assign(List<MemberSpec> members, Map<TopicId, Topic> topics);
 
   /**
    * A member of the group.
@@ -26,7 +26,7 @@ public interface Assignor {
       Optional<String> instanceId,
       Optional<String> rack,
       Set<TopicId> topics,
-      PartitionSet before) {}
+      PartitionSet<TopicId> before) {}
 
   /**
    * A topic. {@code racks} contains the racks of each partition's replicas, indexed by partition.

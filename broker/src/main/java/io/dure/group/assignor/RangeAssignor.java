@@ -1,7 +1,7 @@
 package io.dure.group.assignor;
 
 import io.dure.base.TopicId;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,11 +22,12 @@ final class RangeAssignor implements Assignor {
           .thenComparing(MemberSpec::memberId);
 
   @Override
-  public Map<String, PartitionSet> assign(List<MemberSpec> members, Map<TopicId, Topic> topics) {
+  public Map<String, PartitionSet<TopicId>> assign(
+      List<MemberSpec> members, Map<TopicId, Topic> topics) {
     var ordered = new ArrayList<>(members);
     ordered.sort(ORDER);
     var drafts = new HashMap<String, PartitionSet.Builder>();
-    ordered.forEach(r -> drafts.put(r.memberId(), new PartitionSet.Builder()));
+    ordered.forEach(r -> drafts.put(r.memberId(), new PartitionSet.Builder<TopicId>()));
     for (Topic topic : topics.values()) {
       List<MemberSpec> its = ordered.stream().filter(r -> r.topics().contains(topic.id())).toList();
       int from = 0;
@@ -37,7 +38,7 @@ final class RangeAssignor implements Assignor {
         from = end;
       }
     }
-    var result = new HashMap<String, PartitionSet>();
+    var result = new HashMap<String, PartitionSet<TopicId>>();
     drafts.forEach((member, draft) -> result.put(member, draft.build()));
     return result;
   }

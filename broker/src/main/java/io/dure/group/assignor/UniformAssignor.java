@@ -1,7 +1,7 @@
 package io.dure.group.assignor;
 
 import io.dure.base.TopicId;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,8 +59,8 @@ public final class UniformAssignor implements Assignor {
       return member.rack().isPresent() && racks.contains(member.rack().get());
     }
 
-    PartitionSet done() {
-      var draft = new PartitionSet.Builder();
+    PartitionSet<TopicId> done() {
+      var draft = new PartitionSet.Builder<TopicId>();
       partitionsByTopic.forEach(
           (topic, partitions) -> partitions.forEach(p -> draft.add(topic, p)));
       return draft.build();
@@ -74,7 +74,7 @@ public final class UniformAssignor implements Assignor {
   }
 
   @Override
-  public Map<String, PartitionSet> assign(
+  public Map<String, PartitionSet<TopicId>> assign(
       List<MemberSpec> subscribers, Map<TopicId, Topic> topics) {
     var states = new ArrayList<MemberState>();
     subscribers.stream()
@@ -87,7 +87,7 @@ public final class UniformAssignor implements Assignor {
     } else {
       assignHeterogeneous(states, topics);
     }
-    var result = new HashMap<String, PartitionSet>();
+    var result = new HashMap<String, PartitionSet<TopicId>>();
     states.forEach(h -> result.put(h.member.memberId(), h.done()));
     return result;
   }

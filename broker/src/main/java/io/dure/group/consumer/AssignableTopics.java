@@ -1,6 +1,7 @@
 package io.dure.group.consumer;
 
 import io.dure.base.TopicId;
+import io.dure.group.member.AssignmentSize;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ record AssignableTopics(List<TopicImage> topics, boolean complete) {
     long growth = 0;
     for (TopicImage topic : all) {
       int added = Math.max(topic.partitions().size() - assigned.getOrDefault(topic.id(), 0), 0);
-      growth += ConsumerSize.ofAssignment(Math.min(added, group.size()), added);
+      growth += AssignmentSize.of(Math.min(added, group.size()), added);
     }
     MemoryBudget memory = environment.memory();
     if (memory.admit(memory.stepOf(group.sizeBytes() + growth), growth)) {

@@ -1,6 +1,9 @@
 package io.dure.group.consumer;
 
+import io.dure.base.TopicId;
 import io.dure.codec.Blob;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.PartitionSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -51,10 +54,8 @@ public final class ClassicMembers {
       ConsumerProtocol.Subscription subscription,
       GroupEnvironment environment,
       RecordSink recordSink) {
-    Optional<ConsumerMember> former = terms.instanceId().flatMap(group::staticMember);
-    if (former.isPresent() && !former.get().id().equals(memberId)) {
-      Heartbeats.replace(group, former.get(), memberId, recordSink);
-    }
+    var membership = new ConsumerMembership(group, environment, recordSink);
+    membership.replaceStaticMember(terms.instanceId(), memberId);
     MemberSubscription before =
         group.member(memberId).map(ConsumerMember::subscription).orElse(MemberSubscription.UNKNOWN);
     if (!before.equals(terms)) {
@@ -62,19 +63,14 @@ public final class ClassicMembers {
       TargetAssignments.onSubscriptionChange(group, before, terms, environment, recordSink);
     }
     TargetAssignments.assignIfDue(group, environment, recordSink);
-    PartitionSet owned = subscription.ownedIn(environment.topics());
+    PartitionSet<TopicId> owned = subscription.ownedIn(environment.topics());
     ConsumerMember current = group.member(memberId).orElseThrow();
     // A member rejoins only after it has applied its last assignment, or if it never received it,
     // so the whole assignment counts as acknowledged.
     ConsumerMember member =
-        Heartbeats.reconcile(
-            group,
-            current,
-            current.epoch(),
-            Optional.of(owned),
-            current.memberAssignment()::assigned,
-            recordSink);
-    Heartbeats.expect(group, member, environment, recordSink);
+        membership.reconcile(
+            current, current.epoch(), Optional.of(owned), current.memberAssignment()::assigned);
+    membership.expect(member);
     return member;
   }
 
@@ -93,37 +89,11 @@ public final class ClassicMembers {
       case STABLE -> group.epoch() > member.epoch();
       case UNREVOKED -> true;
       case UNRELEASED -> {
-        PartitionSet wanted =
+        PartitionSet<TopicId> wanted =
             group.targetOf(member.id()).minus(member.memberAssignment().assigned());
         yield group.epoch() > member.epoch() || group.freeFor(member.id(), wanted).equals(wanted);
       }
     };
-  }
-
-  /**
-   * Starts the member's rebalance timeout when it is instructed to rejoin. Repeating the
-   * instruction does not extend the timeout.
-   */
-  public static void expectJoin(ConsumerGroup group, ConsumerMember member, RecordSink recordSink) {
-    long untilMs = recordSink.nowMs() + Math.max(member.subscription().rebalanceTimeoutMs(), 0);
-    group.deadlines().expectStep(member, untilMs);
-    recordSink.scheduleCheck(group, group.deadlines().nextMs());
-  }
-
-  /** Resets the member's session timeout. */
-  public static void renewSession(
-      ConsumerGroup group,
-      ConsumerMember member,
-      GroupEnvironment environment,
-      RecordSink recordSink) {
-    int sessionMs =
-        member
-            .subscription()
-            .classic()
-            .map(ClassicMemberMetadata::sessionTimeoutMs)
-            .orElse(environment.settings().sessionMs());
-    group.deadlines().expect(member.id(), recordSink.nowMs(), recordSink.nowMs() + sessionMs);
-    recordSink.scheduleCheck(group, group.deadlines().nextMs());
   }
 
   /** Returns the member's assignment, encoded for its version of the consumer protocol. */

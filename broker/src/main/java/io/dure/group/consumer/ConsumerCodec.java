@@ -5,6 +5,9 @@ import io.dure.codec.Blob;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
+import io.dure.group.member.AssignmentEpochs;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.PartitionSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +86,7 @@ public final class ConsumerCodec {
         yield Optional.of(out.varint(0).toArray());
       }
       case ConsumerRecord.AssignmentStored r -> {
-        MemberAssignment h = r.memberAssignment();
+        MemberAssignment<TopicId> h = r.memberAssignment();
         var out =
             new FieldWriter()
                 .int16(0)
@@ -160,9 +163,9 @@ public final class ConsumerCodec {
     texts.forEach(out::compactString);
   }
 
-  private static void write(FieldWriter out, PartitionSet partitions) {
-    out.varint(partitions.topics().size() + 1);
-    for (TopicId topic : partitions.topics()) {
+  private static void write(FieldWriter out, PartitionSet<TopicId> partitions) {
+    out.varint(partitions.keys().size() + 1);
+    for (TopicId topic : partitions.keys()) {
       List<Integer> its = partitions.partitionsOf(topic);
       out.uuid(topic.value()).varint(its.size() + 1);
       its.forEach(out::int32);
@@ -175,9 +178,11 @@ public final class ConsumerCodec {
    * that predate KIP-1251 skip.
    */
   private static void write(
-      FieldWriter out, PartitionSet partitions, AssignmentEpochs assignmentEpochs) {
-    out.varint(partitions.topics().size() + 1);
-    for (TopicId topic : partitions.topics()) {
+      FieldWriter out,
+      PartitionSet<TopicId> partitions,
+      AssignmentEpochs<TopicId> assignmentEpochs) {
+    out.varint(partitions.keys().size() + 1);
+    for (TopicId topic : partitions.keys()) {
       List<Integer> its = partitions.partitionsOf(topic);
       out.uuid(topic.value()).varint(its.size() + 1);
       its.forEach(out::int32);
@@ -325,26 +330,27 @@ public final class ConsumerCodec {
     return texts;
   }
 
-  private static MemberAssignment readAssignment(FieldReader in) {
+  private static MemberAssignment<TopicId> readAssignment(FieldReader in) {
     int epoch = in.int32();
     int previousEpoch = in.int32();
     MemberAssignment.Stage stage = MemberAssignment.Stage.of(in.int8());
-    var known = new AssignmentEpochs.Builder();
-    PartitionSet assigned = partitions(in, known);
-    PartitionSet revoking = partitions(in, known);
+    var known = new AssignmentEpochs.Builder<TopicId>();
+    PartitionSet<TopicId> assigned = partitions(in, known);
+    PartitionSet<TopicId> revoking = partitions(in, known);
     // A record without assignment epochs was written by a coordinator that accepts commits only
     // with the member's current epoch.
-    AssignmentEpochs assignmentEpochs = known.build().over(assigned.plus(revoking), epoch);
-    return new MemberAssignment(epoch, previousEpoch, stage, assigned, revoking, assignmentEpochs);
+    AssignmentEpochs<TopicId> assignmentEpochs = known.build().over(assigned.plus(revoking), epoch);
+    return new MemberAssignment<>(
+        epoch, previousEpoch, stage, assigned, revoking, assignmentEpochs);
   }
 
-  private static PartitionSet partitions(FieldReader in) {
-    return partitions(in, new AssignmentEpochs.Builder());
+  private static PartitionSet<TopicId> partitions(FieldReader in) {
+    return partitions(in, new AssignmentEpochs.Builder<TopicId>());
   }
 
-  private static PartitionSet partitions(
-      FieldReader in, AssignmentEpochs.Builder assignmentEpochs) {
-    var draft = new PartitionSet.Builder();
+  private static PartitionSet<TopicId> partitions(
+      FieldReader in, AssignmentEpochs.Builder<TopicId> assignmentEpochs) {
+    var draft = new PartitionSet.Builder<TopicId>();
     for (int left = in.varint() - 1; left > 0; left--) {
       var topic = new TopicId(in.uuid());
       var its = new ArrayList<Integer>();
@@ -370,7 +376,7 @@ public final class ConsumerCodec {
       FieldReader in,
       TopicId topic,
       List<Integer> partitions,
-      AssignmentEpochs.Builder assignmentEpochs) {
+      AssignmentEpochs.Builder<TopicId> assignmentEpochs) {
     int count = in.varint() - 1;
     if (count != partitions.size()) {
       throw new MalformedData(

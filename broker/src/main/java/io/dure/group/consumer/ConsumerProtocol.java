@@ -5,6 +5,7 @@ import io.dure.codec.Blob;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class ConsumerProtocol {
   public record Subscription(
       int version, Set<String> topics, List<Owned> owned, Optional<String> rack) {
     /** Returns the owned partitions that still exist. */
-    public PartitionSet ownedIn(Topics topics) {
+    public PartitionSet<TopicId> ownedIn(Topics topics) {
       return known(owned, topics);
     }
   }
@@ -68,9 +69,9 @@ public final class ConsumerProtocol {
    * Decodes an assignment. Returns empty if the bytes are not a valid assignment. Zero bytes mean
    * no partitions.
    */
-  public static Optional<PartitionSet> assignment(Blob assignment, Topics topics) {
+  public static Optional<PartitionSet<TopicId>> assignment(Blob assignment, Topics topics) {
     if (assignment.sizeBytes() == 0) {
-      return Optional.of(PartitionSet.NONE);
+      return Optional.of(PartitionSet.none());
     }
     try {
       var in = new FieldReader(assignment.raw());
@@ -133,8 +134,8 @@ public final class ConsumerProtocol {
     }
   }
 
-  private static PartitionSet known(List<Owned> owned, Topics topics) {
-    var draft = new PartitionSet.Builder();
+  private static PartitionSet<TopicId> known(List<Owned> owned, Topics topics) {
+    var draft = new PartitionSet.Builder<TopicId>();
     for (Owned topic : owned) {
       Optional<TopicImage> image = topics.named(topic.topic());
       for (int partition : topic.partitions()) {
@@ -150,9 +151,9 @@ public final class ConsumerProtocol {
    * Encodes an assignment for a member with the given subscription version. Deleted topics are
    * omitted.
    */
-  public static Blob assignment(int version, PartitionSet assigned, Topics topics) {
+  public static Blob assignment(int version, PartitionSet<TopicId> assigned, Topics topics) {
     List<TopicId> known =
-        assigned.topics().stream().filter(id -> topics.nameOf(id).isPresent()).toList();
+        assigned.keys().stream().filter(id -> topics.nameOf(id).isPresent()).toList();
     var out = new FieldWriter().int16(Math.min(version, NEWEST)).int32(known.size());
     for (TopicId id : known) {
       List<Integer> partitions = assigned.partitionsOf(id);

@@ -1,5 +1,8 @@
 package io.dure.group.consumer;
 
+import io.dure.base.TopicId;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.PartitionSet;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,12 +28,13 @@ public sealed interface ConsumerRecord {
 
   record TargetEpochForgotten(String groupId) implements ConsumerRecord {}
 
-  record TargetStored(String groupId, String memberId, PartitionSet partitions)
+  record TargetStored(String groupId, String memberId, PartitionSet<TopicId> partitions)
       implements ConsumerRecord {}
 
   record TargetForgotten(String groupId, String memberId) implements ConsumerRecord {}
 
-  record AssignmentStored(String groupId, String memberId, MemberAssignment memberAssignment)
+  record AssignmentStored(
+      String groupId, String memberId, MemberAssignment<TopicId> memberAssignment)
       implements ConsumerRecord {}
 
   record AssignmentForgotten(String groupId, String memberId) implements ConsumerRecord {}

@@ -1,6 +1,7 @@
 package io.dure.group.consumer;
 
 import io.dure.base.Check;
+import io.dure.group.member.MembershipSettings;
 import java.util.List;
 
 /**
@@ -26,7 +27,8 @@ public record ConsumerSettings(
     int maxRegexChars,
     int assignmentIntervalMs,
     MigrationPolicy migration,
-    Bounds bounds) {
+    Bounds bounds)
+    implements MembershipSettings {
 
   /** Inclusive limits. A value outside the limits is clamped to the nearest one. */
   public record Bounds(int minSessionMs, int maxSessionMs, int minHeartbeatMs, int maxHeartbeatMs) {

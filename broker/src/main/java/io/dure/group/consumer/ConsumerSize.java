@@ -1,6 +1,7 @@
 package io.dure.group.consumer;
 
 import io.dure.base.HeapSize;
+import io.dure.group.member.AssignmentSize;
 import io.dure.memory.MemoryBudget;
 import java.util.Collection;
 import java.util.Optional;
@@ -17,15 +18,6 @@ public final class ConsumerSize {
   private static final int PROTOCOL_BYTES = 56;
   private static final int NAME_BYTES = 32;
   private static final int PATTERN_BYTES = 400;
-
-  /**
-   * The size of one topic in a member's target assignment, current assignment (with epochs) and
-   * reported ownership.
-   */
-  private static final int ASSIGNED_TOPIC_BYTES = 480;
-
-  /** The size of a partition's owner and assignment epoch entries. */
-  private static final int ASSIGNED_PARTITION_BYTES = 96;
 
   /** The group ID length that the other estimates already include. */
   private static final int USUAL_ID_CHARS = 128;
@@ -58,7 +50,7 @@ public final class ConsumerSize {
     return text.map(HeapSize::of).orElse(0L);
   }
 
-  static long ofNames(Collection<String> names) {
+  public static long ofNames(Collection<String> names) {
     long bytes = 0;
     for (String name : names) {
       bytes += NAME_BYTES + HeapSize.of(name);
@@ -71,17 +63,6 @@ public final class ConsumerSize {
     return PATTERN_BYTES + 2 * HeapSize.of(regex) + ofNames(topics);
   }
 
-  /** Returns the size of one member's partitions. */
-  static long ofAssignment(PartitionSet partitions) {
-    return ofAssignment(partitions.topics().size(), partitions.size())
-        + 3 * partitions.bitmapBytes();
-  }
-
-  /** Returns the size of partitions that make up {@code topics} entries in member assignments. */
-  static long ofAssignment(int topics, int partitions) {
-    return (long) topics * ASSIGNED_TOPIC_BYTES + (long) partitions * ASSIGNED_PARTITION_BYTES;
-  }
-
   /**
    * Returns the size of a new group, including its first member and the partitions of the topics
    * that the member specifies.
@@ -90,7 +71,7 @@ public final class ConsumerSize {
     MemberSubscription terms = request.applyTo(MemberSubscription.UNKNOWN);
     long bytes = GROUP_BYTES + ofMember(request.groupId(), request.idOfMember(), terms);
     for (String name : terms.topics()) {
-      bytes += topics.named(name).map(t -> ofAssignment(1, t.partitions().size())).orElse(0L);
+      bytes += topics.named(name).map(t -> AssignmentSize.of(1, t.partitions().size())).orElse(0L);
     }
     return bytes;
   }

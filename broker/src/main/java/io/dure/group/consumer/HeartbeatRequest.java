@@ -1,5 +1,8 @@
 package io.dure.group.consumer;
 
+import io.dure.base.TopicId;
+import io.dure.group.member.PartitionSet;
+import io.dure.group.member.Sender;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,14 +33,9 @@ public record HeartbeatRequest(
     Optional<Set<String>> topics,
     Optional<String> regex,
     Optional<String> assignor,
-    Optional<PartitionSet> owned,
-    TopicPermissions permissions) {
-  static final int JOIN = 0;
-  static final int LEAVE = -1;
-
-  boolean joins() {
-    return memberEpoch == JOIN;
-  }
+    Optional<PartitionSet<TopicId>> owned,
+    TopicPermissions permissions)
+    implements Sender {
 
   /** Returns the member's ID, or the ID that it will be assigned. */
   String idOfMember() {
@@ -58,10 +56,6 @@ public record HeartbeatRequest(
         regex.or(base::regex).filter(pattern -> !pattern.isEmpty()),
         assignor.or(base::assignor),
         Optional.empty());
-  }
-
-  boolean leaves() {
-    return memberEpoch < JOIN;
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.dure.group.consumer;
 
+import io.dure.base.TopicId;
+import io.dure.group.member.MemberRejection;
+import io.dure.group.member.PartitionSet;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -15,7 +18,11 @@ public record HeartbeatResponse(
     String memberId,
     int memberEpoch,
     int heartbeatIntervalMs,
-    Optional<PartitionSet> assignment) {
+    Optional<PartitionSet<TopicId>> assignment) {
+
+  public static HeartbeatResponse rejected(MemberRejection rejection) {
+    return rejected(rejection.error(), rejection.message());
+  }
 
   public static HeartbeatResponse rejected(WireError error, String reason) {
     return new HeartbeatResponse(error, reason, "", 0, 0, Optional.empty());

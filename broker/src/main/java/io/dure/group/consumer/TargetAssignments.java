@@ -3,6 +3,7 @@ package io.dure.group.consumer;
 import io.dure.base.TopicId;
 import io.dure.group.assignor.Assignor;
 import io.dure.group.assignor.UniformAssignor;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
@@ -15,16 +16,6 @@ import java.util.Set;
 
 /** Keeps a group's epoch and its target assignment up to date with its members and topics. */
 public final class TargetAssignments {
-  /**
-   * The delay after a target assignment is one millisecond per this many members and partitions.
-   */
-  private static final int ASSIGNED_PER_MS = 10;
-
-  /**
-   * How long after a change further changes are likely. Consumers that start together join within
-   * this time.
-   */
-  private static final int UNSTABLE_PERIOD_MS = 3_000;
 
   /**
    * The first epoch of a group, as in Kafka. The first member with a subscription starts the next
@@ -83,7 +74,7 @@ public final class TargetAssignments {
     long hash = environment.topics().hash(AssignableTopics.of(group, environment).topics());
     long createdMs = group.createdMs() >= 0 ? group.createdMs() : recordSink.wallMs();
     recordSink.store(new ConsumerRecord.EpochStored(group.id(), epoch, hash, createdMs));
-    group.setUnstableUntil(recordSink.nowMs() + UNSTABLE_PERIOD_MS);
+    new ConsumerMembership(group, environment, recordSink).onEpochStarted();
     assignIfDue(group, environment, recordSink);
   }
 
@@ -128,20 +119,11 @@ public final class TargetAssignments {
     }
   }
 
-  /**
-   * Computes the target assignment unless the last one is too recent. When many members join a
-   * large group one after another, a single assignment covers many of them, so assignment uses only
-   * a small share of the event loop's time.
-   */
+  /** Computes the target assignment unless it is current, or the last one is too recent. */
   static void assignIfDue(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
-    if (group.epoch() == group.targetEpoch()) {
-      return;
-    }
-    if (recordSink.nowMs() >= group.nextAssignmentMs()) {
+    if (new ConsumerMembership(group, environment, recordSink).isAssignmentDue()) {
       assign(group, environment, recordSink);
-    } else {
-      recordSink.scheduleCheck(group, group.nextAssignmentMs());
     }
   }
 
@@ -156,21 +138,12 @@ public final class TargetAssignments {
           new ConsumerRecord.EpochStored(group.id(), group.epoch(), hash, group.createdMs()));
     }
     Map<TopicId, Assignor.Topic> topics = topics(assignable, environment.topics());
-    Map<String, PartitionSet> dealt =
+    Map<String, PartitionSet<TopicId>> dealt =
         assignor(group, environment.settings())
             .assign(memberSpecs(group, environment.topics(), topics.keySet()), topics);
-    for (ConsumerMember member : group.members()) {
-      PartitionSet now = dealt.getOrDefault(member.id(), PartitionSet.NONE);
-      if (!group.targets().containsKey(member.id()) || !now.equals(group.targetOf(member.id()))) {
-        recordSink.store(new ConsumerRecord.TargetStored(group.id(), member.id(), now));
-      }
-    }
+    new ConsumerMembership(group, environment, recordSink).storeTargets(dealt);
     recordSink.store(
         new ConsumerRecord.TargetEpochStored(group.id(), group.epoch(), recordSink.wallMs()));
-    int partitions = topics.values().stream().mapToInt(Assignor.Topic::partitions).sum();
-    int delayMs = (group.size() + partitions) / ASSIGNED_PER_MS;
-    group.setNextAssignmentMs(
-        recordSink.nowMs() + Math.max(delayMs, environment.settings().assignmentIntervalMs()));
   }
 
   private static Map<TopicId, Assignor.Topic> topics(AssignableTopics assignable, Topics topics) {

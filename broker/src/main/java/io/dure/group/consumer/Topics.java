@@ -3,6 +3,7 @@ package io.dure.group.consumer;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -39,8 +40,8 @@ public final class Topics {
   }
 
   /** Returns the partitions whose topic was deleted and that are therefore no longer consumed. */
-  PartitionSet deleted(PartitionSet partitions) {
-    var deleted = new PartitionSet.Builder();
+  PartitionSet<TopicId> deleted(PartitionSet<TopicId> partitions) {
+    var deleted = new PartitionSet.Builder<TopicId>();
     partitions.forEach((topic, partition) -> {
       if (of(topic).isEmpty()) {
         deleted.add(topic, partition);

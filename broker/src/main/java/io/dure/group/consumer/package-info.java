@@ -6,7 +6,7 @@
  * {@link io.dure.group.consumer.ConsumerRecord}s. A {@link io.dure.group.consumer.HeartbeatRequest}
  * is handled by {@link io.dure.group.consumer.Heartbeats}, which updates the group's epoch, its
  * target assignment ({@link io.dure.group.consumer.TargetAssignments}) and the member's current
- * assignment ({@link io.dure.group.consumer.Reconciliation}). Three epochs advance in order: the
+ * assignment ({@link io.dure.group.member.Reconciliation}). Three epochs advance in order: the
  * group epoch (the group changed), the target assignment epoch (partitions were assigned for that
  * change), and the member epoch (the member owns no partition outside that target assignment).
  *

@@ -1,6 +1,7 @@
 package io.dure.group.share;
 
 import io.dure.codec.FieldWriter;
+import io.dure.group.member.MemberRejection;
 import io.dure.group.share.ShareCommand.Heartbeat;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
@@ -28,11 +29,10 @@ final class HeartbeatValidation {
     if (request.memberId().isBlank()) {
       return Optional.of("MemberId can't be empty.");
     }
-    if (request.groupId().isBlank()) {
-      return Optional.of("GroupId can't be empty.");
-    }
-    if (request.rackId().filter(String::isBlank).isPresent()) {
-      return Optional.of("RackId can't be empty.");
+    Optional<String> blank =
+        MemberRejection.blankId(request.groupId(), Optional.empty(), request.rackId());
+    if (blank.isPresent()) {
+      return blank;
     }
     if (request.memberEpoch() == Heartbeat.JOIN && topics.isEmpty()) {
       return Optional.of("SubscribedTopicNames must be set in first request.");
@@ -59,7 +59,7 @@ final class HeartbeatValidation {
   }
 
   /** Returns the error for a sender that is not a member, or may not become one. */
-  static Optional<ShareRejection> ofSender(Heartbeat request, ShareGroup group, int maxMembers) {
+  static Optional<MemberRejection> ofSender(Heartbeat request, ShareGroup group, int maxMembers) {
     Optional<ShareMember> member = group.member(request.memberId());
     if (member.isPresent()) {
       return request.memberEpoch() > Heartbeat.JOIN
@@ -67,37 +67,21 @@ final class HeartbeatValidation {
           : Optional.empty();
     }
     if (request.memberEpoch() != Heartbeat.LEAVE && group.members().size() >= maxMembers) {
-      return Optional.of(
-          new ShareRejection(
-              WireError.GROUP_MAX_SIZE_REACHED,
-              "The share group has reached its maximum capacity of " + maxMembers + " members."));
+      return Optional.of(MemberRejection.full(ShareGroups.TYPE, maxMembers));
     }
     return request.memberEpoch() == Heartbeat.JOIN
         ? Optional.empty()
-        : Optional.of(
-            new ShareRejection(
-                WireError.UNKNOWN_MEMBER_ID,
-                "Member " + request.memberId() + " is not a member of group " + group.id() + "."));
+        : Optional.of(MemberRejection.unknown(request.memberId(), group.id()));
   }
 
-  private static Optional<ShareRejection> ofEpoch(int epoch, ShareMember member) {
+  private static Optional<MemberRejection> ofEpoch(int epoch, ShareMember member) {
     if (epoch == member.epoch() || epoch == member.previousEpoch()) {
       return Optional.empty();
     }
-    boolean greater = epoch > member.epoch();
-    return Optional.of(
-        new ShareRejection(
-            WireError.FENCED_MEMBER_EPOCH,
-            "The share group member has a "
-                + (greater ? "greater" : "smaller")
-                + " member epoch ("
-                + epoch
-                + ") than the one known by the group coordinator ("
-                + member.epoch()
-                + (greater
-                    ? ""
-                    : "), and it does not match the previous member epoch ("
-                        + member.previousEpoch())
-                + "). The member must abandon all its partitions and rejoin."));
+    String detail =
+        epoch > member.epoch()
+            ? ""
+            : ", and it does not match the previous member epoch (" + member.previousEpoch() + ")";
+    return Optional.of(MemberRejection.wrongEpoch(ShareGroups.TYPE, epoch, member.epoch(), detail));
   }
 }

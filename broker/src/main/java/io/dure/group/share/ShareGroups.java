@@ -22,7 +22,7 @@ public final class ShareGroups {
           WireError.FENCED_STATE_EPOCH);
 
   private final ShareTable table;
-  private final Membership membership;
+  private final ShareMembership membership;
   private final IsolatedMembers isolated = new IsolatedMembers();
   private final DeliveryStore store;
   private final ShareOffsets offsets;
@@ -34,7 +34,7 @@ public final class ShareGroups {
    */
   public ShareGroups(ShareTable table, ShareDefaults defaults, int maxSubscriptionBytes) {
     this.table = table;
-    membership = new Membership(table, defaults, maxSubscriptionBytes);
+    membership = new ShareMembership(table, defaults, maxSubscriptionBytes);
     store = new DeliveryStore(table, isolated);
     offsets = new ShareOffsets(table, store);
   }

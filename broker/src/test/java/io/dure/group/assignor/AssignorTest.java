@@ -3,7 +3,7 @@ package io.dure.group.assignor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.sim.SimRng;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,15 +37,16 @@ class AssignorTest {
   }
 
   private static Assignor.MemberSpec member(String id, Set<TopicId> topics) {
-    return member(id, topics, PartitionSet.NONE);
+    return member(id, topics, PartitionSet.none());
   }
 
-  private static Assignor.MemberSpec member(String id, Set<TopicId> topics, PartitionSet before) {
+  private static Assignor.MemberSpec member(
+      String id, Set<TopicId> topics, PartitionSet<TopicId> before) {
     return new Assignor.MemberSpec(id, Optional.empty(), Optional.empty(), topics, before);
   }
 
   private static List<Assignor.MemberSpec> withAssignment(
-      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet<TopicId>> assignment) {
     return members.stream()
         .map(r ->
             new Assignor.MemberSpec(
@@ -53,20 +54,20 @@ class AssignorTest {
                 r.instanceId(),
                 r.rack(),
                 r.topics(),
-                assignment.getOrDefault(r.memberId(), PartitionSet.NONE)))
+                assignment.getOrDefault(r.memberId(), PartitionSet.none())))
         .toList();
   }
 
-  private static List<Integer> sizes(Map<String, PartitionSet> assignment) {
+  private static List<Integer> sizes(Map<String, PartitionSet<TopicId>> assignment) {
     return assignment.values().stream().map(PartitionSet::size).sorted().toList();
   }
 
   private void assertComplete(
-      List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
-    var all = PartitionSet.NONE;
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet<TopicId>> assignment) {
+    PartitionSet<TopicId> all = PartitionSet.none();
     for (Assignor.MemberSpec r : members) {
-      PartitionSet its = assignment.getOrDefault(r.memberId(), PartitionSet.NONE);
-      assertThat(r.topics()).containsAll(its.topics());
+      PartitionSet<TopicId> its = assignment.getOrDefault(r.memberId(), PartitionSet.none());
+      assertThat(r.topics()).containsAll(its.keys());
       assertThat(all.overlaps(its)).as("partition assigned twice").isFalse();
       all = all.plus(its);
     }
@@ -81,7 +82,7 @@ class AssignorTest {
     Set<TopicId> both = Set.of(topic("a", 5), topic("b", 6));
     List<Assignor.MemberSpec> members =
         List.of(member("x", both), member("y", both), member("z", both));
-    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
     assertComplete(members, assignment);
     assertThat(sizes(assignment)).containsExactly(3, 4, 4);
   }
@@ -91,13 +92,13 @@ class AssignorTest {
     Set<TopicId> one = Set.of(topic("a", 12));
     List<Assignor.MemberSpec> members =
         List.of(member("x", one), member("y", one), member("z", one));
-    Map<String, PartitionSet> before = uniform.assign(members, topics);
+    Map<String, PartitionSet<TopicId>> before = uniform.assign(members, topics);
     var more = new ArrayList<>(withAssignment(members, before));
     more.add(member("w", one));
-    Map<String, PartitionSet> after = uniform.assign(more, topics);
+    Map<String, PartitionSet<TopicId>> after = uniform.assign(more, topics);
     assertThat(sizes(after)).containsExactly(3, 3, 3, 3);
     before.forEach((member, had) ->
-        assertThat(had.containsAll(after.getOrDefault(member, PartitionSet.NONE)))
+        assertThat(had.containsAll(after.getOrDefault(member, PartitionSet.none())))
             .as(member + " receives no new partitions")
             .isTrue());
   }
@@ -107,7 +108,7 @@ class AssignorTest {
     Set<TopicId> both = Set.of(topic("a", 7), topic("b", 4));
     List<Assignor.MemberSpec> members =
         List.of(member("x", both), member("y", both), member("z", both));
-    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
     assertThat(uniform.assign(withAssignment(members, assignment), topics)).isEqualTo(assignment);
   }
 
@@ -117,10 +118,10 @@ class AssignorTest {
     List<Assignor.MemberSpec> members =
         List.of(
             new Assignor.MemberSpec(
-                "x", Optional.empty(), Optional.of("r2"), Set.of(id), PartitionSet.NONE),
+                "x", Optional.empty(), Optional.of("r2"), Set.of(id), PartitionSet.none()),
             new Assignor.MemberSpec(
-                "y", Optional.empty(), Optional.of("r1"), Set.of(id), PartitionSet.NONE));
-    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+                "y", Optional.empty(), Optional.of("r1"), Set.of(id), PartitionSet.none()));
+    Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
     assertThat(assignment).containsEntry("x", PartitionSet.of(id, 1, 3));
     assertThat(assignment).containsEntry("y", PartitionSet.of(id, 0, 2));
   }
@@ -131,9 +132,9 @@ class AssignorTest {
     TopicId b = topic("b", 5);
     List<Assignor.MemberSpec> members =
         List.of(member("y", Set.of(a, b)), member("x", Set.of(a, b)));
-    Map<String, PartitionSet> assignment = range.assign(members, topics);
+    Map<String, PartitionSet<TopicId>> assignment = range.assign(members, topics);
     assertComplete(members, assignment);
-    PartitionSet x = assignment.getOrDefault("x", PartitionSet.NONE);
+    PartitionSet<TopicId> x = assignment.getOrDefault("x", PartitionSet.none());
     assertThat(x.partitionsOf(a)).containsExactly(0, 1, 2).isEqualTo(x.partitionsOf(b));
   }
 
@@ -147,7 +148,7 @@ class AssignorTest {
         ids.add(topic("t" + t, 1 + rng.below(12)));
       }
       List<Assignor.MemberSpec> members = new ArrayList<>();
-      Map<String, PartitionSet> assignment = new HashMap<>();
+      Map<String, PartitionSet<TopicId>> assignment = new HashMap<>();
       for (int round = 0; round < 6; round++) {
         members = new ArrayList<>(withAssignment(members, assignment));
         if (!members.isEmpty() && rng.chance(400)) {
@@ -170,14 +171,15 @@ class AssignorTest {
     }
   }
 
-  private void assertFair(List<Assignor.MemberSpec> members, Map<String, PartitionSet> assignment) {
+  private void assertFair(
+      List<Assignor.MemberSpec> members, Map<String, PartitionSet<TopicId>> assignment) {
     for (Assignor.Topic topic : topics.values()) {
       List<Assignor.MemberSpec> its =
           members.stream().filter(r -> r.topics().contains(topic.id())).toList();
       for (Assignor.MemberSpec owner : its) {
-        PartitionSet has = assignment.getOrDefault(owner.memberId(), PartitionSet.NONE);
+        PartitionSet<TopicId> has = assignment.getOrDefault(owner.memberId(), PartitionSet.none());
         for (Assignor.MemberSpec other : its) {
-          int otherSize = assignment.getOrDefault(other.memberId(), PartitionSet.NONE).size();
+          int otherSize = assignment.getOrDefault(other.memberId(), PartitionSet.none()).size();
           assertThat(has.partitionsOf(topic.id()).isEmpty() || has.size() - otherSize < 2)
               .as(
                   "%s has %d partitions and %s has %d",
@@ -207,7 +209,7 @@ class AssignorTest {
               "m" + i,
               Stream.of(i % 10, (i + 1 + i % 7) % 10).map(ids::get).collect(Collectors.toSet())));
     }
-    Map<String, PartitionSet> assignment = uniform.assign(members, topics);
+    Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
     long best = Long.MAX_VALUE;
     long bestMixed = Long.MAX_VALUE;
     for (int round = 0; round < 10; round++) {
@@ -215,7 +217,7 @@ class AssignorTest {
       uniform.assign(withAssignment(members, assignment).subList(round, 1_000), topics);
       best = Math.min(best, System.nanoTime() - startNs);
     }
-    Map<String, PartitionSet> mixedAssignment = uniform.assign(mixed, topics);
+    Map<String, PartitionSet<TopicId>> mixedAssignment = uniform.assign(mixed, topics);
     for (int round = 0; round < 3; round++) {
       long startNs = System.nanoTime();
       mixedAssignment =

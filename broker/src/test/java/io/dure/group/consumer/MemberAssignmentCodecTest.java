@@ -3,6 +3,9 @@ package io.dure.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
+import io.dure.group.member.AssignmentEpochs;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.PartitionSet;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,13 +21,13 @@ class MemberAssignmentCodecTest {
   @Test
   void assignmentEpochsAreStoredInTaggedField() {
     var memberAssignment =
-        new MemberAssignment(
+        new MemberAssignment<>(
             5,
             4,
             MemberAssignment.Stage.UNREVOKED,
             PartitionSet.of(T, 1),
             PartitionSet.of(T, 2),
-            new AssignmentEpochs.Builder().add(T, 1, 3).add(T, 2, 5).build());
+            new AssignmentEpochs.Builder<TopicId>().add(T, 1, 3).add(T, 2, 5).build());
     var record = new ConsumerRecord.AssignmentStored("g", "m", memberAssignment);
 
     byte[] value = ConsumerCodec.value(record).orElseThrow();
@@ -44,7 +47,7 @@ class MemberAssignmentCodecTest {
    */
   @Test
   void assignmentEpochsDefaultToMemberEpoch() {
-    var record = new ConsumerRecord.AssignmentStored("g", "m", MemberAssignment.NEW);
+    var record = new ConsumerRecord.AssignmentStored("g", "m", MemberAssignment.none());
     String value = HEAD + ("02" + ID + "02" + "00000001" + "00") + "01" + "00";
 
     Optional<ConsumerRecord> read =
@@ -55,12 +58,12 @@ class MemberAssignmentCodecTest {
             new ConsumerRecord.AssignmentStored(
                 "g",
                 "m",
-                new MemberAssignment(
+                new MemberAssignment<>(
                     5,
                     4,
                     MemberAssignment.Stage.UNREVOKED,
                     PartitionSet.of(T, 1),
-                    PartitionSet.NONE,
+                    PartitionSet.none(),
                     AssignmentEpochs.since(5, PartitionSet.of(T, 1)))));
   }
 }

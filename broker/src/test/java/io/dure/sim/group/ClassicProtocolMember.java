@@ -1,5 +1,6 @@
 package io.dure.sim.group;
 
+import io.dure.base.TopicId;
 import io.dure.codec.Blob;
 import io.dure.codec.FieldWriter;
 import io.dure.group.GroupCommand;
@@ -7,7 +8,7 @@ import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.Protocol;
 import io.dure.group.consumer.ConsumerProtocol;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;
@@ -42,9 +43,9 @@ final class ClassicProtocolMember implements GroupMember {
   private Stage stage = Stage.JOINING;
   private long pendingTicket = -1;
   private long nextActMs;
-  private PartitionSet owned = PartitionSet.NONE;
+  private PartitionSet<TopicId> owned = PartitionSet.none();
   private Map<String, Blob> assignments = Map.of();
-  private PartitionSet retained = PartitionSet.NONE;
+  private PartitionSet<TopicId> retained = PartitionSet.none();
 
   ClassicProtocolMember(GroupWorld world, String name, Set<String> topics, boolean cooperative) {
     this.world = world;
@@ -65,7 +66,7 @@ final class ClassicProtocolMember implements GroupMember {
   }
 
   @Override
-  public PartitionSet owned() {
+  public PartitionSet<TopicId> owned() {
     return owned;
   }
 
@@ -195,10 +196,10 @@ final class ClassicProtocolMember implements GroupMember {
   }
 
   private void applyAssignment(Blob assignment) {
-    PartitionSet assigned =
+    PartitionSet<TopicId> assigned =
         world.existing(
             ConsumerProtocol.assignment(assignment, world.topicsOfAnswer()).orElseThrow());
-    PartitionSet gone = owned.minus(assigned);
+    PartitionSet<TopicId> gone = owned.minus(assigned);
     stage = Stage.STABLE;
     nextActMs = world.nowMs() + HEARTBEAT_MS;
     if (cooperative && !gone.isEmpty()) {
@@ -223,13 +224,13 @@ final class ClassicProtocolMember implements GroupMember {
 
   /** Rejoins the group. Eager members first revoke all partitions. */
   private void rejoin() {
-    retained = cooperative ? owned : PartitionSet.NONE;
+    retained = cooperative ? owned : PartitionSet.none();
     stage = Stage.REVOKING;
     nextActMs = world.nowMs() + (cooperative ? 0 : world.rng().between(1, 500));
   }
 
   private void reset() {
-    owned = PartitionSet.NONE;
+    owned = PartitionSet.none();
     memberId = "";
     generation = -1;
     stage = Stage.JOINING;
@@ -241,11 +242,11 @@ final class ClassicProtocolMember implements GroupMember {
    */
   private Map<String, Blob> assign(GroupResponse.Joined joined) {
     var drafts = new TreeMap<String, PartitionSet.Builder>();
-    var ownedBy = new HashMap<String, PartitionSet>();
+    var ownedBy = new HashMap<String, PartitionSet<TopicId>>();
     var reads = new HashMap<String, Set<String>>();
     for (GroupResponse.JoinedMember m : joined.members()) {
       var its = ConsumerProtocol.subscription(m.metadata()).orElseThrow();
-      drafts.put(m.memberId(), new PartitionSet.Builder());
+      drafts.put(m.memberId(), new PartitionSet.Builder<TopicId>());
       ownedBy.put(m.memberId(), its.ownedIn(world.topics()));
       reads.put(m.memberId(), its.topics());
     }
@@ -272,7 +273,7 @@ final class ClassicProtocolMember implements GroupMember {
 
   @Override
   public void leave() {
-    owned = PartitionSet.NONE;
+    owned = PartitionSet.none();
     if (!memberId.isEmpty()) {
       world.send(
           this, new GroupCommand.Leave(GroupWorld.GROUP, List.of(MemberRef.dynamic(memberId))));
@@ -280,7 +281,7 @@ final class ClassicProtocolMember implements GroupMember {
   }
 
   @Override
-  public void retainPartitions(PartitionSet existing) {
+  public void retainPartitions(PartitionSet<TopicId> existing) {
     owned = owned.and(existing);
     retained = retained.and(existing);
   }

@@ -5,7 +5,7 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.sim.SimRng;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class Commits {
   }
 
   /** Records that {@code owner} reads these partitions. */
-  void recordOwner(String owner, PartitionSet partitions) {
+  void recordOwner(String owner, PartitionSet<TopicId> partitions) {
     partitions.forEach((topic, partition) -> {
       var place = new PartitionKey(topic, partition);
       Ownership before = ownerships.get(place);
@@ -61,11 +61,11 @@ final class Commits {
       String owner,
       MemberRef as,
       int epoch,
-      PartitionSet owned,
-      UnaryOperator<PartitionSet> existing,
+      PartitionSet<TopicId> owned,
+      UnaryOperator<PartitionSet<TopicId>> existing,
       Function<TopicId, String> names,
       long nowMs) {
-    PartitionSet partitions = existing.apply(owned);
+    PartitionSet<TopicId> partitions = existing.apply(owned);
     if (partitions.isEmpty() || !rng.chance(SENT_PER_MILLE)) {
       return;
     }

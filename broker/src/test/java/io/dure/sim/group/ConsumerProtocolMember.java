@@ -1,12 +1,13 @@
 package io.dure.sim.group;
 
+import io.dure.base.TopicId;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.TopicPermissions;
+import io.dure.group.member.PartitionSet;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import java.util.Set;
@@ -25,8 +26,8 @@ final class ConsumerProtocolMember implements GroupMember {
   private static final long DISCONNECT_DETECTION_MS = 400;
 
   /** An assignment, numbered because consecutive ones may have the same partitions. */
-  private record Assignment(int number, PartitionSet partitions) {
-    static final Assignment EMPTY = new Assignment(0, PartitionSet.NONE);
+  private record Assignment(int number, PartitionSet<TopicId> partitions) {
+    static final Assignment EMPTY = new Assignment(0, PartitionSet.none());
   }
 
   private enum Reconciliation {
@@ -46,7 +47,7 @@ final class ConsumerProtocolMember implements GroupMember {
   private boolean joined;
   private String lastHeartbeat = "";
   private String previousHeartbeat = "";
-  private PartitionSet owned = PartitionSet.NONE;
+  private PartitionSet<TopicId> owned = PartitionSet.none();
 
   private boolean sendAllFields = true;
   private int reported = -1;
@@ -95,7 +96,7 @@ final class ConsumerProtocolMember implements GroupMember {
   }
 
   @Override
-  public PartitionSet owned() {
+  public PartitionSet<TopicId> owned() {
     return owned;
   }
 
@@ -179,7 +180,7 @@ final class ConsumerProtocolMember implements GroupMember {
 
   private void abandonAll() {
     incarnations++;
-    owned = PartitionSet.NONE;
+    owned = PartitionSet.none();
     target = Assignment.EMPTY;
     current = Assignment.EMPTY;
     work = Reconciliation.NONE;
@@ -222,7 +223,7 @@ final class ConsumerProtocolMember implements GroupMember {
   private long sendHeartbeat(int withEpoch) {
     boolean all = sendAllFields || epoch == 0;
     boolean tellsOwned = all || reported != current.number();
-    PartitionSet tells = epoch == 0 ? PartitionSet.NONE : current.partitions();
+    PartitionSet<TopicId> tells = epoch == 0 ? PartitionSet.none() : current.partitions();
     reported = current.number();
     sendAllFields = false;
     needsAcknowledgment = false;
@@ -293,18 +294,18 @@ final class ConsumerProtocolMember implements GroupMember {
 
   @Override
   public void leave() {
-    owned = PartitionSet.NONE;
+    owned = PartitionSet.none();
     sendHeartbeat(-1);
   }
 
   /** Leaves as a static member that will return. */
   void leaveTemporarily() {
-    owned = PartitionSet.NONE;
+    owned = PartitionSet.none();
     sendHeartbeat(-2);
   }
 
   @Override
-  public void retainPartitions(PartitionSet existing) {
+  public void retainPartitions(PartitionSet<TopicId> existing) {
     // The coordinator sends a new assignment.
   }
 }

@@ -1,9 +1,10 @@
 package io.dure.sim.group;
 
+import io.dure.base.TopicId;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import java.util.Optional;
 
 /**
@@ -44,7 +45,7 @@ interface GroupMember {
     return Optional.empty();
   }
 
-  PartitionSet owned();
+  PartitionSet<TopicId> owned();
 
   /** Returns the identity with which the member commits offsets. */
   MemberRef committer();
@@ -60,5 +61,5 @@ interface GroupMember {
   void leave();
 
   /** Drops the partitions that no longer exist, after topics were deleted or recreated. */
-  void retainPartitions(PartitionSet existing);
+  void retainPartitions(PartitionSet<TopicId> existing);
 }

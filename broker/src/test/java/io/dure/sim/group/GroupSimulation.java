@@ -1,7 +1,7 @@
 package io.dure.sim.group;
 
 import io.dure.base.TopicId;
-import io.dure.group.consumer.PartitionSet;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.sim.SimRng;
@@ -169,7 +169,7 @@ public final class GroupSimulation {
    * the assignment is balanced.
    */
   private void checkStable() {
-    PartitionSet owned = PartitionSet.NONE;
+    PartitionSet<TopicId> owned = PartitionSet.none();
     var sizes = new ArrayList<Integer>();
     boolean onlyNew = true;
     for (GroupMember member : world.members()) {
@@ -182,12 +182,12 @@ public final class GroupSimulation {
       world.check(world.described().state().equals("Stable"), "group is not stable: " + state);
     }
     if (sameSubscriptions) {
-      PartitionSet all = world.partitionsOf(List.of(Set.copyOf(TOPICS)));
+      PartitionSet<TopicId> all = world.partitionsOf(List.of(Set.copyOf(TOPICS)));
       world.check(
           owned.equals(all),
           "not all partitions are assigned: " + owned + " of " + all + "\n" + state);
     } else {
-      for (TopicId topic : world.partitionsOf(List.of(Set.of("apples"))).topics()) {
+      for (TopicId topic : world.partitionsOf(List.of(Set.of("apples"))).keys()) {
         world.check(
             owned.partitionsOf(topic).size()
                 == world.image().topic(topic).orElseThrow().partitions().size(),

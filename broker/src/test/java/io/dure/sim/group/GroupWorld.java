@@ -16,9 +16,9 @@ import io.dure.group.GroupShard;
 import io.dure.group.RecordCodec;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.ConsumerSettings;
-import io.dure.group.consumer.MemberAssignment;
-import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.Topics;
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.PartitionSet;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
@@ -193,8 +193,8 @@ final class GroupWorld {
     }
   }
 
-  PartitionSet existing(PartitionSet partitions) {
-    var draft = new PartitionSet.Builder();
+  PartitionSet<TopicId> existing(PartitionSet<TopicId> partitions) {
+    var draft = new PartitionSet.Builder<TopicId>();
     partitions.forEach((topic, p) -> {
       if (image.topic(topic).filter(t -> p < t.partitions().size()).isPresent()) {
         draft.add(topic, p);
@@ -203,9 +203,9 @@ final class GroupWorld {
     return draft.build();
   }
 
-  Map<String, List<Integer>> named(PartitionSet partitions) {
+  Map<String, List<Integer>> named(PartitionSet<TopicId> partitions) {
     var byName = new TreeMap<String, List<Integer>>();
-    for (TopicId topic : existing(partitions).topics()) {
+    for (TopicId topic : existing(partitions).keys()) {
       byName.put(nameOf(topic), partitions.partitionsOf(topic));
     }
     return byName;
@@ -215,8 +215,8 @@ final class GroupWorld {
     return image.topic(topic).map(TopicImage::name).orElse("");
   }
 
-  PartitionSet partitionsOf(Collection<Set<String>> names) {
-    var draft = new PartitionSet.Builder();
+  PartitionSet<TopicId> partitionsOf(Collection<Set<String>> names) {
+    var draft = new PartitionSet.Builder<TopicId>();
     names.forEach(set ->
         set.forEach(name ->
             image
@@ -438,9 +438,9 @@ final class GroupWorld {
     if (forgotten || uncommitted.isEmpty()) {
       lastEpoch = epoch;
     }
-    PartitionSet taken = PartitionSet.NONE;
+    PartitionSet<TopicId> taken = PartitionSet.none();
     for (ConsumerMember member : live.members()) {
-      MemberAssignment memberAssignment = member.memberAssignment();
+      MemberAssignment<TopicId> memberAssignment = member.memberAssignment();
       check(!taken.overlaps(memberAssignment.held()), () -> "partition assigned twice: " + live);
       taken = taken.plus(memberAssignment.held());
       check(

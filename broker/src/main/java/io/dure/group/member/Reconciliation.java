@@ -1,6 +1,6 @@
-package io.dure.group.consumer;
+package io.dure.group.member;
 
-import io.dure.group.consumer.MemberAssignment.Stage;
+import io.dure.group.member.MemberAssignment.Stage;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -18,15 +18,19 @@ import java.util.function.UnaryOperator;
  *     have released them since
  * @param free returns the subset of the given partitions that no other member owns
  */
-record Reconciliation(
+public record Reconciliation<K extends Comparable<K>>(
     int claimedEpoch,
     int targetEpoch,
-    PartitionSet target,
-    Optional<PartitionSet> owned,
-    Supplier<PartitionSet> acknowledged,
-    UnaryOperator<PartitionSet> free) {
+    PartitionSet<K> target,
+    Optional<PartitionSet<K>> owned,
+    Supplier<PartitionSet<K>> acknowledged,
+    UnaryOperator<PartitionSet<K>> free) {
 
-  MemberAssignment next(MemberAssignment now) {
+  public Reconciliation<K> withTarget(PartitionSet<K> other) {
+    return new Reconciliation<>(claimedEpoch, targetEpoch, other, owned, acknowledged, free);
+  }
+
+  public MemberAssignment<K> next(MemberAssignment<K> now) {
     return switch (now.stage()) {
       case STABLE -> now.epoch() == targetEpoch ? now : step(now);
       case UNREVOKED -> hasRevoked(now.revoking()) ? step(now) : now;
@@ -34,28 +38,28 @@ record Reconciliation(
     };
   }
 
-  private boolean hasRevoked(PartitionSet revoking) {
+  private boolean hasRevoked(PartitionSet<K> revoking) {
     return owned.isPresent() && !owned.get().overlaps(revoking);
   }
 
-  private MemberAssignment step(MemberAssignment now) {
-    PartitionSet kept = now.assigned().and(target);
-    PartitionSet revoking = now.assigned().minus(target);
+  private MemberAssignment<K> step(MemberAssignment<K> now) {
+    PartitionSet<K> kept = now.assigned().and(target);
+    PartitionSet<K> revoking = now.assigned().minus(target);
     if (!revoking.isEmpty() && !acknowledged.get().containsAll(revoking)) {
       return now;
     }
     if (!revoking.isEmpty() && !hasRevoked(revoking)) {
       return startRevoking(now, kept, revoking);
     }
-    PartitionSet wanted = target.minus(kept);
-    PartitionSet obtained = free.apply(wanted);
+    PartitionSet<K> wanted = target.minus(kept);
+    PartitionSet<K> obtained = free.apply(wanted);
     Stage stage = obtained.equals(wanted) ? Stage.STABLE : Stage.UNRELEASED;
     int previous = now.epoch() == targetEpoch ? now.previousEpoch() : claimedEpoch;
     // A partition that the member has just revoked and is assigned again gets the new epoch.
-    AssignmentEpochs assignmentEpochs =
+    AssignmentEpochs<K> assignmentEpochs =
         now.assignmentEpochs().over(kept, now.epoch()).over(kept.plus(obtained), targetEpoch);
-    return new MemberAssignment(
-        targetEpoch, previous, stage, kept.plus(obtained), PartitionSet.NONE, assignmentEpochs);
+    return new MemberAssignment<>(
+        targetEpoch, previous, stage, kept.plus(obtained), PartitionSet.none(), assignmentEpochs);
   }
 
   /**
@@ -63,10 +67,10 @@ record Reconciliation(
    * bumped, because a commit for those partitions with the old epoch may still be in flight and
    * must be rejected.
    */
-  private MemberAssignment startRevoking(
-      MemberAssignment now, PartitionSet kept, PartitionSet revoking) {
+  private MemberAssignment<K> startRevoking(
+      MemberAssignment<K> now, PartitionSet<K> kept, PartitionSet<K> revoking) {
     boolean gaveUpMore = now.stage() == Stage.UNREVOKED;
-    return new MemberAssignment(
+    return new MemberAssignment<>(
         gaveUpMore ? now.epoch() + 1 : now.epoch(),
         gaveUpMore ? claimedEpoch : now.previousEpoch(),
         Stage.UNREVOKED,

@@ -1,6 +1,6 @@
 package io.dure.group.share;
 
-import io.dure.group.share.MemberDeadlines.MemberKey;
+import io.dure.group.member.Sessions;
 import io.dure.group.share.ShareCommand.Heartbeat;
 import io.dure.group.share.ShareMember.Assigned;
 import io.dure.memory.MemoryBudget.Growth;
@@ -9,7 +9,6 @@ import io.dure.share.core.ShareSettings;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
@@ -17,13 +16,18 @@ import java.util.TreeSet;
  * leaves, or a heartbeat finds that a subscription or a subscribed topic has changed. A member
  * adopts the group's epoch with its next heartbeat, because it never waits for another member.
  */
-final class Membership {
+final class ShareMembership {
+  private record MemberKey(String groupId, String memberId) {}
+
   private final ShareTable table;
   private final ShareDefaults defaults;
   private final int maxSubscriptionBytes;
-  private final MemberDeadlines deadlines = new MemberDeadlines();
+  private final Sessions<MemberKey> sessions = new Sessions<>(false);
 
-  Membership(ShareTable table, ShareDefaults defaults, int maxSubscriptionBytes) {
+  /** No session ends earlier than this. */
+  private long nextCheckMs = Long.MAX_VALUE;
+
+  ShareMembership(ShareTable table, ShareDefaults defaults, int maxSubscriptionBytes) {
     this.table = table;
     this.defaults = defaults;
     this.maxSubscriptionBytes = maxSubscriptionBytes;
@@ -51,6 +55,7 @@ final class Membership {
     Optional<ShareGroup> group = table.find(groupId);
     if (group.isPresent()) {
       return HeartbeatValidation.ofSender(request, group.get(), defaults.maxMembers())
+          .map(it -> new ShareRejection(it.error(), it.message()))
           .or(() -> memoryRejection(request, group.get()));
     }
     if (request.memberEpoch() == Heartbeat.JOIN) {
@@ -108,7 +113,9 @@ final class Membership {
       context.store(new ShareRecord.MemberStored(groupId, member));
     }
     ShareSettings settings = defaults.forGroup(context.image(), groupId);
-    expect(groupId, member, OptionalLong.of(request.connectionId()), settings, context);
+    var key = new MemberKey(groupId, member.id());
+    expect(key, settings, context);
+    sessions.recordConnection(key, Long.toString(request.connectionId()));
     // A client repeats its subscription or its previous epoch if it has missed a response.
     boolean isUnchanged =
         request.topics().isEmpty()
@@ -155,21 +162,13 @@ final class Membership {
     return AssignedTopic.hash(AssignedTopic.of(names, context.image()));
   }
 
-  private void expect(
-      String groupId,
-      ShareMember member,
-      OptionalLong connectionId,
-      ShareSettings settings,
-      ShareContext context) {
-    deadlines.expect(
-        new MemberKey(groupId, member.id()),
-        connectionId,
-        context.nowMs() + settings.heartbeatIntervalMs(),
-        context.nowMs() + settings.sessionTimeoutMs());
+  private void expect(MemberKey member, ShareSettings settings, ShareContext context) {
+    sessions.expect(member, context.nowMs(), context.nowMs() + settings.sessionTimeoutMs());
+    nextCheckMs = Math.min(nextCheckMs, sessions.endOf(member));
   }
 
   private void remove(MemberKey member, ShareContext context) {
-    deadlines.forget(member);
+    sessions.forget(member);
     ShareGroup group = table.find(member.groupId()).orElseThrow();
     context.store(new ShareRecord.MemberForgotten(group.id(), member.memberId()));
     context.store(
@@ -177,8 +176,10 @@ final class Membership {
   }
 
   ShareResponse.Noted connectionLost(ShareCommand.ConnectionLost hint, ShareContext context) {
-    deadlines.connectionLost(
-        new MemberKey(hint.groupId(), hint.memberId()), hint.connectionId(), context.nowMs());
+    var member = new MemberKey(hint.groupId(), hint.memberId());
+    int intervalMs = defaults.forGroup(context.image(), hint.groupId()).heartbeatIntervalMs();
+    sessions.suspect(member, Long.toString(hint.connectionId()), context.nowMs(), intervalMs);
+    nextCheckMs = Math.min(nextCheckMs, sessions.endOf(member));
     return new ShareResponse.Noted();
   }
 
@@ -187,13 +188,16 @@ final class Membership {
     for (ShareGroup group : table.all()) {
       ShareSettings settings = defaults.forGroup(context.image(), group.id());
       for (ShareMember member : group.members()) {
-        expect(group.id(), member, OptionalLong.empty(), settings, context);
+        expect(new MemberKey(group.id(), member.id()), settings, context);
       }
     }
   }
 
   void removeExpired(ShareContext context) {
-    deadlines.takeOverdue(context.nowMs()).forEach(member -> remove(member, context));
+    if (context.nowMs() >= nextCheckMs) {
+      sessions.overdue(context.nowMs()).forEach(member -> remove(member, context));
+      nextCheckMs = sessions.nextMs();
+    }
   }
 
   ShareResponse.Description describe(String groupId, ShareContext context) {

@@ -1,4 +1,4 @@
-package io.dure.group.consumer;
+package io.dure.group.member;
 
 /**
  * The current assignment of one member.
@@ -17,25 +17,28 @@ package io.dure.group.consumer;
  *     revoked
  * @param assignmentEpochs the epoch since which the member has owned each partition
  */
-public record MemberAssignment(
+public record MemberAssignment<K extends Comparable<K>>(
     int epoch,
     int previousEpoch,
     Stage stage,
-    PartitionSet assigned,
-    PartitionSet revoking,
-    AssignmentEpochs assignmentEpochs) {
+    PartitionSet<K> assigned,
+    PartitionSet<K> revoking,
+    AssignmentEpochs<K> assignmentEpochs) {
   public static final int LEAVE_STATIC_MEMBER_EPOCH = -2;
 
-  static final MemberAssignment NEW = new MemberAssignment(0, 0, Stage.STABLE, PartitionSet.NONE);
+  /** Returns the assignment of a new member. */
+  public static <K extends Comparable<K>> MemberAssignment<K> none() {
+    return new MemberAssignment<K>(0, 0, Stage.STABLE, PartitionSet.none());
+  }
 
   /** Creates an assignment with nothing to revoke, owned since {@code epoch}. */
-  public MemberAssignment(int epoch, int previousEpoch, Stage stage, PartitionSet assigned) {
+  public MemberAssignment(int epoch, int previousEpoch, Stage stage, PartitionSet<K> assigned) {
     this(
         epoch,
         previousEpoch,
         stage,
         assigned,
-        PartitionSet.NONE,
+        PartitionSet.none(),
         AssignmentEpochs.since(epoch, assigned));
   }
 
@@ -51,7 +54,7 @@ public record MemberAssignment(
       this.code = code;
     }
 
-    int code() {
+    public int code() {
       return code;
     }
 
@@ -59,7 +62,7 @@ public record MemberAssignment(
      * Returns the stage for a code. An unknown code maps to UNRELEASED, because the next heartbeat
      * then checks everything.
      */
-    static Stage of(int code) {
+    public static Stage of(int code) {
       return switch (code) {
         case 0 -> STABLE;
         case 1 -> UNREVOKED;
@@ -72,10 +75,10 @@ public record MemberAssignment(
    * Returns whether the member has continuously owned all the partitions since {@code sinceEpoch}.
    * If so, no other member can have committed offsets for them since that epoch.
    */
-  boolean hasOwnedSince(int sinceEpoch, PartitionSet partitions) {
+  boolean hasOwnedSince(int sinceEpoch, PartitionSet<K> partitions) {
     boolean[] all = {true};
-    partitions.forEach((topic, partition) -> {
-      int since = assignmentEpochs.of(topic, partition).orElse(Integer.MAX_VALUE);
+    partitions.forEach((key, partition) -> {
+      int since = assignmentEpochs.of(key, partition).orElse(Integer.MAX_VALUE);
       all[0] &= since <= sinceEpoch;
     });
     return all[0];
@@ -85,13 +88,13 @@ public record MemberAssignment(
    * Returns the assignment after the member has rejoined: all partitions count as owned only since
    * the current epoch.
    */
-  MemberAssignment withResetEpochs() {
-    return new MemberAssignment(
+  MemberAssignment<K> withResetEpochs() {
+    return new MemberAssignment<>(
         epoch, previousEpoch, stage, assigned, revoking, AssignmentEpochs.since(epoch, held()));
   }
 
   /** Returns the partitions that must not be assigned to any other member. */
-  public PartitionSet held() {
+  public PartitionSet<K> held() {
     return assigned.plus(revoking);
   }
 

@@ -1,4 +1,4 @@
-package io.dure.group.consumer;
+package io.dure.group.member;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -12,15 +12,15 @@ import java.util.Map;
  * partition that is assigned but not reported. A reported partition is owned until a later report
  * omits it.
  */
-final class ReportedOwnership {
-  private final Map<String, PartitionSet> last = new HashMap<>();
+final class ReportedOwnership<K extends Comparable<K>> {
+  private final Map<String, PartitionSet<K>> last = new HashMap<>();
 
   /**
    * Stores the report, omitting partitions that are not assigned to the member in order to bound
    * its size.
    */
-  void update(ConsumerMember member, PartitionSet owned) {
-    PartitionSet held = member.memberAssignment().held();
+  void update(Participant<K> member, PartitionSet<K> owned) {
+    PartitionSet<K> held = member.memberAssignment().held();
     last.put(member.id(), held.containsAll(owned) ? owned : owned.and(held));
   }
 
@@ -28,8 +28,8 @@ final class ReportedOwnership {
     return last.containsKey(memberId);
   }
 
-  PartitionSet of(String memberId) {
-    return last.getOrDefault(memberId, PartitionSet.NONE);
+  PartitionSet<K> of(String memberId) {
+    return last.getOrDefault(memberId, PartitionSet.none());
   }
 
   void forget(String memberId) {
