@@ -34,8 +34,8 @@ public enum Feature {
    * share groups.
    */
   SHARE_VERSION("share.version", 0, 2),
-  /** Not supported yet (KIP-1071). */
-  STREAMS_VERSION("streams.version", 0, 0),
+  /** 1: streams groups (KIP-1071). It is raised and lowered like {@link #SHARE_VERSION}. */
+  STREAMS_VERSION("streams.version", 0, 1),
   /**
    * Specific to Dure. 1: the metadata log may contain ACLs, credentials and quotas. The level is
    * raised automatically with the first of them, so that a cluster that uses none remains readable

@@ -33,6 +33,7 @@ public final class GroupKeys {
    *
    * @param minSessionMs inclusive, as are all other bounds
    * @param share the values of {@link ShareKeys}
+   * @param streams the values of {@link StreamsKeys}
    */
   public record Brokers(
       int sessionMs,
@@ -41,7 +42,8 @@ public final class GroupKeys {
       int heartbeatMs,
       int minHeartbeatMs,
       int maxHeartbeatMs,
-      Map<String, String> share) {
+      Map<String, String> share,
+      Map<String, String> streams) {
     public static final Brokers DEFAULTS = of(Setting::parsedDefault);
 
     public static Brokers of(Setting.Values values) {
@@ -52,7 +54,8 @@ public final class GroupKeys {
           values.get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
           values.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
           values.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS),
-          ShareKeys.valuesOf(values));
+          ShareKeys.KEYS.valuesOf(values),
+          StreamsKeys.BROKER_KEYS.valuesOf(values));
     }
   }
 
@@ -72,18 +75,16 @@ public final class GroupKeys {
     for (Map.Entry<String, String> config : own.entrySet()) {
       Optional<Setting<?>> key = Settings.find(Scope.GROUP, config.getKey());
       if (key.isEmpty()) {
-        boolean streams = config.getKey().startsWith("streams.");
-        return Optional.of(
-            "Unknown group config name: "
-                + config.getKey()
-                + (streams ? " (streams groups are not supported)" : ""));
+        return Optional.of("Unknown group config name: " + config.getKey());
       }
       Optional<String> rejection = key.get().rejection(config.getValue());
       if (rejection.isPresent()) {
         return ShareGroupKeys.shortLock(config, brokers.share()).or(() -> rejection);
       }
     }
-    return rejectionOfTimes(own, brokers).or(() -> ShareGroupKeys.conflict(own, brokers.share()));
+    return rejectionOfTimes(own, brokers)
+        .or(() -> ShareGroupKeys.conflict(own, brokers.share()))
+        .or(() -> StreamsKeys.conflict(own, brokers.streams()));
   }
 
   private static Optional<String> rejectionOfTimes(Map<String, String> own, Brokers brokers) {

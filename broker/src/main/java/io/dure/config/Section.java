@@ -3,10 +3,13 @@ package io.dure.config;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A group of related settings, in declaration order. A class declares them in its static
@@ -27,6 +30,20 @@ public final class Section {
 
   public List<Setting<?>> settings() {
     return Collections.unmodifiableList(settings);
+  }
+
+  /** Returns the values of these settings by key, in the form that {@link Setting#get} reads. */
+  public Map<String, String> valuesOf(Setting.Values values) {
+    Map<String, String> texts = new HashMap<>();
+    for (Setting<?> setting : settings) {
+      Object value = values.get(setting);
+      texts.put(
+          setting.key(),
+          value instanceof List<?> items
+              ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
+              : String.valueOf(value));
+    }
+    return Map.copyOf(texts);
   }
 
   <T> Builder<T> node(String key, ValueType<T> type) {

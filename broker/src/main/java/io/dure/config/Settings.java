@@ -20,6 +20,7 @@ public final class Settings {
           NetworkKeys.KEYS,
           CoordinatorKeys.KEYS,
           ShareKeys.KEYS,
+          StreamsKeys.BROKER_KEYS,
           BalanceKeys.KEYS,
           SecurityKeys.KEYS,
           TlsKeys.KEYS,
@@ -28,6 +29,7 @@ public final class Settings {
           TopicKeys.KEYS,
           GroupKeys.KEYS,
           ShareGroupKeys.KEYS,
+          StreamsKeys.GROUP_KEYS,
           ClientMetricsKeys.KEYS);
 
   public static final List<Setting<?>> ALL =

@@ -44,7 +44,7 @@ public final class ShareGroupKeys {
           .orElseGet(() -> brokers.standard().get(startup));
     }
 
-    private Optional<String> rejection(Map<String, String> own, Map<String, String> startup) {
+    Optional<String> rejection(Map<String, String> own, Map<String, String> startup) {
       int min = brokers.min().get(startup);
       int max = brokers.max().get(startup);
       return setting
@@ -197,17 +197,19 @@ public final class ShareGroupKeys {
     return LIMITED.stream()
         .flatMap(each -> each.rejection(own, startup).stream())
         .findFirst()
-        .or(() -> heartbeatConflict(own, startup))
+        .or(() -> heartbeatConflict(SESSION_TIMEOUT_MS, HEARTBEAT_INTERVAL_MS, own, startup))
         .or(() -> delayConflict(own));
   }
 
-  private static Optional<String> heartbeatConflict(
-      Map<String, String> own, Map<String, String> startup) {
-    Setting<Integer> session = SESSION_TIMEOUT_MS.setting();
-    Setting<Integer> heartbeat = HEARTBEAT_INTERVAL_MS.setting();
+  static Optional<String> heartbeatConflict(
+      Limited sessionMs,
+      Limited heartbeatMs,
+      Map<String, String> own,
+      Map<String, String> startup) {
+    Setting<Integer> session = sessionMs.setting();
+    Setting<Integer> heartbeat = heartbeatMs.setting();
     boolean overridden = own.containsKey(session.key()) || own.containsKey(heartbeat.key());
-    return overridden
-            && SESSION_TIMEOUT_MS.get(own, startup) <= HEARTBEAT_INTERVAL_MS.get(own, startup)
+    return overridden && sessionMs.get(own, startup) <= heartbeatMs.get(own, startup)
         ? Optional.of(session.key() + " must be greater than " + heartbeat.key())
         : Optional.empty();
   }

@@ -111,13 +111,4 @@ public final class ShareKeys {
       values.put(key.max().key(), String.valueOf(Math.max(fallback, key.standard().get(values))));
     }
   }
-
-  /** Returns the values of these settings by key, in the form that {@link Setting#get} reads. */
-  public static Map<String, String> valuesOf(Setting.Values values) {
-    Map<String, String> texts = new HashMap<>();
-    for (Setting<?> setting : KEYS.settings()) {
-      texts.put(setting.key(), String.valueOf(values.get(setting)));
-    }
-    return Map.copyOf(texts);
-  }
 }

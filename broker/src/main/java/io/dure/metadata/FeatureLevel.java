@@ -47,6 +47,7 @@ public enum FeatureLevel {
   SHARE_GROUPS(Feature.SHARE_VERSION, 1, WireError.INVALID_CONFIG, "share groups"),
   DEAD_LETTERS(Feature.SHARE_VERSION, 2, WireError.INVALID_CONFIG, "dead letters"),
 
+  STREAMS_GROUPS(Feature.STREAMS_VERSION, 1, WireError.INVALID_CONFIG, "streams groups"),
   MIRRORS(Feature.MIRROR_VERSION, 1, WireError.UNSUPPORTED_VERSION, "mirrors"),
 
   /**

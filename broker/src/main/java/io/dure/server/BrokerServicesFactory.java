@@ -158,7 +158,7 @@ final class BrokerServicesFactory {
 
   private static ShareDefaults shareDefaults(Config config) {
     var startup = new HashMap<>(config.topicDefaults());
-    startup.putAll(ShareKeys.valuesOf(config::get));
+    startup.putAll(ShareKeys.KEYS.valuesOf(config::get));
     startup.put(
         StorageKeys.RETENTION_CHECK_MS.key(),
         config.get(StorageKeys.RETENTION_CHECK_MS).toString());

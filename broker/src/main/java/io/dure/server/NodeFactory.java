@@ -64,7 +64,7 @@ final class NodeFactory {
                 config.get(BalanceKeys.BALANCE),
                 config.get(BalanceKeys.BALANCE_GRACE_MS),
                 config.get(BalanceKeys.BALANCE_MOVES)))
-        .withGroups(GroupKeys.Brokers.of(config::get))
+        .withGroups(GroupKeys.Brokers.of(config::getOrDefault))
         .withAuthorizer(config.authorizer());
   }
 

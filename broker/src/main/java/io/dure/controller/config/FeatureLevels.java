@@ -57,11 +57,16 @@ public final class FeatureLevels {
   }
 
   /**
-   * Returns the levels that an operator had to raise separately before {@link Feature#DURE_VERSION}
-   * existed, except those in the request. Every release with that feature supports them.
+   * Returns the other levels that only an operator raises, and that come with {@link
+   * Feature#DURE_VERSION}, except those in the request. Every release with that feature supports
+   * them.
    */
   private List<MetadataRecord> earlierLevels(Command.UpdateFeatures command) {
-    return Stream.of(Feature.STORAGE_VERSION, Feature.RESTORE_VERSION, Feature.SHARE_VERSION)
+    return Stream.of(
+            Feature.STORAGE_VERSION,
+            Feature.RESTORE_VERSION,
+            Feature.SHARE_VERSION,
+            Feature.STREAMS_VERSION)
         .filter(it -> context.image().level(it) < it.max())
         .filter(
             it -> command.updates().stream().noneMatch(u -> u.feature().equals(it.featureName())))
@@ -105,33 +110,37 @@ public final class FeatureLevels {
               + ". Can't downgrade the version of this feature without setting the upgrade type to"
               + " either safe or unsafe downgrade.");
     }
-    return feature.get() == Feature.SHARE_VERSION
-        ? findShareSetting(update.level())
+    return feature.get() == Feature.SHARE_VERSION || feature.get() == Feature.STREAMS_VERSION
+        ? findSetting(feature.get(), update.level())
             .map(setting ->
                 "%s. %s requires a higher level. Remove it first.".formatted(start, setting))
         : Optional.empty();
   }
 
-  /** Describes the first stored setting that would have no effect at this share.version. */
-  private Optional<String> findShareSetting(int level) {
+  /** Describes the first stored setting that would have no effect at this level. */
+  private Optional<String> findSetting(Feature feature, int level) {
     ClusterImage image = context.image();
     Stream<String> ofTopics =
         image.topics().stream()
-            .flatMap(topic -> shareSettings(topic.configs(), "topic " + topic.name(), level));
+            .flatMap(topic -> gated(topic.configs(), "topic " + topic.name(), feature, level));
     Stream<String> ofGroups =
         image.configs().names(ConfigResource.Kind.GROUP).stream()
             .flatMap(name ->
-                shareSettings(
-                    image.configs().of(ConfigResource.group(name)), "group " + name, level));
-    Stream<String> ofBrokers = shareSettings(image.configs().ofAllBrokers(), "all brokers", level);
+                gated(
+                    image.configs().of(ConfigResource.group(name)),
+                    "group " + name,
+                    feature,
+                    level));
+    Stream<String> ofBrokers = gated(image.configs().ofAllBrokers(), "all brokers", feature, level);
     return Stream.concat(Stream.concat(ofGroups, ofTopics), ofBrokers).findFirst();
   }
 
-  private static Stream<String> shareSettings(Map<String, String> stored, String owner, int level) {
+  private static Stream<String> gated(
+      Map<String, String> stored, String owner, Feature feature, int level) {
     return stored.entrySet().stream()
         .filter(each ->
             FeatureLevel.ofSetting(each.getKey(), Optional.of(each.getValue()))
-                .exceeds(Feature.SHARE_VERSION, level))
+                .exceeds(feature, level))
         .map(each -> "The setting %s of %s".formatted(each.getKey(), owner))
         .sorted();
   }

@@ -157,7 +157,7 @@ class ConfigCommandsTest {
     assertThat(alter(of(GROUP), set("consumer.session.timeout.ms", "50000")).isDone()).isTrue();
     assertThat(alter(of(GROUP), set("consumer.session.timeout.ms", "5")).error())
         .isEqualTo(WireError.INVALID_CONFIG);
-    assertThat(alter(of(GROUP), set("streams.num.standby.replicas", "1")).error())
+    assertThat(alter(of(GROUP), set("streams.num.standby.replicas", "3")).error())
         .isEqualTo(WireError.INVALID_CONFIG);
     assertThat(
             alter(of(ConfigResource.group("")), set("consumer.session.timeout.ms", "50000"))
@@ -175,7 +175,8 @@ class ConfigCommandsTest {
 
   @Test
   void groupTimeoutsMustBeWithinBrokerBounds() {
-    var brokers = new GroupKeys.Brokers(10_000, 5_000, 20_000, 1_000, 500, 6_000, Map.of());
+    var brokers =
+        new GroupKeys.Brokers(10_000, 5_000, 20_000, 1_000, 500, 6_000, Map.of(), Map.of());
     TestCluster bounded = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
     assertThat(setTimes(bounded, "5000", "1000").isDone()).isTrue();
     assertThat(setTimes(bounded, "20000", "6000").isDone()).isTrue();
@@ -241,7 +242,7 @@ class ConfigCommandsTest {
 
     assertThat(update(false, new Command.FeatureUpdate("group.version", 0, false)))
         .allMatch(result -> result.error() == WireError.INVALID_UPDATE_VERSION);
-    assertThat(update(false, down, new Command.FeatureUpdate("streams.version", 1, false)))
+    assertThat(update(false, down, new Command.FeatureUpdate("streams.version", 2, false)))
         .extracting(CommandResult.Result::isDone)
         .containsExactly(true, false);
     assertThat(update(false, new Command.FeatureUpdate("no.such", 0, true)).getFirst().message())

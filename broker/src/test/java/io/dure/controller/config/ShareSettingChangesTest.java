@@ -196,7 +196,7 @@ class ShareSettingChangesTest {
             Map.of(
                 "group.share.max.record.lock.duration.ms", "600000",
                 "group.share.max.delivery.count.limit", "7"));
-    var brokers = GroupKeys.Brokers.of(config::get);
+    var brokers = GroupKeys.Brokers.of(config::getOrDefault);
     cluster = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
     cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", level));
 
@@ -213,7 +213,7 @@ class ShareSettingChangesTest {
                 "group.share.min.record.lock.duration.ms", "1000",
                 "group.share.min.session.timeout.ms", "1000",
                 "errors.deadletterqueue.topic.name.prefix", ""));
-    var brokers = GroupKeys.Brokers.of(config::get);
+    var brokers = GroupKeys.Brokers.of(config::getOrDefault);
     cluster = TestCluster.of(1, ControllerSettings.DEFAULTS.withGroups(brokers));
     assertDone(create("dead", Map.of(ACCEPTS, "true")));
 
