@@ -3,6 +3,7 @@ package io.dure.group.consumer;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.group.member.Hashes;
 import io.dure.group.member.PartitionSet;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
@@ -93,27 +94,16 @@ public final class Topics {
   }
 
   long hash(List<TopicImage> topics) {
-    return topics.stream().mapToLong(topic -> mixed(hashOf(topic))).sum();
+    return topics.stream().mapToLong(topic -> Hashes.mixed(hashOf(topic))).sum();
   }
 
   private long hashOf(TopicImage topic) {
     long hash = topic.id().value().getMostSignificantBits();
-    hash = mixed(hash ^ topic.id().value().getLeastSignificantBits());
-    hash = mixed(hash + topic.partitions().size());
+    hash = Hashes.mixed(hash ^ topic.id().value().getLeastSignificantBits());
+    hash = Hashes.mixed(hash + topic.partitions().size());
     for (PartitionImage partition : topic.partitions()) {
-      hash = mixed(hash + racks(partition).hashCode());
+      hash = Hashes.mixed(hash + racks(partition).hashCode());
     }
     return hash;
-  }
-
-  /**
-   * Mixes the bits of a number, so that each bit of the result depends on every bit of the input
-   * (splitmix64).
-   */
-  private static long mixed(long value) {
-    long z = value + 0x9e3779b97f4a7c15L;
-    z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-    return z ^ (z >>> 31);
   }
 }

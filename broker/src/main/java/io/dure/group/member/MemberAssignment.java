@@ -98,6 +98,21 @@ public record MemberAssignment<K extends Comparable<K>>(
     return assigned.plus(revoking);
   }
 
+  public boolean holds(K key, int partition) {
+    return assigned.contains(key, partition) || revoking.contains(key, partition);
+  }
+
+  /** Returns this with other assigned partitions, of which new ones are owned since its epoch. */
+  public MemberAssignment<K> withAssigned(PartitionSet<K> other) {
+    return new MemberAssignment<>(
+        epoch,
+        previousEpoch,
+        stage,
+        other,
+        revoking,
+        assignmentEpochs.over(other.plus(revoking), epoch));
+  }
+
   boolean hasLeftTemporarily() {
     return epoch == LEAVE_STATIC_MEMBER_EPOCH;
   }

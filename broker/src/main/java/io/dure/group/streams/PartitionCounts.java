@@ -1,0 +1,108 @@
+package io.dure.group.streams;
+
+import io.dure.group.streams.Topology.Copartitioning;
+import io.dure.group.streams.Topology.InternalTopic;
+import io.dure.group.streams.Topology.Subtopology;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+
+/**
+ * Derives the numbers of partitions of a topology's repartition topics from those of its sources.
+ * They must equal what Kafka Streams computes with the classic protocol, because an application
+ * that changes its protocol keeps its topics. The time is linear in the size of the topology.
+ */
+final class PartitionCounts {
+  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<String, List<Subtopology>> readers = new HashMap<>();
+  private final Map<String, List<Subtopology>> writers = new HashMap<>();
+
+  /** For each subtopology, the largest number of partitions among its inputs so far. */
+  private final Map<String, Integer> widths = new HashMap<>();
+
+  /** The subtopologies that have an input with a known number. */
+  private final ArrayDeque<Subtopology> pending = new ArrayDeque<>();
+
+  PartitionCounts(Topology topology, ToIntFunction<String> ofSource) {
+    for (Subtopology each : topology.subtopologies()) {
+      each.inputs().forEach(it -> readers.computeIfAbsent(it, _ -> new ArrayList<>()).add(each));
+      each.sinks().forEach(it -> writers.computeIfAbsent(it, _ -> new ArrayList<>()).add(each));
+    }
+    for (Subtopology each : topology.subtopologies()) {
+      each.sources().forEach(it -> decide(it, ofSource.applyAsInt(it)));
+      each.repartitions().stream()
+          .filter(it -> it.partitions() > 0)
+          .forEach(it -> decide(it.name(), it.partitions()));
+    }
+    // The subtopologies of a foreign-key join form a cycle, so no order has all inputs first.
+    for (Subtopology each : topology.subtopologies()) {
+      decideSinks(each);
+    }
+    while (!pending.isEmpty()) {
+      decideSinks(pending.remove());
+    }
+  }
+
+  private void decideSinks(Subtopology subtopology) {
+    for (String sink : subtopology.sinks()) {
+      if (widths.containsKey(subtopology.id()) && !counts.containsKey(sink)) {
+        decide(
+            sink,
+            writers.getOrDefault(sink, List.of()).stream()
+                .mapToInt(it -> widths.getOrDefault(it.id(), 0))
+                .max()
+                .orElseThrow());
+      }
+    }
+  }
+
+  private void decide(String topic, int count) {
+    if (counts.putIfAbsent(topic, count) == null) {
+      for (Subtopology reader : readers.getOrDefault(topic, List.of())) {
+        if (!widths.containsKey(reader.id())) {
+          pending.add(reader);
+        }
+        widths.merge(reader.id(), count, Math::max);
+      }
+    }
+  }
+
+  /** Returns the number of partitions of an input, or 0 if no source determines it. */
+  int of(String topic) {
+    return counts.getOrDefault(topic, 0);
+  }
+
+  /**
+   * Gives the repartition topics of the group the number of its other topics. Returns the conflict
+   * if those differ.
+   */
+  Optional<String> align(Subtopology subtopology, Copartitioning group) {
+    var fixed = new TreeMap<String, Integer>();
+    var flexible = new ArrayList<String>();
+    group.sources().stream().map(subtopology.sources()::get).forEach(it -> fixed.put(it, of(it)));
+    for (short index : group.repartitions()) {
+      InternalTopic topic = subtopology.repartitions().get(index);
+      if (topic.partitions() > 0) {
+        fixed.put(topic.name(), topic.partitions());
+      } else {
+        flexible.add(topic.name());
+      }
+    }
+    if (Set.copyOf(fixed.values()).size() > 1) {
+      return Optional.of(
+          "Following topics do not have the same number of partitions: [" + fixed + "]");
+    }
+    int count =
+        fixed.isEmpty()
+            ? flexible.stream().mapToInt(this::of).max().orElse(0)
+            : fixed.firstEntry().getValue();
+    flexible.forEach(it -> counts.put(it, count));
+    return Optional.empty();
+  }
+}

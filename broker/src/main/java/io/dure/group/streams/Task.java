@@ -1,0 +1,10 @@
+package io.dure.group.streams;
+
+/** One partition of a subtopology, regardless of its role. */
+public record Task(String subtopology, int partition) implements Comparable<Task> {
+  @Override
+  public int compareTo(Task other) {
+    int order = subtopology.compareTo(other.subtopology);
+    return order != 0 ? order : Integer.compare(partition, other.partition);
+  }
+}
