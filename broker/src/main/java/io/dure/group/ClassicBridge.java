@@ -11,6 +11,7 @@ import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.MemberRemovals;
 import io.dure.group.consumer.MemberSubscription;
 import io.dure.group.consumer.MigrationPolicy;
+import io.dure.group.streams.StreamsGroup;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,17 @@ public final class ClassicBridge {
     return table.find(groupId).flatMap(Group::consumer).filter(g -> !g.isEmpty());
   }
 
+  /** Returns whether the group is a streams group with members, which admits no classic ones. */
+  public boolean isLiveStreamsGroup(String groupId) {
+    return table.find(groupId).flatMap(Group::streams).filter(g -> !g.isEmpty()).isPresent();
+  }
+
   public void deleteIfEmpty(String groupId, GroupDecisionBuilder decision) {
+    table
+        .find(groupId)
+        .flatMap(Group::streams)
+        .filter(StreamsGroup::isEmpty)
+        .ifPresent(g -> StreamsGroups.forget(g, decision));
     table
         .find(groupId)
         .flatMap(Group::consumer)

@@ -52,7 +52,7 @@ final class ConsumerGroups {
       return HeartbeatResponse.rejected(WireError.POLICY_VIOLATION, GroupAdmission.NO_MEMORY);
     }
     Optional<Group> known = table.find(groupId);
-    if (command.heartbeatRequest().memberEpoch() == 0) {
+    if (command.heartbeatRequest().joins() && known.flatMap(Group::streams).isEmpty()) {
       Optional<HeartbeatResponse> rejection = prepareForJoin(known, environment, decision);
       if (rejection.isPresent()) {
         return rejection.get();
@@ -87,10 +87,7 @@ final class ConsumerGroups {
           ? Optional.empty()
           : Optional.of(
               HeartbeatResponse.rejected(
-                  WireError.POLICY_VIOLATION,
-                  "The coordinator has reached its limit of "
-                      + settings.maxGroups()
-                      + " groups. Delete unused groups."));
+                  WireError.POLICY_VIOLATION, GroupAdmission.tooMany(settings.maxGroups())));
     }
     Group group = known.get();
     if (group.consumer().isPresent()) {

@@ -79,7 +79,8 @@ final class Conversion {
     return upgradeNonEmpty(group, environment, decision);
   }
 
-  private static void deleteEmpty(Group group, GroupDecisionBuilder decision) {
+  /** Deletes the classic state of a group, which keeps its offsets. */
+  static void deleteEmpty(Group group, GroupDecisionBuilder decision) {
     if (group.generation() > 0 || !group.protocolType().isEmpty() || group.pendingCount() > 0) {
       decision.store(new GroupRecord.GroupForgotten(group.id()));
     }

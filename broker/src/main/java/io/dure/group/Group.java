@@ -7,6 +7,9 @@ import io.dure.group.classic.Member;
 import io.dure.group.classic.Subscription;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
+import io.dure.group.member.Roster;
+import io.dure.group.streams.StreamsGroup;
+import io.dure.group.streams.StreamsRecord;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +47,8 @@ public final class Group {
   private Optional<String> leader = Optional.empty();
   private GroupPhase groupPhase;
   private Optional<ConsumerGroup> consumer = Optional.empty();
+  private Optional<StreamsGroup> streams = Optional.empty();
+  private boolean isLastRecordOfStreams;
 
   Group(String id, long wallMs) {
     this(id, wallMs, new GroupOffsets(id));
@@ -55,7 +60,7 @@ public final class Group {
     this.groupPhase = new GroupPhase.Empty(wallMs);
   }
 
-  // ---- KIP-848 state
+  // ---- consumer and streams groups
 
   /**
    * Returns the members and epochs of a KIP-848 group, or empty for a classic group. If present,
@@ -76,12 +81,35 @@ public final class Group {
     ConsumerGroup of = consumer.orElseGet(() -> new ConsumerGroup(id));
     of.apply(change);
     consumer = Optional.of(of).filter(g -> !g.isGone());
+    isLastRecordOfStreams = false;
   }
 
-  /** Returns a copy with the same offsets and KIP-848 state, but without the classic members. */
+  Optional<StreamsGroup> streams() {
+    return streams;
+  }
+
+  void apply(StreamsRecord change) {
+    StreamsGroup of = streams.orElseGet(() -> new StreamsGroup(id));
+    of.apply(change);
+    streams = Optional.of(of).filter(g -> !g.isGone());
+    isLastRecordOfStreams = true;
+  }
+
+  boolean isLastRecordOfStreams() {
+    return isLastRecordOfStreams;
+  }
+
+  /** Returns the members of a consumer or streams group, or empty for a classic group. */
+  Optional<Roster<?, ?>> roster() {
+    return consumer().<Roster<?, ?>>map(it -> it).or(() -> streams);
+  }
+
+  /** Returns a copy with the same offsets and roster, but without the classic members. */
   Group withoutMembers() {
     var bare = new Group(id, 0, offsets);
     bare.consumer = consumer;
+    bare.streams = streams;
+    bare.isLastRecordOfStreams = isLastRecordOfStreams;
     return bare;
   }
 
@@ -281,8 +309,8 @@ public final class Group {
    * Returns the subscribed topics, or empty if they cannot be parsed from the members' metadata.
    */
   Optional<Set<String>> subscribedTopics() {
-    if (consumer().isPresent()) {
-      return Optional.of(consumer().get().subscribedTopics());
+    if (roster().isPresent()) {
+      return roster().map(Roster::subscribedTopics);
     }
     if (members.isEmpty()) {
       return Optional.of(Set.of());
@@ -302,7 +330,7 @@ public final class Group {
   }
 
   boolean isConsumerGroup() {
-    return consumer().isPresent() || protocolType.equals(Subscription.PROTOCOL_TYPE);
+    return roster().isPresent() || protocolType.equals(Subscription.PROTOCOL_TYPE);
   }
 
   // ---- phases
@@ -360,6 +388,7 @@ public final class Group {
     Map<String, Member> before = new HashMap<>(members);
     members = Collections.emptyMap();
     staticIds = Collections.emptyMap();
+    isLastRecordOfStreams = false;
     protocolType = stored.protocolType();
     generation = stored.generation();
     protocol = stored.protocol();
@@ -411,7 +440,7 @@ public final class Group {
         GroupSize.ofGroup(id)
             + offsets.sizeBytes()
             + membershipBytes()
-            + consumer().map(ConsumerGroup::sizeBytes).orElse(0L);
+            + roster().map(Roster::sizeBytes).orElse(0L);
     return countedBytes - before;
   }
 
@@ -451,7 +480,6 @@ public final class Group {
   }
 
   public boolean isEmpty() {
-    return groupPhase instanceof GroupPhase.Empty
-        && consumer.map(ConsumerGroup::isEmpty).orElse(true);
+    return groupPhase instanceof GroupPhase.Empty && roster().map(Roster::isEmpty).orElse(true);
   }
 }

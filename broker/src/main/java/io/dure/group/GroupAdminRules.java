@@ -3,7 +3,7 @@ package io.dure.group;
 import io.dure.codec.Blob;
 import io.dure.group.classic.GroupPhase;
 import io.dure.group.classic.Member;
-import io.dure.group.consumer.ConsumerProtocol;
+import io.dure.group.streams.StreamsGroup;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +15,13 @@ import java.util.stream.Stream;
 /** Handles DescribeGroups, ListGroups and DeleteGroups. */
 final class GroupAdminRules {
   private static final String CLASSIC_TYPE = "classic";
-  private static final String CONSUMER_TYPE = "consumer";
 
   private final GroupTable table;
   private final ShareBridge shares;
+  private final StreamsGroups streams;
 
-  GroupAdminRules(GroupTable table, ShareBridge shares) {
+  GroupAdminRules(GroupTable table, ShareBridge shares, StreamsGroups streams) {
+    this.streams = streams;
     this.table = table;
     this.shares = shares;
   }
@@ -30,7 +31,7 @@ final class GroupAdminRules {
     decision.reply(
         ticket,
         found
-            .filter(g -> g.consumer().isEmpty())
+            .filter(g -> g.roster().isEmpty())
             .map(GroupAdminRules::described)
             .orElse(
                 new GroupResponse.Described(
@@ -76,19 +77,22 @@ final class GroupAdminRules {
     decision.reply(
         ticket,
         new GroupResponse.Listed(
-            Stream.concat(table.all().stream().map(GroupAdminRules::listed), shares.list().stream())
+            Stream.concat(table.all().stream().map(this::listed), shares.list().stream())
                 .filter(g -> types.isEmpty() || types.contains(g.type()))
                 .filter(
                     g -> states.isEmpty() || states.contains(g.state().toLowerCase(Locale.ROOT)))
                 .toList()));
   }
 
-  private static GroupResponse.ListedGroup listed(Group group) {
+  private GroupResponse.ListedGroup listed(Group group) {
     return group
-        .consumer()
+        .roster()
         .map(g ->
             new GroupResponse.ListedGroup(
-                g.id(), ConsumerProtocol.TYPE, g.stateName(), CONSUMER_TYPE))
+                g.id(),
+                g.type(),
+                g instanceof StreamsGroup it ? streams.stateOf(it) : g.stateName(),
+                g.type()))
         .orElseGet(() ->
             new GroupResponse.ListedGroup(
                 group.id(), group.protocolType(), group.phase().wireName(), CLASSIC_TYPE));
@@ -114,7 +118,10 @@ final class GroupAdminRules {
     group
         .consumer()
         .ifPresent(g -> g.tombstones().forEach(r -> records.add(new GroupRecord.OfConsumer(r))));
-    if (group.consumer().isEmpty()) {
+    group
+        .streams()
+        .ifPresent(g -> g.tombstones().forEach(r -> records.add(new GroupRecord.OfStreams(r))));
+    if (group.roster().isEmpty()) {
       records.add(new GroupRecord.GroupForgotten(group.id()));
     }
     records.forEach(decision::store);

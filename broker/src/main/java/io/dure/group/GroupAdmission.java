@@ -29,6 +29,12 @@ public final class GroupAdmission {
     this.memory = memory;
   }
 
+  static String tooMany(int maxGroups) {
+    return "The coordinator has reached its limit of "
+        + maxGroups
+        + " groups. Delete unused groups.";
+  }
+
   /**
    * Admits an offset commit.
    *
@@ -92,9 +98,13 @@ public final class GroupAdmission {
     if (request.memberEpoch() != 0) {
       return true;
     }
-    long bytes = ConsumerSize.ofFirstMember(request, topics);
-    return group.isPresent()
+    return admitNew(request.groupId(), ConsumerSize.ofFirstMember(request, topics));
+  }
+
+  /** Admits the first member of a consumer or streams group. */
+  boolean admitNew(String groupId, long bytes) {
+    return table.find(groupId).isPresent()
         ? memory.admit(Growth.EXTENSION, bytes)
-        : memory.admit(Growth.NEW, GroupSize.ofGroup(request.groupId()) + bytes);
+        : memory.admit(Growth.NEW, GroupSize.ofGroup(groupId) + bytes);
   }
 }

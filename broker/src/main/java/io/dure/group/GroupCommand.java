@@ -6,6 +6,7 @@ import io.dure.coordinator.CoordinatorCommand;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.share.ShareCommand;
+import io.dure.group.streams.StreamsHeartbeat;
 import io.dure.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
@@ -157,14 +158,25 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
    * Reports that the connection on which a member sent its heartbeats was closed, so its process
    * may have died. This is only a hint, because live clients also lose connections.
    *
-   * @param lastHeartbeatId the {@link HeartbeatRequest#freshId} of the last heartbeat on that
-   *     connection
+   * @param lastHeartbeatId the {@link HeartbeatRequest#freshId} or {@link
+   *     StreamsHeartbeat#connection} of the last heartbeat on that connection
    */
   record ConnectionLost(String groupId, String memberId, String lastHeartbeatId)
       implements GroupCommand<GroupResponse.Noted> {}
 
   record ConsumerDescribe(String groupId)
       implements GroupCommand<GroupResponse.ConsumerDescribed> {}
+
+  /**
+   * A heartbeat of a stream thread.
+   *
+   * @param image the sender's image, which may contain topics that the shard has not seen yet
+   */
+  record OfStreams(StreamsHeartbeat heartbeat, ClusterImage image)
+      implements GroupCommand<GroupResponse.OfStreams> {}
+
+  record StreamsDescribe(String groupId, ClusterImage image)
+      implements GroupCommand<GroupResponse.StreamsDescribed> {}
 
   /**
    * A command that concerns share groups.

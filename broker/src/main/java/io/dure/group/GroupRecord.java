@@ -4,6 +4,7 @@ import io.dure.codec.Blob;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.share.ShareRecord;
+import io.dure.group.streams.StreamsRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,6 +66,14 @@ public sealed interface GroupRecord {
 
   /** A change to a KIP-848 group. */
   record OfConsumer(ConsumerRecord change) implements GroupRecord {
+    @Override
+    public String groupId() {
+      return change.groupId();
+    }
+  }
+
+  /** A change to a streams group. */
+  record OfStreams(StreamsRecord change) implements GroupRecord {
     @Override
     public String groupId() {
       return change.groupId();

@@ -7,6 +7,7 @@ import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.Topics;
 import io.dure.group.member.PartitionSet;
+import io.dure.group.streams.StreamsResponse;
 import io.dure.rpc.GroupUse;
 import io.dure.wire.WireError;
 import java.util.HashMap;
@@ -177,6 +178,10 @@ public sealed interface GroupResponse {
   }
 
   record ListedGroup(String groupId, String protocolType, String state, String type) {}
+
+  record OfStreams(StreamsResponse.Heartbeat response) implements GroupResponse {}
+
+  record StreamsDescribed(StreamsResponse.Description description) implements GroupResponse {}
 
   record OfShare<R>(R response) implements GroupResponse {}
 

@@ -2,6 +2,7 @@ package io.dure.group;
 
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.share.core.ShareDefaults;
+import java.util.Map;
 
 /**
  * Group settings and limits. Times are in milliseconds.
@@ -25,6 +26,7 @@ import io.dure.share.core.ShareDefaults;
  * @param expiryCheckMs the interval between checks for expired offsets
  * @param consumer the default settings of KIP-848 groups
  * @param share the default settings of share groups
+ * @param streams the startup settings of streams groups, by key
  */
 public record GroupSettings(
     int minSessionMs,
@@ -39,7 +41,8 @@ public record GroupSettings(
     long offsetRetentionMs,
     long expiryCheckMs,
     ConsumerSettings consumer,
-    ShareDefaults share) {
+    ShareDefaults share,
+    Map<String, String> streams) {
 
   public static final GroupSettings DEFAULTS =
       new GroupSettings(
@@ -55,5 +58,6 @@ public record GroupSettings(
           7L * 24 * 3_600_000,
           600_000,
           ConsumerSettings.DEFAULTS,
-          ShareDefaults.DEFAULTS);
+          ShareDefaults.DEFAULTS,
+          Map.of());
 }

@@ -30,6 +30,7 @@ public final class GroupShard {
   private final MemoryBudget memory;
   private final GroupClusterView groupClusterView;
   private final ConsumerGroups consumers;
+  private final StreamsGroups streams;
   private final ClassicBridge bridge;
   private final ShareBridge shares;
   private final JoinGroupRules joinGroupRules;
@@ -68,7 +69,8 @@ public final class GroupShard {
     offsets = new Offsets(table, settings);
     offsetCopies = new OffsetCopies(table, settings, offsets);
     shares = new ShareBridge(table, settings);
-    groupAdminRules = new GroupAdminRules(table, shares);
+    streams = new StreamsGroups(table, settings, memory);
+    groupAdminRules = new GroupAdminRules(table, shares, streams);
     offsetExpiry = new OffsetExpiry(table, settings, groupClusterView);
   }
 
@@ -98,6 +100,8 @@ public final class GroupShard {
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     memory.markLoaded();
     groupClusterView.update(image);
+    streams.onImage(image);
+    streams.onResume(decision);
     consumers.onResume(decision);
     shares.onImage(image);
     shares.onResume(decision);
@@ -119,6 +123,7 @@ public final class GroupShard {
     var decision = new GroupDecisionBuilder(table, now);
     if (groupClusterView.update(image)) {
       shares.onImage(image);
+      streams.onImage(image);
       consumers.onTopics();
       consumers.refreshTopics(decision);
     }
@@ -145,7 +150,14 @@ public final class GroupShard {
     switch (command) {
       case GroupCommand.OfShare<?> c -> shares.decide(ticket, c, decision);
       case GroupCommand.ConsumerHeartbeat c -> consumers.heartbeat(ticket, c, decision);
-      case GroupCommand.ConnectionLost c -> consumers.connectionLost(ticket, c, decision);
+      case GroupCommand.OfStreams c ->
+          decision.reply(ticket, new GroupResponse.OfStreams(streams.heartbeat(c, decision)));
+      case GroupCommand.StreamsDescribe c ->
+          decision.reply(ticket, new GroupResponse.StreamsDescribed(streams.describe(c)));
+      case GroupCommand.ConnectionLost c -> {
+        streams.connectionLost(c, decision);
+        consumers.connectionLost(ticket, c, decision);
+      }
       case GroupCommand.ConsumerDescribe c -> consumers.describe(ticket, c, decision);
       case GroupCommand.Join c -> joinGroupRules.join(ticket, c, decision);
       case GroupCommand.Sync c ->
@@ -223,6 +235,7 @@ public final class GroupShard {
     for (Group group : table.due(decision.nowMs())) {
       leaveGroupRules.onTime(group, decision);
       group.consumer().ifPresent(g -> consumers.onTime(g, decision));
+      group.streams().ifPresent(g -> streams.onTime(g, decision));
       table.recountMembers(group.id());
     }
   }

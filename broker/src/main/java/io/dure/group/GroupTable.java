@@ -41,7 +41,7 @@ public final class GroupTable {
     return new GroupAdmission(this, memory);
   }
 
-  /** Updates the memory accounting for a group whose classic members may have changed. */
+  /** Updates the memory accounting for a group whose members may have changed without a record. */
   void recountMembers(String groupId) {
     find(groupId).ifPresent(Group::measureMembers);
     recount(groupId);
@@ -67,7 +67,7 @@ public final class GroupTable {
   public void dropIfUnused(Group group) {
     if (group.isEmpty()
         && group.generation() == 0
-        && group.consumer().isEmpty()
+        && group.roster().isEmpty()
         && group.offsets().isEmpty()
         && group.pendingCount() == 0) {
       drop(group.id());
@@ -111,10 +111,15 @@ public final class GroupTable {
         drop(r.groupId());
         group
             .map(Group::withoutMembers)
-            .filter(g -> !g.offsets().isEmpty() || g.consumer().isPresent())
+            .filter(g -> !g.offsets().isEmpty() || g.roster().isPresent())
             .ifPresent(g -> groups.put(r.groupId(), g));
       }
       case GroupRecord.OfConsumer r -> {
+        Group group = getOrCreate(r.groupId(), 0);
+        group.apply(r.change());
+        dropIfUnused(group);
+      }
+      case GroupRecord.OfStreams r -> {
         Group group = getOrCreate(r.groupId(), 0);
         group.apply(r.change());
         dropIfUnused(group);

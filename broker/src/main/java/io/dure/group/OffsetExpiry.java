@@ -58,7 +58,7 @@ final class OffsetExpiry {
    */
   private boolean isExpired(
       Group group, Optional<Set<String>> read, String topic, StoredOffset offset, long wallMs) {
-    if (group.consumer().isPresent()) {
+    if (group.roster().isPresent()) {
       boolean isRead = read.isPresent() && read.get().contains(topic);
       return !isRead && isExpired(offset, offset.commitMs(), wallMs);
     }

@@ -5,10 +5,10 @@ import io.dure.codec.FieldWriter;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.classic.GroupPhase;
 import io.dure.group.classic.Member;
-import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.member.PartitionSet;
+import io.dure.group.member.Roster;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,16 +140,14 @@ final class Offsets {
       return rejectionOfNew(commit.groupId(), commit.generation(), unknown);
     }
     Group group = found.get();
-    if (group.consumer().isPresent()) {
+    if (group.roster().isPresent()) {
       // Requests before version 9 cannot specify a member epoch.
-      return group
-          .consumer()
-          .get()
-          .commitRejection(
-              commit.member().memberId(),
-              commit.generation(),
-              commit.supportsGroupNotFound(),
-              partitions(commit.offsets()));
+      return rejection(
+          group.roster().get(),
+          commit.member().memberId(),
+          commit.generation(),
+          commit.supportsGroupNotFound(),
+          commit.offsets());
     }
     if (commit.generation() < 0 && group.isEmpty()) {
       return WireError.NONE;
@@ -177,16 +175,15 @@ final class Offsets {
       return rejectionOfNew(commit.groupId(), commit.generation(), unknown);
     }
     boolean plain = commit.generation() < 0 && !specifiesMember(commit.member());
-    Optional<ConsumerGroup> consumer = found.get().consumer();
-    if (consumer.isPresent() && !plain) {
+    Optional<Roster<?, ?>> roster = found.get().roster();
+    if (roster.isPresent() && !plain) {
       WireError rejection =
-          consumer
-              .get()
-              .commitRejection(
-                  commit.member().memberId(),
-                  commit.generation(),
-                  true,
-                  partitions(commit.offsets()));
+          rejection(
+              roster.get(),
+              commit.member().memberId(),
+              commit.generation(),
+              true,
+              commit.offsets());
       boolean stale = rejection == WireError.STALE_MEMBER_EPOCH;
       return stale && !commit.supportsEpochErrors() ? WireError.ILLEGAL_GENERATION : rejection;
     }
@@ -210,10 +207,16 @@ final class Offsets {
     return table.size() < settings.maxGroups() ? WireError.NONE : WireError.POLICY_VIOLATION;
   }
 
-  private static PartitionSet<TopicId> partitions(List<GroupCommand.OffsetToCommit> offsets) {
-    var draft = new PartitionSet.Builder<TopicId>();
-    offsets.forEach(o -> draft.add(o.key().topicId(), o.key().partition()));
-    return draft.build();
+  private static <K extends Comparable<K>> WireError rejection(
+      Roster<K, ?> group,
+      String memberId,
+      int epoch,
+      boolean supportsMemberEpochs,
+      List<GroupCommand.OffsetToCommit> offsets) {
+    var draft = new PartitionSet.Builder<K>();
+    offsets.forEach(
+        o -> draft.add(group.keyOf(o.key().topicId(), o.key().topic()), o.key().partition()));
+    return group.commitRejection(memberId, epoch, supportsMemberEpochs, draft.build());
   }
 
   private static boolean specifiesMember(MemberRef ref) {
@@ -278,12 +281,13 @@ final class Offsets {
   }
 
   /**
-   * Validates the sender of an OffsetFetch. Only KIP-848 members include their member ID and epoch.
+   * Validates the sender of an OffsetFetch. Only consumer and streams members include their member
+   * ID and epoch.
    */
   private WireError rejection(String groupId, OffsetReader reader) {
     return table
         .find(groupId)
-        .flatMap(Group::consumer)
+        .flatMap(Group::roster)
         .map(g -> g.fetchRejection(reader.memberId(), reader.memberEpoch()))
         .orElse(WireError.NONE);
   }

@@ -8,6 +8,7 @@ import io.dure.codec.MalformedData;
 import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerCodec;
 import io.dure.group.share.ShareCodec;
+import io.dure.group.streams.StreamsCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +28,10 @@ import java.util.OptionalLong;
  *   group value  3: type, generation, protocol, leader, settled at, members
  * </pre>
  *
- * <p>Keys of version 3 and above belong to {@link ConsumerCodec} and {@link ShareCodec}. This class
- * writes offset values of version 1 (with an expiry), 3 and 4 (with a topic ID) and group values of
- * version 3, and reads all of Kafka's versions. A null value is a tombstone.
+ * <p>Keys of version 3 and above belong to {@link ConsumerCodec}, {@link StreamsCodec} and {@link
+ * ShareCodec}. This class writes offset values of version 1 (with an expiry), 3 and 4 (with a topic
+ * ID) and group values of version 3, and reads all of Kafka's versions. A null value is a
+ * tombstone.
  */
 public final class RecordCodec {
   private static final short OFFSET_KEY_OLD = 0;
@@ -51,6 +53,7 @@ public final class RecordCodec {
       case GroupRecord.GroupStored r -> groupKey(r.groupId());
       case GroupRecord.GroupForgotten r -> groupKey(r.groupId());
       case GroupRecord.OfConsumer r -> ConsumerCodec.key(r.change());
+      case GroupRecord.OfStreams r -> StreamsCodec.key(r.change());
       case GroupRecord.OfShare r -> ShareCodec.key(r.change());
     };
   }
@@ -62,6 +65,7 @@ public final class RecordCodec {
       case GroupRecord.OffsetPending r -> value(r.offset());
       case GroupRecord.GroupStored r -> Optional.of(groupValue(r));
       case GroupRecord.OfConsumer r -> ConsumerCodec.value(r.change());
+      case GroupRecord.OfStreams r -> StreamsCodec.value(r.change());
       case GroupRecord.OfShare r -> ShareCodec.value(r.change());
       case GroupRecord.OffsetForgotten _, GroupRecord.GroupForgotten _ -> Optional.empty();
     };
@@ -77,6 +81,7 @@ public final class RecordCodec {
       default ->
           ConsumerCodec.decode(key, value)
               .<GroupRecord>map(GroupRecord.OfConsumer::new)
+              .or(() -> StreamsCodec.decode(key, value).map(GroupRecord.OfStreams::new))
               .or(() -> ShareCodec.decode(key, value).map(GroupRecord.OfShare::new));
     };
   }

@@ -2,7 +2,7 @@
  * Consumer groups and their committed offsets. This package implements classic groups; KIP-848
  * groups are in {@link io.dure.group.consumer}. {@link io.dure.group.Conversion} converts between
  * the two, and {@link io.dure.group.ClassicBridge} serves classic members of a KIP-848 group. Share
- * groups are in {@link io.dure.group.share}.
+ * groups are in {@link io.dure.group.share}, and streams groups in {@link io.dure.group.streams}.
  *
  * <p>{@link io.dure.group.GroupShard} holds the groups in one partition of {@code
  * __consumer_offsets}. It turns a {@link io.dure.group.GroupCommand} into a {@link

@@ -19,6 +19,7 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.ShareKeys;
 import io.dure.config.StorageKeys;
+import io.dure.config.StreamsKeys;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.MigrationPolicy;
@@ -153,7 +154,8 @@ final class BrokerServicesFactory {
                 config.get(CoordinatorKeys.CONSUMER_MAX_SESSION_MS),
                 config.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
                 config.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS))),
-        shareDefaults(config));
+        shareDefaults(config),
+        StreamsKeys.BROKER_KEYS.valuesOf(config::getOrDefault));
   }
 
   private static ShareDefaults shareDefaults(Config config) {

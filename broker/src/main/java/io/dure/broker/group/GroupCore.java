@@ -15,6 +15,7 @@ import io.dure.group.GroupShard;
 import io.dure.group.RecordCodec;
 import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareGroups;
+import io.dure.group.streams.StreamsResponse;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.memory.MemoryBudget;
@@ -104,6 +105,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
           MEMBER_REJECTIONS.contains(heartbeat.error());
       case GroupResponse.ConsumerHeartbeatAccepted heartbeat ->
           MEMBER_REJECTIONS.contains(heartbeat.response().error());
+      case GroupResponse.OfStreams(StreamsResponse.Rejected rejected) ->
+          MEMBER_REJECTIONS.contains(rejected.error());
       case GroupResponse.OfShare<?> share -> ShareGroups.fences(share.response());
       default -> false;
     };

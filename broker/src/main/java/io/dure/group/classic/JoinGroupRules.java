@@ -54,6 +54,10 @@ public final class JoinGroupRules {
       bridge.join(ticket, served.get(), join, newId(join), decision);
       return;
     }
+    if (bridge.isLiveStreamsGroup(join.groupId())) {
+      reject(ticket, WireError.INCONSISTENT_GROUP_PROTOCOL, "", decision);
+      return;
+    }
     bridge.deleteIfEmpty(join.groupId(), decision);
     boolean unknown = join.member().memberId().isEmpty();
     Optional<Group> known = table.find(join.groupId());

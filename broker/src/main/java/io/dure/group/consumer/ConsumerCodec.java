@@ -207,7 +207,8 @@ public final class ConsumerCodec {
     };
   }
 
-  private static FieldReader opened(byte[] value) {
+  /** Returns a reader for the fields of a value of version 0. */
+  public static FieldReader opened(byte[] value) {
     var in = new FieldReader(value);
     int version = in.int16();
     if (version != 0) {

@@ -1,0 +1,85 @@
+package io.dure.group.streams;
+
+import io.dure.group.member.MemberAssignment;
+import io.dure.group.member.Membership;
+import io.dure.group.member.PartitionSet;
+import io.dure.group.member.Reconciliation;
+import io.dure.group.streams.TaskKey.Role;
+import java.util.Optional;
+
+/**
+ * The rules of membership with the records of a streams group, and with tasks that change roles.
+ */
+public final class StreamsMembership extends Membership<TaskKey, StreamsMember> {
+  private final StreamsGroup group;
+  private final StreamsContext context;
+
+  public StreamsMembership(StreamsGroup group, StreamsContext context) {
+    super(group, context.settings(), context.nowMs());
+    this.group = group;
+    this.context = context;
+  }
+
+  /**
+   * Changes the role of a task in one response, so that the member keeps the task's stores open. A
+   * standby stays until the task is free to become active, and is not revoked then.
+   */
+  @Override
+  protected MemberAssignment<TaskKey> next(
+      StreamsMember member, Reconciliation<TaskKey> reconciliation) {
+    MemberAssignment<TaskKey> now = member.memberAssignment();
+    PartitionSet<TaskKey> target = reconciliation.target();
+    PartitionSet<TaskKey> promoted = asStandbys(target).and(now.assigned());
+    MemberAssignment<TaskKey> next = reconciliation.withTarget(target.plus(promoted)).next(now);
+    if (next.equals(now)) {
+      return now;
+    }
+    PartitionSet<TaskKey> demoted =
+        reconciliation.free().apply(asStandbys(next.revoking()).and(target));
+    return next.withAssigned(next.assigned().minus(asStandbys(next.assigned())).plus(demoted));
+  }
+
+  private static PartitionSet<TaskKey> asStandbys(PartitionSet<TaskKey> tasks) {
+    return TaskKey.recast(tasks, Role.ACTIVE, Role.STANDBY);
+  }
+
+  /** Takes from a joining member the tasks that another member of its process has. */
+  void dropCollisions(String memberId) {
+    MemberAssignment<TaskKey> now = group.member(memberId).orElseThrow().memberAssignment();
+    PartitionSet<TaskKey> free = group.freeFor(memberId, now.held());
+    if (!free.equals(now.held())) {
+      storeAssignment(
+          memberId,
+          new MemberAssignment<>(0, 0, MemberAssignment.Stage.STABLE, free.and(now.assigned())));
+    }
+  }
+
+  void storeDetails(String memberId, MemberDetails details) {
+    context.store(new StreamsRecord.OfMember(group.id(), memberId, Optional.of(details)));
+  }
+
+  @Override
+  protected void storeSuccessor(String memberId, StreamsMember former) {
+    storeDetails(memberId, former.details());
+  }
+
+  @Override
+  protected void storeTarget(String memberId, PartitionSet<TaskKey> target) {
+    context.store(new StreamsRecord.OfTarget(group.id(), memberId, Optional.of(target)));
+  }
+
+  @Override
+  protected void storeAssignment(String memberId, MemberAssignment<TaskKey> assignment) {
+    context.store(new StreamsRecord.OfAssignment(group.id(), memberId, Optional.of(assignment)));
+  }
+
+  @Override
+  public void forget(String memberId) {
+    group.tombstonesOf(memberId).forEach(context::store);
+  }
+
+  @Override
+  protected void scheduleCheck(long atMs) {
+    context.checks().accept(atMs);
+  }
+}
