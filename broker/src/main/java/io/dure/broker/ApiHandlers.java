@@ -46,6 +46,7 @@ import io.dure.broker.group.DescribeGroupsHandler;
 import io.dure.broker.group.FindCoordinatorHandler;
 import io.dure.broker.group.GroupShards;
 import io.dure.broker.group.HeartbeatHandler;
+import io.dure.broker.group.InternalTopicCreation;
 import io.dure.broker.group.JoinGroupHandler;
 import io.dure.broker.group.LeaveForwarding;
 import io.dure.broker.group.LeaveGroupHandler;
@@ -53,6 +54,8 @@ import io.dure.broker.group.ListGroupsHandler;
 import io.dure.broker.group.OffsetCommitHandler;
 import io.dure.broker.group.OffsetDeleteHandler;
 import io.dure.broker.group.OffsetFetchHandler;
+import io.dure.broker.group.StreamsGroupDescribeHandler;
+import io.dure.broker.group.StreamsGroupHeartbeatHandler;
 import io.dure.broker.group.SyncGroupHandler;
 import io.dure.broker.group.TxnOffsetCommitHandler;
 import io.dure.broker.operation.Operations;
@@ -218,6 +221,11 @@ public record ApiHandlers(
             TopicChanges::partitionsAdded,
             ForwardingHandler.of(new CreatePartitionsApi(), cluster));
     // Consumer groups
+    var internalTopics =
+        new InternalTopicCreation(
+            cluster,
+            audit.around(
+                TopicChanges::created, ForwardingHandler.of(new CreateTopicsApi(rng), cluster)));
     table
         .traffic(
             ApiKeys.FIND_COORDINATOR,
@@ -238,6 +246,15 @@ public record ApiHandlers(
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             group(DESCRIBE).and(topic(DESCRIBE)),
             new ConsumerGroupDescribeHandler(cluster, groups))
+        .traffic(
+            ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            group(READ).and(topic(DESCRIBE)).when("creating internal topics requires CREATE"),
+            LeaveForwarding.of(
+                cluster, new StreamsGroupHeartbeatHandler(cluster, groups, internalTopics, rng)))
+        .read(
+            ApiKeys.STREAMS_GROUP_DESCRIBE,
+            group(DESCRIBE).and(topic(DESCRIBE)),
+            new StreamsGroupDescribeHandler(cluster, groups))
         .read(ApiKeys.DESCRIBE_GROUPS, group(DESCRIBE), new DescribeGroupsHandler(groups))
         .read(
             ApiKeys.LIST_GROUPS,

@@ -72,6 +72,8 @@ public final class RequestMetrics {
           LEAVE_GROUP,
           CONSUMER_GROUP_HEARTBEAT,
           CONSUMER_GROUP_DESCRIBE,
+          STREAMS_GROUP_HEARTBEAT,
+          STREAMS_GROUP_DESCRIBE,
           SHARE_GROUP_HEARTBEAT,
           SHARE_GROUP_DESCRIBE ->
           Kind.GROUP;

@@ -78,6 +78,8 @@ public final class Apis {
               entry(ApiKeys.DESCRIBE_CLUSTER, range(0, 2)),
               entry(ApiKeys.CONSUMER_GROUP_HEARTBEAT, range(0, 1)),
               entry(ApiKeys.CONSUMER_GROUP_DESCRIBE, range(0, 1)),
+              entry(ApiKeys.STREAMS_GROUP_HEARTBEAT, range(0, 1)),
+              entry(ApiKeys.STREAMS_GROUP_DESCRIBE, range(0, 1)),
               entry(ApiKeys.SHARE_GROUP_HEARTBEAT, range(1, 1)),
               entry(ApiKeys.SHARE_GROUP_DESCRIBE, range(1, 1)),
               entry(ApiKeys.SHARE_FETCH, range(1, 2)),

@@ -108,6 +108,7 @@ final class AuthorizationFixture {
             },
             new FakeRng());
     cluster.write(new MetadataRecord.FeatureLevelSet("share.version", 2));
+    cluster.write(new MetadataRecord.FeatureLevelSet("streams.version", 1));
     BrokerServices services = services(isSecure);
     handlers = ApiHandlers.of(services);
     Features.of(services, handlers, (_, _) -> new EmptySource())

@@ -24,6 +24,7 @@ public final class PermissionsTable {
             TopicPermissions.rules(),
             GroupPermissions.rules(),
             SharePermissions.rules(),
+            StreamsPermissions.rules(),
             TransactionPermissions.rules(),
             ConfigPermissions.rules(),
             ClusterPermissions.rules(),

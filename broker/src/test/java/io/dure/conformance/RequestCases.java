@@ -20,6 +20,7 @@ final class RequestCases {
     SecurityRequestCases.addTo(ALL);
     GroupRequestCases.addTo(ALL);
     ShareRequestCases.addTo(ALL);
+    StreamsRequestCases.addTo(ALL);
     TransactionRequestCases.addTo(ALL);
   }
 

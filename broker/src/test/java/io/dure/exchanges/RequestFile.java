@@ -41,7 +41,10 @@ record RequestFile(List<Step> steps, List<String> settings) {
       List.of(
           "group.consumer.heartbeat.interval.ms=5000",
           "group.consumer.min.heartbeat.interval.ms=5000",
-          "group.consumer.assignment.interval.ms=1000");
+          "group.consumer.assignment.interval.ms=1000",
+          "group.streams.heartbeat.interval.ms=5000",
+          "group.streams.min.heartbeat.interval.ms=5000",
+          "group.streams.assignment.interval.ms=1000");
 
   private static final Pattern START =
       Pattern.compile("(\\w+)(?:\\s+v([0-9][0-9,-]*))?(?:\\s+([^{]*))?(\\{.*)?", Pattern.DOTALL);

@@ -40,7 +40,12 @@ final class ResponseFormatter {
   /** Fields whose values depend on the broker or on the current time. */
   private static final Set<String> VARIABLE_FIELDS =
       Set.of(
-          "port", "log_dir", "last_fetch_timestamp", "last_caught_up_timestamp", "last_timestamp");
+          "port",
+          "log_dir",
+          "last_fetch_timestamp",
+          "last_caught_up_timestamp",
+          "last_timestamp",
+          "endpoint_information_epoch");
 
   /** Lists that Kafka builds from hash tables, so their order is unspecified. */
   private static final Set<String> UNORDERED =
@@ -54,6 +59,13 @@ final class ResponseFormatter {
           "SHARE_GROUP_DESCRIBE.members",
           "SHARE_GROUP_DESCRIBE.subscribed_topic_names",
           "SHARE_GROUP_DESCRIBE.topic_partitions",
+          "STREAMS_GROUP_HEARTBEAT.active_tasks",
+          "STREAMS_GROUP_HEARTBEAT.standby_tasks",
+          "STREAMS_GROUP_HEARTBEAT.partitions_by_user_endpoint",
+          "STREAMS_GROUP_HEARTBEAT.active_partitions",
+          "STREAMS_GROUP_HEARTBEAT.standby_partitions",
+          "STREAMS_GROUP_DESCRIBE.groups",
+          "STREAMS_GROUP_DESCRIBE.members",
           "SHARE_FETCH.responses",
           "SHARE_ACKNOWLEDGE.responses",
           "DESCRIBE_SHARE_GROUP_OFFSETS.topics",

@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -75,6 +77,17 @@ public final class LeaveForwarding<Q extends ApiMessage, R extends ApiMessage>
         beat -> beat.memberEpoch() < 0,
         ConsumerGroupHeartbeatRequestData::groupId,
         ConsumerGroupHeartbeatResponseData::errorCode);
+  }
+
+  public static Handler<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> of(
+      Cluster cluster, StreamsGroupHeartbeatHandler local) {
+    return new LeaveForwarding<>(
+        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+        local,
+        cluster,
+        beat -> beat.memberEpoch() < 0,
+        StreamsGroupHeartbeatRequestData::groupId,
+        StreamsGroupHeartbeatResponseData::errorCode);
   }
 
   /**

@@ -96,6 +96,23 @@ public record RequestContext(
         home);
   }
 
+  /** Returns the context for a request of another API that is made on the client's behalf. */
+  public RequestContext withVersion(short other) {
+    return new RequestContext(
+        origin,
+        other,
+        clientId,
+        clientHost,
+        clientPort,
+        principal,
+        access,
+        allowance,
+        software,
+        arrivedAt,
+        signals,
+        loop);
+  }
+
   /** Returns the client as the audit log names it. */
   public String actor() {
     return origin == Origin.CONSOLE

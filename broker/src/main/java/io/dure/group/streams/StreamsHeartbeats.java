@@ -265,7 +265,7 @@ public final class StreamsHeartbeats {
     // A member that has missed a response reports its tasks again.
     boolean knowsTasks =
         !request.joins() && assigned.equals(before) && owned.map(assigned::equals).orElse(true);
-    boolean knowsEndpoints = !request.joins() && request.endpointsEpoch() == group.endpointsEpoch();
+    boolean knowsEndpoints = request.endpointsEpoch() == group.endpointsEpoch();
     boolean lacksSource =
         layout.problem().filter(it -> it.code() == Status.Code.MISSING_SOURCE_TOPICS).isPresent();
     int patientMs = Math.min(MISSING_SOURCE_INTERVAL_MS, context.settings().sessionMs() / 3);

@@ -58,7 +58,8 @@ class ShareStartupSettingsTest {
       throws ConfigException {
     Config config = Config.of(Map.of("group.share." + key, value));
 
-    assertThat(ShareKeys.KEYS.valuesOf(config::get)).containsEntry("group.share." + other, expected);
+    assertThat(ShareKeys.KEYS.valuesOf(config::get))
+        .containsEntry("group.share." + other, expected);
     assertThat(config.notices())
         .anyMatch(it -> it.startsWith("group.share." + other) && it.endsWith("using " + expected));
     for (ShareKeys.Bounded each : ShareKeys.BOUNDED) {
