@@ -1,6 +1,7 @@
 package io.dure.group.streams;
 
 import io.dure.base.TopicId;
+import io.dure.group.member.Hashes;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
 import io.dure.group.member.Roster;
@@ -44,6 +45,10 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
   private Optional<TopologyLayout> layout = Optional.empty();
 
   private long layoutImageEnd;
+
+  /** A hash of the numbers of partitions of the input topics in that image. */
+  private long partitionsHash;
+
   private Optional<String> shutdownRequester = Optional.empty();
   private Optional<String> delayReason = Optional.empty();
 
@@ -228,6 +233,10 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
     if (layout.isEmpty() || layoutImageEnd != image.endOffset()) {
       layout = Optional.of(layoutOf(topology(), image));
       layoutImageEnd = image.endOffset();
+      partitionsHash =
+          readers.keySet().stream()
+              .mapToLong(it -> Hashes.mixed(Hashes.mixed(it.hashCode()) + partitionsOf(it, image)))
+              .sum();
     }
     return layout.get();
   }
@@ -255,11 +264,12 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
   }
 
   /**
-   * Returns a number that changes with the tasks of any endpoint. It is derived from them, because
-   * a counter could repeat a value on another coordinator.
+   * Returns a number that changes with the tasks of any endpoint and with the partitions in the
+   * last {@link #layout}. It is derived from them, because a counter could repeat a value on
+   * another coordinator.
    */
   int endpointsEpoch() {
-    return Long.hashCode(endpointsHash) & Integer.MAX_VALUE;
+    return Long.hashCode(endpointsHash + partitionsHash) & Integer.MAX_VALUE;
   }
 
   // ---- transient state
