@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * An in-memory log of one shard, in the record format. Replaying it in full or compacted gives the
  * same result.
  */
-final class GroupLog {
+public final class GroupLog {
   sealed interface Entry {}
 
   /** A record. {@code producer} is empty outside of transactions. */
@@ -26,7 +26,7 @@ final class GroupLog {
 
   private final List<Entry> entries = new ArrayList<>();
 
-  void append(GroupRecord record) {
+  public void append(GroupRecord record) {
     Optional<ProducerRef> producer =
         record instanceof GroupRecord.OffsetPending pending
             ? Optional.of(pending.producer())
@@ -34,12 +34,23 @@ final class GroupLog {
     entries.add(new Data(RecordCodec.key(record), RecordCodec.value(record), producer));
   }
 
-  void end(long producerId, boolean commit) {
+  public void end(long producerId, boolean commit) {
     entries.add(new End(producerId, commit));
   }
 
   List<GroupRecord> records() {
     return entries.stream().filter(e -> e instanceof Data).map(e -> decoded((Data) e)).toList();
+  }
+
+  public void replayInto(GroupShard shard) {
+    replay(entries, shard);
+  }
+
+  /** Replaces the log with its {@link #compacted} form. */
+  public void compact(boolean tombstones) {
+    List<Entry> left = compacted(entries.size(), tombstones);
+    entries.clear();
+    entries.addAll(left);
   }
 
   static void replay(List<Entry> entries, GroupShard into) {

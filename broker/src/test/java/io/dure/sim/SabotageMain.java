@@ -30,6 +30,7 @@ import javax.tools.ToolProvider;
  * <p>The header of a patch may specify a seed to try first ({@code Seed: 17}) and system properties
  * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
+ * {@code Simulation: CLASS} selects another simulation than that of its level.
  *
  * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|nodes] [--only
  * PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
@@ -82,11 +83,10 @@ public final class SabotageMain {
       void in(ClassLoader loader) throws ReflectiveOperationException;
     }
 
-    static Trial ofSeed(Level level, long seed) {
+    static Trial ofSeed(String entry, long seed) {
       return new Trial(
           "seed " + seed,
-          loader ->
-              loader.loadClass(level.entry).getMethod("check", long.class).invoke(null, seed));
+          loader -> loader.loadClass(entry).getMethod("check", long.class).invoke(null, seed));
     }
 
     /**
@@ -188,11 +188,12 @@ public final class SabotageMain {
       header(patch, "With: ")
           .map(each -> each.split("="))
           .forEach(each -> System.setProperty(each[0], each[1]));
+      String entry = header(patch, "Simulation: ").findFirst().orElse(level.entry);
       Stream<Trial> tests = header(patch, "Test: ").map(Trial::ofTest);
       Stream<Trial> random =
           Stream.concat(
                   header(patch, "Seed: ").map(Long::valueOf), LongStream.range(0, most).boxed())
-              .map(seed -> Trial.ofSeed(level, seed));
+              .map(seed -> Trial.ofSeed(entry, seed));
       return verdict(work, Stream.concat(tests, random).toList())
           .orElse("NOT CAUGHT in " + most + " seeds");
     } finally {

@@ -3,6 +3,8 @@ package io.dure.sim;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
+import io.dure.sim.group.GroupSimulation;
+import io.dure.sim.group.StreamsSimulation;
 import io.dure.sim.mirror.MirrorSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
@@ -13,12 +15,13 @@ import java.io.PrintStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
- * {@code --level cores}, {@code nodes}, {@code queues}, {@code mirror}, {@code txn} or {@code
- * compaction} selects those of one level, {@code --only NAME} a single one. {@code --seed S}
- * repeats one seed with its trace. {@code --sabotage} runs {@link SabotageMain} with the other
+ * {@code --level cores}, {@code nodes}, {@code groups}, {@code queues}, {@code mirror}, {@code txn}
+ * or {@code compaction} selects those of one level, {@code --only NAME} a single one. {@code --seed
+ * S} repeats one seed with its trace. {@code --sabotage} runs {@link SabotageMain} with the other
  * options, {@code --sweep} runs {@link SweepMain}, and {@code --sites} {@link SitesMain}. Exit
  * status 1 on a violation.
  */
@@ -26,7 +29,15 @@ public final class SimMain {
   private static final int LAST_STEPS = 30;
   private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
-      "--seeds N, --from S, --seed S, --level cores|nodes|queues|mirror|txn|compaction|all, --only NAME";
+      "--seeds N, --from S, --seed S, --level cores|nodes|groups|queues|mirror|txn|compaction|all, --only NAME";
+
+  private record Named(String name, BiFunction<Long, Trace.Sink, Stats> runs)
+      implements Simulation {
+    @Override
+    public Stats run(long seed, Trace.Sink sink) {
+      return runs.apply(seed, sink);
+    }
+  }
 
   private SimMain() {}
 
@@ -87,7 +98,7 @@ public final class SimMain {
               + only
               + " at level "
               + level
-              + "; levels: cores, nodes, queues, mirror, txn, compaction, all");
+              + "; levels: cores, nodes, groups, queues, mirror, txn, compaction, all");
       return 2;
     }
     int status = 0;
@@ -105,6 +116,10 @@ public final class SimMain {
     }
     if (level.equals("nodes") || level.equals("all")) {
       all.add(new NodeSimulation());
+    }
+    if (level.equals("groups") || level.equals("all")) {
+      all.add(new Named("consumer-groups", GroupSimulation::run));
+      all.add(new Named("streams-groups", StreamsSimulation::run));
     }
     if (level.equals("queues") || level.equals("all")) {
       all.add(new QueueSimulation());

@@ -1,6 +1,6 @@
 package io.dure.sim.group;
 
-import io.dure.base.TopicId;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
 import io.dure.group.MemberRef;
@@ -12,29 +12,52 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
- * The offset commits of the members. Each new owner of a partition gets a higher number, which it
- * commits as its offset. A commit may arrive late, after its sender has revoked the partition, was
- * removed from the group, or died.
+ * The offset commits of the members. Each new owner of a partition or task gets a higher number,
+ * which it commits as its offset. A commit may arrive late, after its sender has revoked the
+ * partition, was removed from the group, or died.
+ *
+ * @param <K> what has the partitions that are assigned
  */
-final class Commits {
+final class Commits<K extends Comparable<K>> {
   private static final int SENT_PER_MILLE = 60;
+  private static final int ABORTED_PER_MILLE = 200;
+  private static final int MAX_TRANSACTION_MS = 2_000;
 
-  private record PartitionKey(TopicId topic, int partition) {}
+  /**
+   * A member at the time at which it commits.
+   *
+   * @param owner the name under which its ownership was recorded
+   * @param isEntitled whether the commit must be accepted, evaluated when it arrives
+   */
+  record Sender(
+      String owner, MemberRef as, int epoch, boolean isTransactional, BooleanSupplier isEntitled) {}
 
-  private record Ownership(String owner, long number) {}
+  /** A commit that arrives at {@code atMs}. */
+  record Commit(
+      long atMs,
+      Sender sender,
+      List<GroupCommand.OffsetToCommit> offsets,
+      GroupCommand<GroupResponse.Committed> command) {}
 
-  private record InFlightCommit(long atMs, String sender, GroupCommand.CommitOffsets commit) {}
+  /** The end of a transaction, which is written at {@code atMs} or later. */
+  record Marker(long atMs, long producerId, boolean commits) {}
+
+  private record Place<K>(K key, int partition) {}
+
+  private record Ownership<K>(String owner, Place<K> place) {}
 
   private final SimRng rng;
-  private final Map<PartitionKey, Ownership> ownerships = new HashMap<>();
-  private final Map<PartitionKey, Long> committed = new HashMap<>();
-  private final List<InFlightCommit> inFlight = new ArrayList<>();
+  private final Map<Place<K>, String> owners = new HashMap<>();
+  private final Map<Ownership<K>, Long> numbers = new HashMap<>();
+  private final Map<OffsetKey, Long> committed = new HashMap<>();
+  private final List<Commit> inFlight = new ArrayList<>();
+  private final List<Marker> markers = new ArrayList<>();
   private long lastOwnership;
+  private long lastProducerId;
 
   /**
    * Creates the tracker.
@@ -46,74 +69,87 @@ final class Commits {
   }
 
   /** Records that {@code owner} reads these partitions. */
-  void recordOwner(String owner, PartitionSet<TopicId> partitions) {
-    partitions.forEach((topic, partition) -> {
-      var place = new PartitionKey(topic, partition);
-      Ownership before = ownerships.get(place);
-      if (before == null || !before.owner().equals(owner)) {
-        ownerships.put(place, new Ownership(owner, ++lastOwnership));
+  void recordOwner(String owner, PartitionSet<K> partitions) {
+    partitions.forEach((key, partition) -> {
+      var place = new Place<>(key, partition);
+      if (!owner.equals(owners.put(place, owner))) {
+        numbers.put(new Ownership<>(owner, place), ++lastOwnership);
       }
     });
   }
 
-  /** Sometimes sends a commit for all partitions that the member reads. */
+  /**
+   * Sometimes sends a commit for everything that the member owns.
+   *
+   * @param inputs returns the existing topic partitions that the owner of a partition reads
+   */
   void maybeSend(
-      String owner,
-      MemberRef as,
-      int epoch,
-      PartitionSet<TopicId> owned,
-      UnaryOperator<PartitionSet<TopicId>> existing,
-      Function<TopicId, String> names,
+      Sender sender,
+      PartitionSet<K> owned,
+      BiFunction<K, Integer, List<OffsetKey>> inputs,
       long nowMs) {
-    PartitionSet<TopicId> partitions = existing.apply(owned);
-    if (partitions.isEmpty() || !rng.chance(SENT_PER_MILLE)) {
+    if (owned.isEmpty() || !rng.chance(SENT_PER_MILLE)) {
       return;
     }
     var offsets = new ArrayList<GroupCommand.OffsetToCommit>();
-    partitions.forEach((topic, partition) ->
-        offsets.add(
-            new GroupCommand.OffsetToCommit(
-                new OffsetKey(names.apply(topic), topic, partition),
-                ownerships
-                    .getOrDefault(new PartitionKey(topic, partition), new Ownership(owner, 0))
-                    .number(),
-                -1,
-                "")));
-    long delayMs = rng.between(0, rng.pick(List.of(20, 500, 4_000, 15_000)));
-    inFlight.add(
-        new InFlightCommit(
-            nowMs + delayMs,
-            owner,
-            new GroupCommand.CommitOffsets(GroupWorld.GROUP, as, epoch, -1, true, offsets)));
+    owned.forEach((key, partition) -> {
+      long number =
+          numbers.getOrDefault(new Ownership<>(sender.owner(), new Place<>(key, partition)), 0L);
+      for (OffsetKey input : inputs.apply(key, partition)) {
+        offsets.add(new GroupCommand.OffsetToCommit(input, number, -1, ""));
+      }
+    });
+    long atMs = nowMs + rng.between(0, rng.pick(List.of(20, 500, 4_000, 15_000)));
+    String group = CoordinatorWorld.GROUP;
+    GroupCommand<GroupResponse.Committed> command =
+        sender.isTransactional()
+            ? new GroupCommand.CommitInTransaction(
+                group, beginTransaction(atMs), sender.as(), sender.epoch(), true, offsets)
+            : new GroupCommand.CommitOffsets(group, sender.as(), sender.epoch(), -1, true, offsets);
+    inFlight.add(new Commit(atMs, sender, offsets, command));
+  }
+
+  private ProducerRef beginTransaction(long arrivalMs) {
+    long endMs = arrivalMs + rng.between(0, MAX_TRANSACTION_MS);
+    markers.add(new Marker(endMs, ++lastProducerId, !rng.chance(ABORTED_PER_MILLE)));
+    return new ProducerRef(lastProducerId, (short) 0);
   }
 
   /** Returns the commits that arrive now, and removes them from the network. */
-  List<GroupCommand.CommitOffsets> arriving(long nowMs) {
-    List<InFlightCommit> due = inFlight.stream().filter(u -> u.atMs() <= nowMs).toList();
-    inFlight.removeAll(due);
-    return due.stream().map(InFlightCommit::commit).toList();
+  List<Commit> arriving(long nowMs) {
+    List<Commit> due = inFlight.stream().filter(it -> it.atMs() <= nowMs).toList();
+    inFlight.removeIf(it -> it.atMs() <= nowMs);
+    return due;
+  }
+
+  /** Returns the markers that are due, and removes them. None precedes its transaction's commit. */
+  List<Marker> ending(long nowMs) {
+    long untilMs = inFlight.stream().mapToLong(Commit::atMs).reduce(nowMs, Math::min);
+    List<Marker> due = markers.stream().filter(it -> it.atMs() < untilMs).toList();
+    markers.removeAll(due);
+    return due;
   }
 
   /**
    * Returns a description of the error in the response, or an empty string. An earlier owner must
-   * not overwrite the offset of a later one.
+   * not overwrite the offset of a later one, and the commit of an entitled sender must succeed.
    */
-  String findViolation(GroupCommand.CommitOffsets commit, GroupResponse.Committed response) {
+  String findViolation(Commit commit, GroupResponse.Committed response) {
+    Sender sender = commit.sender();
     for (int i = 0; i < commit.offsets().size(); i++) {
       GroupCommand.OffsetToCommit offset = commit.offsets().get(i);
-      var place = new PartitionKey(offset.key().topicId(), offset.key().partition());
-      long before = Objects.requireNonNullElse(committed.get(place), 0L);
-      if (response.errors().get(i) != WireError.NONE) {
-        continue;
+      WireError error = response.errors().get(i);
+      if (error != WireError.NONE) {
+        if (sender.isEntitled().getAsBoolean()) {
+          return "the commit of %s with epoch %d fails with %s although it still owns %s"
+              .formatted(sender.owner(), sender.epoch(), error, offset.key());
+        }
+      } else if (offset.offset() < committed.getOrDefault(offset.key(), 0L)) {
+        return "%s overwrites the offset of a later owner of %s with epoch %d"
+            .formatted(sender.owner(), offset.key(), sender.epoch());
+      } else {
+        committed.put(offset.key(), offset.offset());
       }
-      if (offset.offset() < before) {
-        return commit.member()
-            + " overwrites the offset of a later owner of "
-            + place
-            + " with epoch "
-            + commit.generation();
-      }
-      committed.put(place, offset.offset());
     }
     return "";
   }

@@ -5,6 +5,8 @@ import io.dure.group.member.PartitionSet;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.sim.SimRng;
+import io.dure.sim.Simulation;
+import io.dure.sim.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,29 +31,24 @@ public final class GroupSimulation {
   private final boolean sameSubscriptions;
   private int names;
 
-  private GroupSimulation(long seed) {
+  private GroupSimulation(long seed, Trace.Sink sink) {
     rng = new SimRng(seed);
     mixed = rng.chance(500);
     cooperative = rng.chance(500);
     sameSubscriptions = rng.chance(500);
-    world =
-        new GroupWorld(
-            rng.split(),
-            new Commits(new SimRng(~seed)),
-            new SimRng(seed ^ Long.MIN_VALUE),
-            rng.pick(List.of(0, 20, 100)));
+    world = new GroupWorld(rng.split(), seed, rng.pick(List.of(0, 20, 100)), sink);
   }
 
   /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
-    run(seed);
+    run(seed, Trace.DISCARD);
   }
 
-  public static void run(long seed) {
-    new GroupSimulation(seed).run();
+  public static Simulation.Stats run(long seed, Trace.Sink sink) {
+    return new GroupSimulation(seed, sink).run();
   }
 
-  private void run() {
+  private Simulation.Stats run() {
     world.createTopic("apples", 0, 1 + rng.below(12));
     for (int step = 0; step < STEPS; step++) {
       injectFault();
@@ -71,6 +68,7 @@ public final class GroupSimulation {
     }
     world.checkReplay();
     checkStable();
+    return world.stats();
   }
 
   private void injectFault() {
@@ -114,7 +112,7 @@ public final class GroupSimulation {
       case 8, 9 -> changeTopics();
       case 10 -> world.failOver();
       case 11 -> {
-        world.compact();
+        world.compact(true);
         world.failOver();
       }
       default -> {}

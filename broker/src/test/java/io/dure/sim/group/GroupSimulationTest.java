@@ -18,6 +18,6 @@ class GroupSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void partitionsHaveOneOwnerAndAreEventuallyAssigned(long seed) {
-    GroupSimulation.run(seed);
+    GroupSimulation.check(seed);
   }
 }

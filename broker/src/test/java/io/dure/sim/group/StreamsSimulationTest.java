@@ -1,0 +1,19 @@
+package io.dure.sim.group;
+
+import io.dure.sim.Seeds;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the simulation of streams groups with many seeds. */
+class StreamsSimulationTest {
+  static LongStream seeds() {
+    return Seeds.fromProperties(200).limit(Seeds.scaled(80));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void tasksHaveOneActiveOwnerAndAreEventuallyAssigned(long seed) {
+    StreamsSimulation.check(seed);
+  }
+}
