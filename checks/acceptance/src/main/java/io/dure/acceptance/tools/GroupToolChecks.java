@@ -2,7 +2,6 @@ package io.dure.acceptance.tools;
 
 import static io.dure.acceptance.tools.Tool.CONSUMER_GROUPS;
 import static io.dure.acceptance.tools.Tool.GROUPS;
-import static io.dure.acceptance.tools.Tool.STREAMS_GROUPS;
 
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Clients;
@@ -27,7 +26,6 @@ final class GroupToolChecks {
     described();
     reset();
     deleted();
-    streamsGroups();
   }
 
   private void listed() throws Exception {
@@ -160,10 +158,5 @@ final class GroupToolChecks {
     runner
         .run(CONSUMER_GROUPS, "--delete --group nobody")
         .succeedsWith("Error: Deletion", "'nobody'");
-  }
-
-  /** Checks that listing streams groups, which are not supported, succeeds. */
-  private void streamsGroups() throws Exception {
-    runner.run(STREAMS_GROUPS, "--list").succeedsWith();
   }
 }

@@ -29,6 +29,7 @@ public final class ToolsScenario implements Scenario {
     records.offsets();
     new GroupToolChecks(runner).all();
     new ShareToolChecks(runner).all();
+    new StreamsToolChecks(runner).all();
     cluster.cluster();
     cluster.elections();
     cluster.reassignment();
