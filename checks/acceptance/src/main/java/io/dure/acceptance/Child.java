@@ -36,6 +36,18 @@ public final class Child implements AutoCloseable {
   public static Child start(
       Path directory, String name, Consumer<String> onLine, Class<?> main, List<String> args)
       throws IOException {
+    return start(directory, name, onLine, main, args, System.getProperty("java.class.path"));
+  }
+
+  /** Starts the JVM on another class path. */
+  public static Child start(
+      Path directory,
+      String name,
+      Consumer<String> onLine,
+      Class<?> main,
+      List<String> args,
+      String classPath)
+      throws IOException {
     var command =
         new ArrayList<>(
             List.of(
@@ -48,7 +60,7 @@ public final class Child implements AutoCloseable {
                 "-Daccept.log=" + directory.resolve(name + ".log"),
                 "-Daccept.level=INFO",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath,
                 main.getName()));
     command.addAll(args);
     Path errors = directory.resolve(name + ".err");

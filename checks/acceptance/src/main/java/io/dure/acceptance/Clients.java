@@ -66,10 +66,16 @@ public final class Clients {
     return new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
-  /** Creates topics. Ignores TopicExistsException, which a retry after a timeout can cause. */
+  /** Creates topics with three replicas. */
   public static void create(Admin admin, int partitions, String... topics) throws Exception {
+    create(admin, partitions, 3, List.of(topics));
+  }
+
+  /** Creates topics. Ignores TopicExistsException, which a retry after a timeout can cause. */
+  public static void create(Admin admin, int partitions, int replicas, List<String> topics)
+      throws Exception {
     List<NewTopic> all =
-        List.of(topics).stream().map(t -> new NewTopic(t, partitions, (short) 3)).toList();
+        topics.stream().map(t -> new NewTopic(t, partitions, (short) replicas)).toList();
     try {
       admin.createTopics(all).all().get();
     } catch (ExecutionException e) {

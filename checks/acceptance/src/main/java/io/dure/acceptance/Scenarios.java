@@ -8,7 +8,9 @@ import io.dure.acceptance.mirror.AclsScenario;
 import io.dure.acceptance.mirror.TrapsScenario;
 import io.dure.acceptance.mirror.VersionsScenario;
 import io.dure.acceptance.queues.QueuesScenario;
+import io.dure.acceptance.streams.MigrationScenario;
 import io.dure.acceptance.streams.MirroredStreamsScenario;
+import io.dure.acceptance.streams.StreamsGroupScenario;
 import io.dure.acceptance.streams.StreamsScenario;
 import io.dure.acceptance.tools.ToolsScenario;
 import io.dure.acceptance.upgrade.UpgradeScenario;
@@ -20,6 +22,9 @@ final class Scenarios {
   static final List<Scenario> ALL =
       List.of(
           new StreamsScenario(),
+          new StreamsGroupScenario(1),
+          new StreamsGroupScenario(3),
+          new MigrationScenario(),
           new ConnectScenario(),
           new ToolsScenario(),
           new ChainScenario(),

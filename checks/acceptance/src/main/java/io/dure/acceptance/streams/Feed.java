@@ -1,8 +1,10 @@
 package io.dure.acceptance.streams;
 
+import io.dure.acceptance.Await;
 import io.dure.acceptance.Clients;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -54,6 +56,16 @@ final class Feed implements AutoCloseable {
 
   int acknowledged() {
     return acknowledged.get();
+  }
+
+  /** Waits until a share of the inputs, from 0 to 1, is acknowledged. */
+  void awaitAcknowledged(double share) throws InterruptedException, TimeoutException {
+    int count = (int) (share * inputs.size());
+    Await.until(
+        count + " inputs are acknowledged",
+        Application.TIMEOUT,
+        () -> acknowledged() >= count,
+        () -> acknowledged() + " acknowledged; " + firstError());
   }
 
   /** Returns the first send error, or an empty string if there was none. */

@@ -27,6 +27,8 @@ final class Inputs {
 
   private Inputs(List<Input> all) {
     this.all = all;
+    countWords();
+    pairUp(Topology.WINDOW.toMillis());
   }
 
   /**
@@ -53,10 +55,12 @@ final class Inputs {
       all.add(new Input(Topology.PAYMENTS, key, "p" + i, paidMs));
     }
     all.sort(Comparator.comparingLong(Input::timestampMs));
-    var inputs = new Inputs(List.copyOf(all));
-    inputs.countWords();
-    inputs.pairUp(windowMs);
-    return inputs;
+    return new Inputs(List.copyOf(all));
+  }
+
+  /** Returns the first records, with the output that they cause. */
+  Inputs first(int count) {
+    return new Inputs(all.subList(0, count));
   }
 
   private void countWords() {

@@ -22,6 +22,7 @@ final class Topology {
   static final String PAYMENTS = "payments";
   static final String COUNTS = "counts";
   static final String PAID = "paid";
+  static final String STORE = "counted";
   static final List<String> INPUTS = List.of(LINES, ORDERS, PAYMENTS);
   static final List<String> OUTPUTS = List.of(COUNTS, PAID);
   static final int PARTITIONS = 6;
@@ -39,7 +40,7 @@ final class Topology {
     lines
         .flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((_, word) -> word, Grouped.with("words", strings, strings))
-        .count(Materialized.as("counted"))
+        .count(Materialized.as(STORE))
         .toStream()
         .mapValues(count -> Long.toString(count))
         .to(COUNTS, Produced.with(strings, strings));
