@@ -55,6 +55,11 @@ final class Clients {
     this.connection = Map.copyOf(all);
   }
 
+  /** Returns the settings that every client needs. */
+  Map<String, Object> connection() {
+    return connection;
+  }
+
   KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
     var settings = new HashMap<>(connection);
     settings.putAll(more);

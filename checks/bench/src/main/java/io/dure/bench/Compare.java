@@ -60,6 +60,7 @@ final class Compare implements Callable<Integer> {
       description =
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: queue and keyed, which"
               + " measure share groups; backlog, which measures producers during a large read;"
+              + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
               + " loops, which compares Dure's event loops;"
               + " and rest, which measures idle partitions and takes ten minutes.")

@@ -92,6 +92,13 @@ record Rows(
             each -> new KeyedQueue(each.cluster(), seconds).fill(),
             each -> new KeyedQueue(each.cluster(), seconds).measure("keyed-" + turn.getAsInt()),
             _ -> {}));
+    rows.add(
+        new Row(
+            "streams",
+            "streams group, 3 of 6 tasks move",
+            _ -> {},
+            each -> new TaskMoves(each.cluster(), "moves-" + turn.getAsInt()).measure(),
+            each -> each.cluster().clients().deleteTopic("moves-" + turn.getAsInt())));
     for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
       rows.add(
           new Row(
