@@ -50,6 +50,7 @@ final class StreamThread implements Client {
   /** The longest time that a step of a reconciliation takes. */
   private final int maxStepMs;
 
+  private String host = "/host";
   private int epoch;
   private int endpointsEpoch = -1;
   private Map<Endpoint, Endpoints.Served> endpoints = Map.of();
@@ -194,6 +195,8 @@ final class StreamThread implements Client {
     if (pendingTicket >= 0 || epoch == Sender.JOIN) {
       return Optional.empty();
     }
+    // The next connection may come from another address, as behind a gateway.
+    host = "/host" + world.rng().below(2);
     reported = Optional.empty();
     nextHeartbeatMs = Math.max(nextHeartbeatMs, world.nowMs() + ms);
     return deathNotice();
@@ -266,7 +269,7 @@ final class StreamThread implements Client {
             instanceId,
             Optional.empty(),
             "client",
-            "/host",
+            host,
             joins ? REBALANCE_MS : -1,
             details.map(_ -> world.application().topology()),
             owned.map(StreamThread::listed),

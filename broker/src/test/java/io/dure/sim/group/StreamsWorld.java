@@ -9,6 +9,7 @@ import io.dure.group.GroupShard;
 import io.dure.group.OffsetReader;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
+import io.dure.group.streams.MemberDetails;
 import io.dure.group.streams.StreamsMember;
 import io.dure.group.streams.StreamsRecord;
 import io.dure.group.streams.StreamsResponse;
@@ -45,10 +46,15 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
   /** The tasks that each process has on its disk, with the time at which it last started them. */
   private final Map<String, Map<Task, Long>> localStates = new HashMap<>();
 
-  /** The targets and assignments in the committed records, by member. */
+  /** The details, targets and assignments in the committed records, by member. */
+  private final Map<String, MemberDetails> details = new HashMap<>();
+
   private final Map<String, PartitionSet<TaskKey>> targets = new HashMap<>();
 
   private final Map<String, MemberAssignment<TaskKey>> assignments = new HashMap<>();
+
+  /** The committed target assignments by epoch, each as the {@link #placement}s of its members. */
+  private final Map<Integer, List<String>> placements = new HashMap<>();
 
   /** Whether a record of the group was committed since the coordinator's view was checked. */
   private boolean hasChanged;
@@ -152,12 +158,34 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
       return;
     }
     hasChanged = true;
-    if (change instanceof StreamsRecord.OfTarget it) {
-      targets.put(it.memberId(), it.value().orElse(PartitionSet.none()));
-    } else if (change instanceof StreamsRecord.OfAssignment it) {
-      it.value()
-          .ifPresentOrElse(next -> onAssigned(it.memberId(), next), () -> onRemoved(it.memberId()));
+    switch (change) {
+      case StreamsRecord.OfMember it ->
+          details.compute(it.memberId(), (_, _) -> it.value().orElse(null));
+      case StreamsRecord.OfTarget it ->
+          targets.put(it.memberId(), it.value().orElse(PartitionSet.none()));
+      case StreamsRecord.OfAssignment it ->
+          it.value()
+              .ifPresentOrElse(
+                  next -> onAssigned(it.memberId(), next), () -> onRemoved(it.memberId()));
+      case StreamsRecord.OfTargetEpoch it ->
+          it.value().ifPresent(epoch -> onTargetEpoch(epoch.number()));
+      case StreamsRecord.OfEpoch _, StreamsRecord.OfTopology _ -> {}
     }
+  }
+
+  private void onTargetEpoch(int epoch) {
+    placements.put(
+        epoch,
+        details.entrySet().stream()
+            .map(it ->
+                placement(it.getValue(), targets.getOrDefault(it.getKey(), PartitionSet.none())))
+            .sorted()
+            .toList());
+  }
+
+  /** Describes a member's part in a target assignment, without its ID. */
+  private static String placement(MemberDetails member, PartitionSet<TaskKey> target) {
+    return member.processId() + " " + member.tags() + " " + target;
   }
 
   /** Checks that a member does not close a task that it is to keep, also in another role. */
@@ -194,6 +222,7 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
     if (hasChanged) {
       hasChanged = false;
       described().ifPresent(this::checkCoordinator);
+      described().ifPresent(this::checkTarget);
     }
   }
 
@@ -218,6 +247,19 @@ final class StreamsWorld extends CoordinatorWorld<TaskKey, StreamThread> {
       check(!others.overlaps(inAnyRole(held)), () -> process + " has a task twice: " + group);
       byProcess.put(process, others.plus(inAnyRole(held)));
     }
+  }
+
+  /** Checks that a target assignment that counts as current was made for the current members. */
+  private void checkTarget(StreamsResponse.Described group) {
+    List<String> made = placements.get(group.epoch());
+    List<String> now =
+        group.members().stream()
+            .map(it -> placement(it.member().details(), it.target()))
+            .sorted()
+            .toList();
+    check(
+        made == null || made.equals(now),
+        () -> "the members have changed within epoch " + group.epoch() + ":\n" + made + "\n" + now);
   }
 
   @Override
