@@ -109,17 +109,21 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
 
   /** Transfers the assignment of a static member to its successor, if that has another ID. */
   public void replaceStaticMember(Optional<String> instanceId, String memberId) {
-    Optional<M> former =
-        instanceId.flatMap(group::staticMember).filter(it -> !it.id().equals(memberId));
-    if (former.isPresent()) {
-      PartitionSet<K> target = group.targetOf(former.get().id());
-      forget(former.get().id());
-      storeSuccessor(memberId, former.get());
+    instanceId
+        .flatMap(group::staticMember)
+        .filter(it -> !it.id().equals(memberId))
+        .ifPresent(former -> replace(former, memberId));
+  }
+
+  protected void replace(M former, String memberId) {
+    PartitionSet<K> target = group.targetOf(former.id());
+    forget(former.id());
+    storeSuccessor(memberId, former);
+    if (!target.equals(group.targets().get(memberId))) {
       storeTarget(memberId, target);
-      storeAssignment(
-          memberId,
-          new MemberAssignment<>(0, 0, Stage.STABLE, former.get().memberAssignment().assigned()));
     }
+    storeAssignment(
+        memberId, new MemberAssignment<>(0, 0, Stage.STABLE, former.memberAssignment().assigned()));
   }
 
   /** Keeps a member's partitions until it rejoins with its instance ID or its session expires. */

@@ -71,8 +71,17 @@ public final class TargetTasks {
     membership.scheduleDeadlines();
   }
 
-  /** Gives every member a full session on a new coordinator. */
+  /**
+   * Gives every member a full session on a new coordinator, and reassigns the tasks of a static
+   * member whose replacement was interrupted.
+   */
   public void onResume() {
+    List<String> absent =
+        group.targets().keySet().stream().filter(it -> group.member(it).isEmpty()).toList();
+    if (!absent.isEmpty()) {
+      startEpoch();
+      absent.forEach(membership::forget);
+    }
     group.members().forEach(membership::expect);
     assignIfDue();
   }
