@@ -269,7 +269,10 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
    * another coordinator.
    */
   int endpointsEpoch() {
-    return Long.hashCode(endpointsHash + partitionsHash) & Integer.MAX_VALUE;
+    // As in Kafka, it is 0 in a group without endpoints.
+    return endpointsHash == 0
+        ? 0
+        : Long.hashCode(endpointsHash + partitionsHash) & Integer.MAX_VALUE;
   }
 
   // ---- transient state
