@@ -44,7 +44,7 @@ public record Setting<T>(
     PER_LISTENER,
     /** DescribeConfigs omits the broker setting unless it is set; Kafka's tools rely on that. */
     DESCRIBED_IF_SET,
-    /** An undocumented topic or group setting, which DescribeConfigs omits unless it is set. */
+    /** An undocumented setting, which DescribeConfigs omits unless it is set. */
     INTERNAL,
     /** A broker synonym without a separate description. It is not listed in the help. */
     DERIVED,

@@ -1,11 +1,12 @@
 package io.dure.config;
 
 import static io.dure.config.Setting.Trait.INTERNAL;
+import static io.dure.config.ValueType.BOOLEAN;
+import static io.dure.config.ValueType.distinctStrings;
 import static io.dure.config.ValueType.int32;
 import static io.dure.config.ValueType.int64;
 import static io.dure.config.ValueType.listOf;
 import static io.dure.config.ValueType.oneOf;
-import static io.dure.config.ValueType.strings;
 
 import io.dure.config.ShareGroupKeys.Limited;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class StreamsKeys {
   public static final Setting<List<String>> TAGS =
       both(
           "rack.aware.assignment.tags",
-          strings("a list of tag names"),
+          distinctStrings("a list of distinct tag names"),
           "",
           "The client tags, such as zone, in which a task and its standbys should differ.");
   public static final Setting<Long> RECOVERY_LAG =
@@ -80,6 +81,22 @@ public final class StreamsKeys {
           60_000,
           "The interval at which members report the offsets of their tasks.",
           INTERNAL);
+  public static final Setting<Integer> MIN_TASK_OFFSET_INTERVAL_MS =
+      BROKER_KEYS
+          .node("group.streams.min.task.offset.interval.ms", int32(1).in("ms"), 15_000)
+          .with(INTERNAL)
+          .text("The minimum for a group's streams.task.offset.interval.ms.");
+  private static final Setting<Integer> MAX_WARMUPS =
+      BROKER_KEYS
+          .node("group.streams.max.warmup.replicas", int32(0), 20)
+          .with(INTERNAL)
+          .text("The maximum for a group's streams.num.warmup.replicas.");
+  private static final Setting<Integer> WARMUPS =
+      GROUP_KEYS
+          .group("streams.num.warmup.replicas", int32(0), "2")
+          .with(INTERNAL)
+          .requires(Feature.STREAMS_VERSION, 1)
+          .withoutEffect("there are no warm-up tasks");
 
   static {
     BROKER_KEYS
@@ -90,10 +107,10 @@ public final class StreamsKeys {
         .requires(Feature.STREAMS_VERSION, 1)
         .withoutEffect("there is one assignor");
     GROUP_KEYS
-        .group("streams.num.warmup.replicas", int32(0), "2")
+        .group("streams.assignor.offload.enable", BOOLEAN, "true")
         .with(INTERNAL)
         .requires(Feature.STREAMS_VERSION, 1)
-        .withoutEffect("there are no warm-up tasks");
+        .withoutEffect("the assignor runs on the event loop");
   }
 
   private StreamsKeys() {}
@@ -127,7 +144,6 @@ public final class StreamsKeys {
 
   /** Returns why valid values conflict with each other or with the brokers' startup settings. */
   static Optional<String> conflict(Map<String, String> own, Map<String, String> startup) {
-    int maxStandbys = MAX_STANDBYS.get(startup);
     return Stream.of(SESSION_TIMEOUT_MS, HEARTBEAT_INTERVAL_MS, ASSIGNMENT_INTERVAL_MS)
         .flatMap(each -> each.rejection(own, startup).stream())
         .findFirst()
@@ -137,9 +153,25 @@ public final class StreamsKeys {
         .or(() ->
             STANDBYS
                 .in(own)
-                .filter(it -> it > maxStandbys)
+                .filter(it -> it > MAX_STANDBYS.get(startup))
+                .map(_ -> mustBe(STANDBYS, "less", MAX_STANDBYS, startup)))
+        .or(() ->
+            WARMUPS
+                .in(own)
+                .filter(it -> it > MAX_WARMUPS.get(startup))
+                .map(_ -> mustBe(WARMUPS, "less", MAX_WARMUPS, startup)))
+        .or(() ->
+            TASK_OFFSET_INTERVAL_MS
+                .in(own)
+                .filter(it -> it < MIN_TASK_OFFSET_INTERVAL_MS.get(startup))
                 .map(_ ->
-                    "%s must be at most the brokers' %s (%d)"
-                        .formatted(STANDBYS.key(), MAX_STANDBYS.key(), maxStandbys)));
+                    mustBe(
+                        TASK_OFFSET_INTERVAL_MS, "greater", MIN_TASK_OFFSET_INTERVAL_MS, startup)));
+  }
+
+  private static String mustBe(
+      Setting<?> setting, String relation, Setting<Integer> limit, Map<String, String> startup) {
+    return "%s must be %s than or equal to %d, the brokers' %s"
+        .formatted(setting.key(), relation, limit.get(startup), limit.key());
   }
 }

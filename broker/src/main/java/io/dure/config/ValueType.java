@@ -118,6 +118,15 @@ public final class ValueType<T> {
         Code.LIST, range, text -> items(text).stream().filter(item -> !item.isEmpty()).toList());
   }
 
+  static ValueType<List<String>> distinctStrings(String range) {
+    return new ValueType<>(Code.LIST, range, LIST.parser)
+        .where((_, value) -> {
+          if (value.contains("") || value.stream().distinct().count() < value.size()) {
+            throw new InvalidValue("the list has an empty or repeated item");
+          }
+        });
+  }
+
   /** Returns a type that accepts exactly one of the choices. */
   static ValueType<String> oneOf(String... choices) {
     return new ValueType<String>(Code.STRING, String.join(", ", choices), text -> text)

@@ -171,6 +171,9 @@ final class BrokerServicesFactory {
   private static List<BrokerConfig> configs(Config config) {
     var configs = new ArrayList<BrokerConfig>();
     for (Setting<?> setting : Settings.STARTUP) {
+      if (setting.is(Setting.Trait.INTERNAL) && !config.isGiven(setting)) {
+        continue;
+      }
       configs.add(
           new BrokerConfig(
               setting.key(),

@@ -374,7 +374,11 @@ public final class DescribeConfigsHandler
         }
         String brokerKey = key.synonym().map(Setting::key).orElse(key.key());
         layers.addAll(setOnBroker(brokerKey, cluster.image().configs()));
-        layers.add(synonym(brokerKey, key.defaultValue(), TopicSettings.Source.DEFAULT.code()));
+        // A broker raises some defaults to its configured minimums.
+        BrokerConfig atStartup = nodeConfigs.get(brokerKey);
+        String standard =
+            atStartup != null && atStartup.isDefault() ? atStartup.value() : key.defaultValue();
+        layers.add(synonym(brokerKey, standard, TopicSettings.Source.DEFAULT.code()));
         DescribeConfigsResourceResult config =
             describe(key.key(), layers, key.type().code().id(), key.text(), false, request);
         if (request.includeSynonyms() && key.synonym().isEmpty() && scope != Scope.GROUP) {

@@ -1,7 +1,6 @@
 package io.dure.server.config;
 
 import io.dure.config.ConfigException;
-import io.dure.config.CoordinatorKeys;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
 import io.dure.config.OAuthKeys;
@@ -121,7 +120,7 @@ public final class Config {
     values.put(NodeKeys.LOG_DIRS.key(), DataLocation.read(given));
     rest.remove(NodeKeys.LISTENERS.key());
     rest.remove(NodeKeys.ADVERTISED_LISTENERS.key());
-    raiseDefaultHeartbeat(given, values);
+    GroupStartupSettings.raiseDefaults(given, values);
     rest.keySet().removeAll(LARGER_UNITS.keySet());
     Settings.TOPIC_DEFAULTS.stream()
         .filter(setting -> hasEffect(setting, given))
@@ -180,19 +179,6 @@ public final class Config {
         .collect(Collectors.joining(","));
   }
 
-  /**
-   * Raises the default heartbeat interval to the configured minimum. Kafka's default is higher than
-   * Dure's, so a file written for Kafka may set a minimum above Dure's default.
-   */
-  private static void raiseDefaultHeartbeat(Map<String, String> given, Map<String, Object> values) {
-    if (!given.containsKey(CoordinatorKeys.CONSUMER_HEARTBEAT_MS.key())) {
-      values.merge(
-          CoordinatorKeys.CONSUMER_HEARTBEAT_MS.key(),
-          values.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS.key()),
-          (usual, least) -> Math.max((int) usual, (int) least));
-    }
-  }
-
   private static Map<String, String> topicDefaults(Map<String, String> given)
       throws ConfigException {
     var defaults = new HashMap<String, String>();
@@ -239,19 +225,7 @@ public final class Config {
   }
 
   private void checkConsistency() throws ConfigException {
-    checkOrder(CoordinatorKeys.GROUP_MIN_SESSION_MS, CoordinatorKeys.GROUP_MAX_SESSION_MS);
-    checkOrder(CoordinatorKeys.CONSUMER_MIN_SESSION_MS, CoordinatorKeys.CONSUMER_SESSION_MS);
-    checkOrder(CoordinatorKeys.CONSUMER_SESSION_MS, CoordinatorKeys.CONSUMER_MAX_SESSION_MS);
-    checkOrder(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS, CoordinatorKeys.CONSUMER_HEARTBEAT_MS);
-    checkOrder(CoordinatorKeys.CONSUMER_HEARTBEAT_MS, CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS);
-    if (get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS) >= get(CoordinatorKeys.CONSUMER_SESSION_MS)) {
-      throw new ConfigException(
-          ("group.consumer.heartbeat.interval.ms=%d is invalid: it must be less than"
-                  + " group.consumer.session.timeout.ms (%d)")
-              .formatted(
-                  get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
-                  get(CoordinatorKeys.CONSUMER_SESSION_MS)));
-    }
+    GroupStartupSettings.check(this);
     Optional<String> lockout =
         NetworkKeys.lockout(
             get(NetworkKeys.MAX_CONNECTIONS_PER_IP),
@@ -263,14 +237,6 @@ public final class Config {
       throw new ConfigException(
           "--cluster and --join are mutually exclusive: use --cluster to create a cluster, or"
               + " --join to join one");
-    }
-  }
-
-  private void checkOrder(Setting<Integer> least, Setting<Integer> most) throws ConfigException {
-    if (get(most) < get(least)) {
-      throw new ConfigException(
-          "%s=%d is invalid: it must be at least %s (%d)"
-              .formatted(most.key(), get(most), least.key(), get(least)));
     }
   }
 
@@ -294,7 +260,7 @@ public final class Config {
 
   /** Like {@link #get}, but also for a setting whose default is the empty string. */
   public <T> T getOrDefault(Setting<T> setting) {
-    return isGiven(setting) ? get(setting) : setting.parsedDefault();
+    return values.containsKey(setting.key()) ? get(setting) : setting.parsedDefault();
   }
 
   public List<String> list(Setting<List<String>> setting) {

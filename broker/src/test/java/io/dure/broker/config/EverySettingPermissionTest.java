@@ -33,7 +33,10 @@ class EverySettingPermissionTest {
       consumer.assignment.interval.ms share.auto.offset.reset share.isolation.level
       share.session.timeout.ms share.heartbeat.interval.ms share.record.lock.duration.ms
       share.delivery.count.limit share.partition.max.record.locks share.renew.acknowledge.enable
-      interval.ms metrics match
+      streams.session.timeout.ms streams.heartbeat.interval.ms streams.assignment.interval.ms
+      streams.initial.rebalance.delay.ms streams.num.standby.replicas
+      streams.rack.aware.assignment.tags streams.acceptable.recovery.lag
+      streams.task.offset.interval.ms interval.ms metrics match
       """;
 
   /** Specific to Dure, and makes the broker read, write, move, grant or erase nothing. */
