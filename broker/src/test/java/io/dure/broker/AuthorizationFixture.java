@@ -255,10 +255,14 @@ final class AuthorizationFixture {
   private void awaitWhile(BooleanSupplier isPending) {
     cluster.loop.turn();
     for (long waited = 0; isPending.getAsBoolean() && waited < TIMEOUT_MS; waited += TICK_MS) {
-      cluster.loop.advance(TICK_MS);
-      coordinators.forEach(
-          (name, partition) -> listeners.get(name).tick(partition, cluster.nowMs()));
-      cluster.loop.turn();
+      advance(TICK_MS);
     }
+  }
+
+  /** Lets time pass, and then runs the coordinators' timers. */
+  void advance(long ms) {
+    cluster.loop.advance(ms);
+    coordinators.forEach((name, partition) -> listeners.get(name).tick(partition, cluster.nowMs()));
+    cluster.loop.turn();
   }
 }

@@ -155,9 +155,14 @@ public final class FakeCluster implements Cluster {
   /** The total time for which client connections were paused, in milliseconds. */
   long pausedMs;
 
+  /** The actions that run when the client's connection closes, by name. */
+  final Map<String, Runnable> onClose = new HashMap<>();
+
   private final class Signals implements ConnectionSignals {
     @Override
-    public void whenClosed(String name, Runnable then) {}
+    public void whenClosed(String name, Runnable then) {
+      onClose.put(name, then);
+    }
 
     @Override
     public void whenAwaited(Runnable then) {

@@ -1,6 +1,7 @@
 package io.dure.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.dure.base.Clock;
 import io.dure.base.NodeId;
@@ -8,10 +9,13 @@ import io.dure.broker.FakeCluster;
 import io.dure.broker.FakeRng;
 import io.dure.broker.group.ConsumerGroupHeartbeatHandler;
 import io.dure.broker.group.GroupShards;
+import io.dure.broker.group.InternalTopicCreation;
 import io.dure.broker.group.LeaveForwarding;
 import io.dure.broker.group.LeaveGroupHandler;
+import io.dure.broker.group.StreamsGroupHeartbeatHandler;
 import io.dure.group.GroupSettings;
 import io.dure.memory.MemoryBudgets;
+import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -24,6 +28,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
@@ -59,9 +65,12 @@ class LeaveForwardingTest {
         ForwardedRequestCodec.decodeRequest(request.duplicate());
     short error = coordinatorErrors.remove().code();
     var body =
-        asked.api() == ApiKeys.LEAVE_GROUP
-            ? new LeaveGroupResponseData().setErrorCode(error)
-            : new ConsumerGroupHeartbeatResponseData().setErrorCode(error);
+        switch (asked.api()) {
+          case LEAVE_GROUP -> new LeaveGroupResponseData().setErrorCode(error);
+          case STREAMS_GROUP_HEARTBEAT ->
+              new StreamsGroupHeartbeatResponseData().setErrorCode(error);
+          default -> new ConsumerGroupHeartbeatResponseData().setErrorCode(error);
+        };
     respond.accept(Optional.of(ForwardedRequestCodec.response(body, asked.version())));
   }
 
@@ -88,6 +97,23 @@ class LeaveForwardingTest {
     LeaveForwarding.of(cluster, handler).handle(request, cluster.request(1), reply);
     cluster.loop.turn();
     return reply;
+  }
+
+  private short streamsHeartbeat(int epoch) {
+    cluster.write(new MetadataRecord.FeatureLevelSet("streams.version", 1));
+    var reply =
+        new FakeReply<StreamsGroupHeartbeatResponseData>(ApiKeys.STREAMS_GROUP_HEARTBEAT, 1);
+    var creation = new InternalTopicCreation(cluster, (_, _, _) -> fail("no topic is missing"));
+    var handler = new StreamsGroupHeartbeatHandler(cluster, groups, creation, new FakeRng());
+    var request =
+        new StreamsGroupHeartbeatRequestData()
+            .setGroupId(GROUP)
+            .setMemberId("m")
+            .setInstanceId("i")
+            .setMemberEpoch(epoch);
+    LeaveForwarding.of(cluster, handler).handle(request, cluster.request(1), reply);
+    cluster.loop.advance(1_000);
+    return reply.get().errorCode();
   }
 
   private void startCoordinator() {
@@ -122,6 +148,17 @@ class LeaveForwardingTest {
   }
 
   @Test
+  void onlyLeavingStreamsHeartbeatIsForwarded() {
+    startCoordinator();
+    coordinatorErrors.addAll(List.of(WireError.NONE, WireError.FENCED_INSTANCE_ID));
+
+    assertThat(streamsHeartbeat(3)).isEqualTo(WireError.NOT_COORDINATOR.code());
+    assertThat(streamsHeartbeat(-1)).isZero();
+    assertThat(streamsHeartbeat(-2)).isEqualTo(WireError.FENCED_INSTANCE_ID.code());
+    assertThat(cluster.sentToNodes.get(COORDINATOR)).hasSize(2);
+  }
+
+  @Test
   void unauthorizedLeaveIsDeniedWithoutForwarding() {
     startCoordinator();
     cluster.access = FakeAccess.of();
@@ -130,6 +167,7 @@ class LeaveForwardingTest {
         .isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
     assertThat(consumerHeartbeat(-1).get().errorCode())
         .isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
+    assertThat(streamsHeartbeat(-1)).isEqualTo(WireError.GROUP_AUTHORIZATION_FAILED.code());
     assertThat(cluster.sentToNodes).isEmpty();
   }
 
