@@ -57,6 +57,7 @@ import io.dure.broker.group.OffsetFetchHandler;
 import io.dure.broker.group.StreamsGroupDescribeHandler;
 import io.dure.broker.group.StreamsGroupHeartbeatHandler;
 import io.dure.broker.group.SyncGroupHandler;
+import io.dure.broker.group.TopologyDescriptionHandler;
 import io.dure.broker.group.TxnOffsetCommitHandler;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
@@ -255,6 +256,10 @@ public record ApiHandlers(
             ApiKeys.STREAMS_GROUP_DESCRIBE,
             group(DESCRIBE).and(topic(DESCRIBE)),
             new StreamsGroupDescribeHandler(cluster, groups))
+        .read(
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+            group(READ).when("descriptions are not stored"),
+            new TopologyDescriptionHandler())
         .read(ApiKeys.DESCRIBE_GROUPS, group(DESCRIBE), new DescribeGroupsHandler(groups))
         .read(
             ApiKeys.LIST_GROUPS,

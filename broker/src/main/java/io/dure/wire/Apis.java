@@ -80,6 +80,7 @@ public final class Apis {
               entry(ApiKeys.CONSUMER_GROUP_DESCRIBE, range(0, 1)),
               entry(ApiKeys.STREAMS_GROUP_HEARTBEAT, range(0, 1)),
               entry(ApiKeys.STREAMS_GROUP_DESCRIBE, range(0, 1)),
+              entry(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, range(0, 0)),
               entry(ApiKeys.SHARE_GROUP_HEARTBEAT, range(1, 1)),
               entry(ApiKeys.SHARE_GROUP_DESCRIBE, range(1, 1)),
               entry(ApiKeys.SHARE_FETCH, range(1, 2)),

@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The permissions required by the requests of streams groups. */
@@ -46,7 +47,13 @@ final class StreamsPermissions {
                   return new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP));
                 },
                 Map.of(DESCRIBE, GROUP_DENIED, DESCRIBE_TOPIC, TOPIC_DENIED))
-            .hiding(MEMBER));
+            .hiding(MEMBER),
+        PermissionsRule.of(
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+            0,
+            "",
+            _ -> new StreamsGroupTopologyDescriptionUpdateRequestData().setGroupId(GROUP),
+            Map.of(READ, GROUP_DENIED)));
   }
 
   /** Returns the join of a member whose topology reads {@link AuthorizationFixture#TOPIC}. */

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffs
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -28,6 +29,16 @@ final class StreamsRequestCases {
   static void addTo(Map<ApiKeys, List<RequestCase>> all) {
     all.put(ApiKeys.STREAMS_GROUP_HEARTBEAT, heartbeat());
     all.put(ApiKeys.STREAMS_GROUP_DESCRIBE, describe());
+    all.put(
+        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+        List.of(
+            RequestCase.of(
+                    "no plugin",
+                    (_, fixture) ->
+                        new StreamsGroupTopologyDescriptionUpdateRequestData()
+                            .setGroupId(fixture.uniqueName("group"))
+                            .setMemberId(MEMBER))
+                .expectError(Errors.UNSUPPORTED_VERSION)));
   }
 
   private static List<RequestCase> heartbeat() {

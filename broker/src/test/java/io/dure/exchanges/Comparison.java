@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  */
 public record Comparison(
     int requests, List<String> different, int intended, List<String> wordings) {
-  private static final Pattern ERROR_MESSAGE = Pattern.compile("error_message: \"[^\"]*\"");
+  private static final Pattern ERROR_MESSAGE =
+      Pattern.compile("(error_message|status_detail): \"[^\"]*\"");
   private static final Path ON_PURPOSE = Family.DIRECTORY.resolve("on-purpose.txt");
   private static final String STALE = " (run ./dev exchanges to update the recordings)";
 
@@ -86,6 +87,6 @@ public record Comparison(
   }
 
   static String withoutErrorMessages(String response) {
-    return ERROR_MESSAGE.matcher(response).replaceAll("error_message: …");
+    return ERROR_MESSAGE.matcher(response).replaceAll("$1: …");
   }
 }

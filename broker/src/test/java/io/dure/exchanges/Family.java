@@ -22,7 +22,8 @@ public enum Family {
   TRANSACTIONS(TransactionExchanges::run),
   REQUESTS(WrittenRequests::sendAll),
   SHARE_CONFIGS(ShareConfigExchanges::run),
-  SHARE_FETCH(ShareFetchExchanges::run);
+  SHARE_FETCH(ShareFetchExchanges::run),
+  STREAMS_CONFIGS(StreamsConfigExchanges::run);
 
   static final Path DIRECTORY = Path.of("src", "test", "resources", "exchanges");
 

@@ -32,6 +32,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * ann bob", each of these users sends the requests in turn; before it, the super user sends them.
  * An asterisk is a wildcard that matches the users of the preceding rules. "set KEY=VALUE"
  * specifies a broker setting, and "include FILE" includes another file from the same directory.
+ * "await TOPIC…" waits until the topics exist.
  *
  * @param settings the broker settings
  */
@@ -52,7 +53,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
   /** Matches a continuation line, which is indented or starts with a bracket. */
   private static final Pattern CONTINUATION = Pattern.compile("\\s+\\S|[\\[\\]{}]");
 
-  private static final Pattern DIRECTIVE = Pattern.compile("(as|set|include)\\s+(.+)");
+  private static final Pattern DIRECTIVE = Pattern.compile("(as|set|include|await)\\s+(.+)");
 
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -61,7 +62,10 @@ record RequestFile(List<Step> steps, List<String> settings) {
           .build();
 
   /** An action to run against the broker. Steps run in file order. */
-  sealed interface Step permits Written, AccessRules {}
+  sealed interface Step permits Written, AccessRules, Awaited {}
+
+  /** Topics that the broker creates in the background, and that later requests need. */
+  record Awaited(List<String> topics) implements Step {}
 
   /**
    * A single request.
@@ -142,6 +146,8 @@ record RequestFile(List<Step> steps, List<String> settings) {
           users = named(directive.group(2));
         } else if (directive.group(1).equals("set")) {
           settings.add(directive.group(2));
+        } else if (directive.group(1).equals("await")) {
+          add(new Awaited(List.of(directive.group(2).split("\\s+", -1))));
         } else {
           add(file.resolveSibling(directive.group(2)));
         }

@@ -148,7 +148,9 @@ final class ResponseFormatter {
       boolean unthrottled =
           each.name().equals("throttle_time_ms") && each.value() instanceof Integer ms && ms == 0;
       if (!unthrottled) {
-        boolean words = each.name().endsWith("error_message") && !succeeded(fields, each.name());
+        boolean words =
+            each.name().equals("status_detail")
+                || (each.name().endsWith("error_message") && !succeeded(fields, each.name()));
         shown.add(
             each.name()
                 + ": "

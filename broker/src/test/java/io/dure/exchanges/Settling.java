@@ -99,6 +99,11 @@ final class Settling {
     }
   }
 
+  void awaitTopics(List<String> names) {
+    names.forEach(name -> Exchange.until(name + " to exist", () -> Topics.exists(exchange, name)));
+    after(ApiKeys.CREATE_TOPICS);
+  }
+
   private boolean areTransactionsComplete() {
     ListTransactionsResponseData ending =
         exchange.send(

@@ -1,19 +1,15 @@
 package io.dure.exchanges;
 
+import static io.dure.exchanges.SettingRequests.BROKER;
+import static io.dure.exchanges.SettingRequests.GROUP;
+import static io.dure.exchanges.SettingRequests.TOPIC;
+import static io.dure.exchanges.SettingRequests.change;
+
 import java.util.List;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The group, topic and broker settings of share groups and dead letters. */
 final class ShareConfigExchanges {
-  private static final byte TOPIC = 2;
-  private static final byte BROKER = 4;
-  private static final byte GROUP = 32;
-
   private static final String DEAD_LETTERS = "dlq.tuned";
   private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
   private static final String ACCEPTS_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
@@ -32,16 +28,12 @@ final class ShareConfigExchanges {
           "errors.deadletterqueue.topic.name.prefix",
           "errors.deadletterqueue.auto.create.topics.enable");
 
-  private final Exchange exchange;
-
-  private ShareConfigExchanges(Exchange exchange) {
-    this.exchange = exchange;
-  }
+  private ShareConfigExchanges() {}
 
   static void run(Exchange exchange) {
     exchange.topic(DEAD_LETTERS, 1, ACCEPTS_DEAD_LETTERS + "=true");
     exchange.topic("dlq.disabled", 1);
-    var all = new ShareConfigExchanges(exchange);
+    var all = new SettingRequests(exchange, "tuned-queue");
     all.group("share.record.lock.duration.ms", "15000", "60000", "14999", "60001", "x");
     all.group("share.delivery.count.limit", "2", "10", "1", "11");
     all.group("share.partition.max.record.locks", "100", "4000", "99", "4001");
@@ -72,43 +64,5 @@ final class ShareConfigExchanges {
   static void setForGroup(Exchange exchange, String group, String key, String value) {
     exchange.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, change(GROUP, group, key, value));
     new Settling(exchange).after(ApiKeys.INCREMENTAL_ALTER_CONFIGS);
-  }
-
-  /** Records the default of a group setting and whether each of the values is valid. */
-  private void group(String key, String... values) {
-    describe(GROUP, "tuned-queue", key);
-    for (String value : values) {
-      validate(GROUP, "tuned-queue", key, value);
-    }
-  }
-
-  private void validate(byte type, String name, String key, String value) {
-    exchange.sendAndRecord(
-        "%s=%s (%d)".formatted(key, value, type),
-        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-        1,
-        change(type, name, key, value).setValidateOnly(true));
-  }
-
-  private void describe(byte type, String name, String key) {
-    var resource =
-        new DescribeConfigsResource()
-            .setResourceType(type)
-            .setResourceName(name)
-            .setConfigurationKeys(List.of(key));
-    exchange.sendAndRecord(
-        "%s (%d)".formatted(key, type),
-        ApiKeys.DESCRIBE_CONFIGS,
-        4,
-        new DescribeConfigsRequestData().setResources(List.of(resource)));
-  }
-
-  private static IncrementalAlterConfigsRequestData change(
-      byte type, String name, String key, String value) {
-    var resource = new AlterConfigsResource().setResourceType(type).setResourceName(name);
-    resource.configs().add(new AlterableConfig().setName(key).setValue(value));
-    var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
-    return request;
   }
 }

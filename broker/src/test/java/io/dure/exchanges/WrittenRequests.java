@@ -64,6 +64,7 @@ final class WrittenRequests {
     for (Step step : file.steps()) {
       switch (step) {
         case AccessRules rules -> set(rules);
+        case RequestFile.Awaited awaited -> settling.awaitTopics(awaited.topics());
         case Written request -> send(request, uniqueDescription(request));
       }
     }

@@ -31,7 +31,11 @@ class KafkaCompatibilityIT {
             directory,
             "group.consumer.min.heartbeat.interval.ms=5000",
             "group.consumer.min.session.timeout.ms=45000",
-            "group.consumer.max.session.timeout.ms=60000");
+            "group.consumer.max.session.timeout.ms=60000",
+            "group.streams.min.heartbeat.interval.ms=5000",
+            "group.streams.max.heartbeat.interval.ms=15000",
+            "group.streams.min.session.timeout.ms=45000",
+            "group.streams.max.session.timeout.ms=60000");
   }
 
   @AfterAll

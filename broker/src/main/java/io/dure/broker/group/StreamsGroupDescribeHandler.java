@@ -150,16 +150,16 @@ public final class StreamsGroupDescribeHandler
         .setRepartitionSourceTopics(topics(subtopology.repartitions(), layout));
   }
 
-  /**
-   * Returns the topics with the partitions that they need, as far as the sources determine them.
-   */
+  /** Returns the topics with their partition counts if the group is ready, else as declared. */
   private static List<TopicInfo> topics(
       List<Topology.InternalTopic> topics, TopologyLayout layout) {
+    Map<String, Topology.InternalTopic> counted =
+        layout.problem().isEmpty() ? layout.internalTopics() : Map.of();
     return topics.stream()
         .map(it ->
             new TopicInfo()
                 .setName(it.name())
-                .setPartitions(layout.internalTopics().getOrDefault(it.name(), it).partitions())
+                .setPartitions(counted.getOrDefault(it.name(), it).partitions())
                 .setReplicationFactor(it.replicationFactor())
                 .setTopicConfigs(entries(it.configs())))
         .toList();

@@ -17,10 +17,12 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
@@ -44,7 +46,7 @@ final class StreamsRequests {
         new Rejected(
             WireError.STREAMS_INVALID_TOPOLOGY,
             internal.isEmpty()
-                ? "Topic names " + String.join(",", invalid) + " are not valid Kafka topic names."
+                ? "Topic names " + String.join(",", invalid) + " are not valid topic names."
                 : "Use of Kafka internal topics "
                     + String.join(",", internal)
                     + " in a Kafka Streams topology is prohibited."));
@@ -80,7 +82,7 @@ final class StreamsRequests {
                 : request.topology().subtopologies().stream()
                     .filter(it -> !it.sourceTopicRegex().isEmpty())
                     .findAny()
-                    .map(_ -> "Regular expressions for source topics are not yet supported."));
+                    .map(_ -> "Regular expressions for source topics are not supported yet."));
   }
 
   private static Optional<String> unlessEmpty(String role, @Nullable List<TaskIds> tasks) {
@@ -123,7 +125,7 @@ final class StreamsRequests {
                 new Topology(
                     it.epoch(),
                     it.subtopologies().stream().map(StreamsRequests::subtopology).toList())),
-        Optional.ofNullable(request.activeTasks()).map(it -> tasks(it, request.standbyTasks())),
+        Optional.ofNullable(request.activeTasks()).map(_ -> tasks(request)),
         Optional.ofNullable(request.processId()),
         Optional.ofNullable(request.userEndpoint()).map(it -> new Endpoint(it.host(), it.port())),
         Optional.ofNullable(request.clientTags()).map(StreamsRequests::entries),
@@ -158,17 +160,18 @@ final class StreamsRequests {
     return entries;
   }
 
-  private static Map<TaskKey, List<Integer>> tasks(
-      List<TaskIds> active, @Nullable List<TaskIds> standby) {
+  /** Returns the reported tasks. A warm-up task is never assigned, and counts as a standby. */
+  private static Map<TaskKey, List<Integer>> tasks(StreamsGroupHeartbeatRequestData request) {
     var all = new TreeMap<TaskKey, List<Integer>>();
     BiConsumer<TaskIds, Role> add =
         (ids, role) ->
             all.computeIfAbsent(new TaskKey(ids.subtopologyId(), role), _ -> new ArrayList<>())
                 .addAll(ids.partitions());
-    active.forEach(it -> add.accept(it, Role.ACTIVE));
-    if (standby != null) {
-      standby.forEach(it -> add.accept(it, Role.STANDBY));
-    }
+    request.activeTasks().forEach(it -> add.accept(it, Role.ACTIVE));
+    Stream.of(request.standbyTasks(), request.warmupTasks())
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .forEach(it -> add.accept(it, Role.STANDBY));
     return all;
   }
 
