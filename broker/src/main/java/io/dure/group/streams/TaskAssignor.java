@@ -9,10 +9,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Assigns tasks evenly and, within that limit, to members that have their state. Tasks with state
@@ -33,44 +32,50 @@ public final class TaskAssignor {
       PartitionSet<TaskKey> before,
       Map<Task, Long> offsets) {}
 
+  /** Bounds the time. The standbys of random groups settle in fewer rounds. */
+  private static final int MAX_ROUNDS = 8;
+
+  /** The offset of a member that has the task now. */
+  private static final long CURRENT = Long.MAX_VALUE;
+
+  /** A member with state for a task. */
+  private record Warm(Worker worker, long offset) {}
+
+  /** A standby, and the load that its member has if the standbys before it move away. */
+  private record Standby(Task task, Worker worker, int level) {}
+
+  private static final Comparator<Warm> WARMEST =
+      Comparator.comparingLong(Warm::offset)
+          .reversed()
+          .thenComparing(it -> it.worker.instance, TaskLoads.LEAST_LOADED)
+          .thenComparing(it -> it.worker.candidate.memberId());
+
   private final TaskLoads loads;
   private final Map<Task, Worker> formerOwners = new HashMap<>();
+  private final Map<Task, List<Warm>> warm = new HashMap<>();
 
-  /** The members with state for a task: its former holders, then those that report the most. */
-  private final Map<Task, List<Worker>> warm = new HashMap<>();
-
-  /** The processes that have a task, starting with that of its active copy. */
-  private final Map<Task, List<Instance>> copies = new HashMap<>();
+  /** The members that have a task, starting with that of its active copy. */
+  private final Map<Task, List<Worker>> copies = new HashMap<>();
 
   private TaskAssignor(TaskLoads loads) {
     this.loads = loads;
-    var reporters = new HashMap<Task, List<Worker>>();
     for (Worker worker : loads.workers) {
-      worker
-          .candidate
+      Candidate member = worker.candidate;
+      member.offsets().forEach((task, offset) -> addWarm(task, new Warm(worker, offset)));
+      member
           .before()
           .forEach((key, partition) -> {
             var task = new Task(key.subtopology(), partition);
-            List<Worker> all = warm.computeIfAbsent(task, _ -> new ArrayList<>());
+            addWarm(task, new Warm(worker, CURRENT));
             if (key.role() == Role.ACTIVE) {
               formerOwners.put(task, worker);
-              all.addFirst(worker);
-            } else {
-              all.add(worker);
             }
           });
-      worker
-          .candidate
-          .offsets()
-          .keySet()
-          .forEach(task -> reporters.computeIfAbsent(task, _ -> new ArrayList<>()).add(worker));
     }
-    reporters.forEach((task, workers) -> {
-      workers.sort(
-          Comparator.comparingLong((Worker it) -> it.candidate.offsets().getOrDefault(task, 0L))
-              .reversed());
-      warm.computeIfAbsent(task, _ -> new ArrayList<>()).addAll(workers);
-    });
+  }
+
+  private void addWarm(Task task, Warm member) {
+    warm.computeIfAbsent(task, _ -> new ArrayList<>(2)).add(member);
   }
 
   /**
@@ -90,15 +95,21 @@ public final class TaskAssignor {
     }
     var loads = new TaskLoads(members, tagNames);
     var assignor = new TaskAssignor(loads);
-    long total = stateful.size();
-    loads.limitTo(total);
+    loads.limitTo(stateful.size());
     assignor.assignActive(stateful);
-    total += stateless.size();
-    loads.limitTo(total);
+    loads.limitTo(stateful.size() + stateless.size());
     assignor.assignActive(stateless);
-    int possible = Math.min(standbys, loads.instances.size() - 1);
-    loads.limitTo(total + (long) possible * stateful.size());
-    assignor.assignStandbys(stateful, possible + 1);
+    assignor.assignStandbys(stateful, Math.min(standbys + 1, loads.instances.size()));
+    return assignor.targets();
+  }
+
+  private Map<String, PartitionSet<TaskKey>> targets() {
+    copies.forEach((task, workers) -> {
+      for (int i = 0; i < workers.size(); i++) {
+        var key = new TaskKey(task.subtopology(), i == 0 ? Role.ACTIVE : Role.STANDBY);
+        workers.get(i).tasks.add(key, task.partition());
+      }
+    });
     var targets = new TreeMap<String, PartitionSet<TaskKey>>();
     loads.workers.forEach(it -> targets.put(it.candidate.memberId(), it.tasks.build()));
     return targets;
@@ -107,16 +118,22 @@ public final class TaskAssignor {
   private void assignActive(List<Task> tasks) {
     // A member with too many tasks keeps some of each subtopology, and gives up those first for
     // which a less loaded process has state.
-    for (Task task : sorted(tasks, it -> isWarmOnIdlerProcess(it) ? 1 : 0)) {
-      Optional.ofNullable(formerOwners.get(task))
-          .filter(loads::allows)
-          .ifPresent(it -> give(it, task));
+    var ordered = new ArrayList<>(tasks);
+    ordered.sort(Comparator.comparingInt(Task::partition));
+    for (boolean canMove : List.of(false, true)) {
+      for (Task task : ordered) {
+        Worker owner = formerOwners.get(task);
+        if (owner != null && loads.allows(owner) && canMove == isWarmOnIdlerProcess(task, owner)) {
+          give(owner, task);
+        }
+      }
     }
     for (Task task : tasks) {
       if (!copies.containsKey(task)) {
-        warmFor(task).stream()
-            .flatMap(it -> loads.withRoomNear(it).stream())
-            .findFirst()
+        warmFor(task)
+            .filter(it -> loads.withRoomNear(it.worker).isPresent())
+            .min(WARMEST)
+            .flatMap(it -> loads.withRoomNear(it.worker))
             .ifPresent(it -> give(it, task));
       }
     }
@@ -133,57 +150,96 @@ public final class TaskAssignor {
     }
   }
 
-  private boolean isWarmOnIdlerProcess(Task task) {
-    Worker owner = formerOwners.get(task);
-    return owner != null
-        && warmFor(task).stream()
-            .anyMatch(it -> it.instance.formerShare() + 1 < owner.instance.formerShare());
+  private boolean isWarmOnIdlerProcess(Task task, Worker owner) {
+    return warmFor(task)
+        .anyMatch(it -> it.worker.instance.formerShare() + 1 < owner.instance.formerShare());
   }
 
+  /**
+   * Puts the standbys where their state is, and then moves them while that is an improvement. A
+   * quota cannot express the limits that tags and the other copies impose.
+   */
   private void assignStandbys(List<Task> tasks, int wanted) {
-    // A process that had few tasks must get many standbys, but none of its own tasks. These
-    // therefore go first to the processes that can keep only some of theirs.
-    List<Task> ordered = sorted(tasks, it -> copiesOf(it).getFirst().formerShare());
+    for (Task task : tasks) {
+      List<Worker> taken = copiesOf(task);
+      for (int copy = 1; copy < wanted; copy++) {
+        warmFor(task)
+            .filter(it -> !it.worker.instance.isAmong(taken))
+            .min(
+                Comparator.comparingInt((Warm it) -> it.worker.instance.sharedTags(taken))
+                    .thenComparing(WARMEST))
+            .map(it -> it.offset == CURRENT ? it.worker : it.worker.instance.leastLoaded())
+            .ifPresent(it -> give(it, task));
+      }
+    }
+    // This order spreads the standbys of a process, so that all others can take over its tasks.
+    var ordered = new ArrayList<>(tasks);
+    ordered.sort(Comparator.comparing(it -> copiesOf(it).getFirst().candidate.processId()));
     for (Task task : ordered) {
-      List<Instance> taken = copiesOf(task);
-      for (Worker worker : warmFor(task)) {
-        if (taken.size() < wanted
-            && !taken.contains(worker.instance)
-            && TaskLoads.sharedTags(worker.instance, taken)
-                == TaskLoads.sharedTags(loads.farthestFrom(taken).orElseThrow(), taken)) {
-          loads.withRoomNear(worker).ifPresent(it -> give(it, task));
+      while (copiesOf(task).size() < wanted) {
+        give(loads.farthestFrom(copiesOf(task)), task);
+      }
+    }
+    boolean hasMoved = true;
+    for (int round = 0; hasMoved && round < MAX_ROUNDS; round++) {
+      hasMoved = false;
+      for (Standby standby : byLevel(tasks)) {
+        hasMoved |= move(standby.task, standby.worker);
+      }
+    }
+  }
+
+  /** Returns the standbys in the order in which they should move: from the top, and cold first. */
+  private List<Standby> byLevel(List<Task> tasks) {
+    var all = new ArrayList<Standby>();
+    var counts = new HashMap<Worker, Integer>();
+    for (boolean hasState : List.of(false, true)) {
+      for (Task task : tasks) {
+        for (Worker worker : copiesOf(task).subList(1, copiesOf(task).size())) {
+          if (hasState == warmFor(task).anyMatch(it -> it.worker.instance == worker.instance)) {
+            all.add(new Standby(task, worker, worker.load - counts.merge(worker, 1, Integer::sum)));
+          }
         }
       }
     }
-    for (Task task : ordered) {
-      while (copiesOf(task).size() < wanted) {
-        give(loads.farthestFrom(copiesOf(task)).orElseThrow().leastLoaded(), task);
+    all.sort(Comparator.comparingInt(Standby::level).reversed());
+    return all;
+  }
+
+  /** Moves a standby to a better member, preferably one with its state. Returns whether it did. */
+  private boolean move(Task task, Worker from) {
+    List<Worker> others = copiesOf(task);
+    others.remove(from);
+    Worker farthest = loads.farthestFrom(others);
+    int fewest = farthest.instance.sharedTags(others);
+    boolean sharesMore = from.instance.sharedTags(others) > fewest;
+    var candidates = new ArrayList<>(List.of(from.instance));
+    warmFor(task).sorted(WARMEST).forEach(it -> candidates.add(it.worker.instance));
+    candidates.add(farthest.instance);
+    for (Instance each : candidates) {
+      if ((sharesMore || each.leastLoaded().canRelieve(from))
+          && !each.isAmong(others)
+          && each.sharedTags(others) == fewest) {
+        give(each.leastLoaded(), task);
+        loads.addLoad(from, -1);
+        return true;
       }
     }
+    others.add(from);
+    return false;
   }
 
-  private static List<Task> sorted(List<Task> tasks, ToDoubleFunction<Task> rank) {
-    var ranks = new HashMap<Task, Double>();
-    tasks.forEach(it -> ranks.put(it, rank.applyAsDouble(it)));
-    return tasks.stream()
-        .sorted(
-            Comparator.comparing((Task it) -> ranks.getOrDefault(it, 0.0))
-                .thenComparingInt(Task::partition))
-        .toList();
+  private Stream<Warm> warmFor(Task task) {
+    return warm.getOrDefault(task, List.of()).stream();
   }
 
-  private List<Worker> warmFor(Task task) {
-    return warm.getOrDefault(task, List.of());
-  }
-
-  private List<Instance> copiesOf(Task task) {
+  private List<Worker> copiesOf(Task task) {
     return copies.computeIfAbsent(task, _ -> new ArrayList<>(2));
   }
 
   /** Gives the next copy of a task to the member. The first is the active one. */
   private void give(Worker worker, Task task) {
-    List<Instance> taken = copiesOf(task);
-    loads.give(worker, task, taken.isEmpty() ? Role.ACTIVE : Role.STANDBY);
-    taken.add(worker.instance);
+    loads.give(worker);
+    copiesOf(task).add(worker);
   }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -14,23 +15,36 @@ import java.util.stream.Stream;
 
 /** The members and processes of a group, ordered by the tasks that the assignor has given them. */
 final class TaskLoads {
-  /** The standbys of each task are chosen among all zones, so their number is limited. */
-  private static final int MAX_ZONES = 256;
+  /** Limits zones times tags, because all of them are compared for each standby. */
+  private static final int MAX_TAG_VALUES = 64;
 
   static final Comparator<Instance> LEAST_LOADED =
-      Comparator.comparingDouble((Instance it) -> (double) it.load / it.threads)
-          .thenComparing(it -> it.id);
+      (a, b) -> {
+        int order = Long.compare((long) a.load * b.threads, (long) b.load * a.threads);
+        return order != 0 ? order : a.id.compareTo(b.id);
+      };
 
   /** A member. */
   static final class Worker {
     final TaskAssignor.Candidate candidate;
     final Instance instance;
     final PartitionSet.Builder<TaskKey> tasks = new PartitionSet.Builder<>();
-    private int load;
+    int load;
 
     private Worker(TaskAssignor.Candidate candidate, Instance instance) {
       this.candidate = candidate;
       this.instance = instance;
+    }
+
+    /**
+     * Returns whether taking a task of the other member evens out the members or, without making
+     * them less even, their processes. That lowers the sum of their squared loads per thread.
+     */
+    boolean canRelieve(Worker other) {
+      Instance from = other.instance;
+      return load + 1 == other.load
+          ? (2L * instance.load + 1) * from.threads < (2L * from.load - 1) * instance.threads
+          : load < other.load;
     }
   }
 
@@ -63,6 +77,25 @@ final class TaskLoads {
     double formerShare() {
       return (double) formerLoad / threads;
     }
+
+    boolean isAmong(List<Worker> others) {
+      for (Worker other : others) {
+        if (other.instance == this) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    int sharedTags(List<Worker> others) {
+      int shared = 0;
+      for (Worker other : others) {
+        for (int i = 0; i < zone.size(); i++) {
+          shared += zone.get(i).equals(other.instance.zone.get(i)) ? 1 : 0;
+        }
+      }
+      return shared;
+    }
   }
 
   final List<Worker> workers = new ArrayList<>();
@@ -92,7 +125,9 @@ final class TaskLoads {
     for (String name : tagNames) {
       Function<Instance, List<String>> refined =
           it -> Stream.concat(it.zone.stream(), Stream.of(it.tags.getOrDefault(name, ""))).toList();
-      if (instances.values().stream().map(refined).distinct().count() <= MAX_ZONES) {
+      if (instances.values().stream().map(it -> it.tags.get(name)).distinct().count() > 1
+          && instances.values().stream().map(refined).distinct().mapToInt(List::size).sum()
+              <= MAX_TAG_VALUES) {
         instances.values().forEach(it -> it.zone = refined.apply(it));
       }
     }
@@ -136,43 +171,54 @@ final class TaskLoads {
         && (instance.extras < shareOf(instance) || roundingsLeft > 0);
   }
 
-  /** Returns the member if the quota allows it another task, or else another one of its process. */
+  /** Returns the member if it is below the quota's base, or else one of its process with room. */
   Optional<Worker> withRoomNear(Worker worker) {
-    return Stream.of(worker, worker.instance.leastLoaded()).filter(this::allows).findFirst();
+    Worker least = worker.instance.leastLoaded();
+    return Optional.of(worker.load < base || worker.load == least.load ? worker : least)
+        .filter(this::allows);
   }
 
-  void give(Worker worker, Task task, TaskKey.Role role) {
+  /** Adds a task to the member's load and to the quota. */
+  void give(Worker worker) {
     Instance instance = worker.instance;
     if (worker.load == base) {
       roundingsLeft -= instance.extras >= shareOf(instance) ? 1 : 0;
       extrasLeft--;
       instance.extras++;
     }
-    zoneOf(instance).remove(instance);
+    addLoad(worker, 1);
+  }
+
+  void addLoad(Worker worker, int tasks) {
+    Instance instance = worker.instance;
+    TreeSet<Instance> zone = zoneOf(instance);
+    zone.remove(instance);
     instance.workers.remove(worker);
-    worker.tasks.add(new TaskKey(task.subtopology(), role), task.partition());
-    worker.load++;
-    instance.load++;
+    worker.load += tasks;
+    instance.load += tasks;
     instance.workers.add(worker);
-    zoneOf(instance).add(instance);
+    zone.add(instance);
   }
 
-  /** Returns the other process that shares the fewest tags with these, and has the least load. */
-  Optional<Instance> farthestFrom(List<Instance> taken) {
-    return zones.values().stream()
-        .flatMap(zone -> zone.stream().filter(it -> !taken.contains(it)).findFirst().stream())
-        .min(
-            Comparator.comparingInt((Instance it) -> sharedTags(it, taken))
-                .thenComparing(LEAST_LOADED));
-  }
-
-  static int sharedTags(Instance instance, List<Instance> others) {
-    int shared = 0;
-    for (Instance other : others) {
-      for (int i = 0; i < instance.zone.size(); i++) {
-        shared += instance.zone.get(i).equals(other.zone.get(i)) ? 1 : 0;
+  /** Returns the least loaded member of the other processes that share the fewest tags. */
+  Worker farthestFrom(List<Worker> taken) {
+    Instance best = null;
+    int fewest = Integer.MAX_VALUE;
+    for (TreeSet<Instance> zone : zones.values()) {
+      Instance next = zone.first();
+      while (next != null && next.isAmong(taken)) {
+        next = zone.higher(next);
+      }
+      if (next != null) {
+        int shared = next.sharedTags(taken);
+        if (best == null
+            || shared < fewest
+            || (shared == fewest && LEAST_LOADED.compare(next, best) < 0)) {
+          best = next;
+          fewest = shared;
+        }
       }
     }
-    return shared;
+    return Objects.requireNonNull(best).leastLoaded();
   }
 }
