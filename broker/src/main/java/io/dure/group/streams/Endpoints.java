@@ -49,7 +49,7 @@ public final class Endpoints {
         // The inputs of a subtopology can have fewer partitions than it has tasks.
         int end = StreamsGroup.partitionsOf(topic, image);
         partitions.stream()
-            .filter(it -> it < end)
+            .takeWhile(it -> it < end)
             .forEach(it -> byTopic.computeIfAbsent(topic, _ -> new TreeSet<>()).add(it));
       }
     }

@@ -3,22 +3,27 @@ package io.dure.group.streams;
 import io.dure.group.streams.Topology.Copartitioning;
 import io.dure.group.streams.Topology.InternalTopic;
 import io.dure.group.streams.Topology.Subtopology;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /**
  * Derives the numbers of partitions of a topology's repartition topics from those of its sources.
  * They must equal what Kafka Streams computes with the classic protocol, because an application
- * that changes its protocol keeps its topics. The time is linear in the size of the topology.
+ * that changes its protocol keeps its topics. The time is nearly linear in the size of the
+ * topology.
  */
 final class PartitionCounts {
+  /** A conflict among more topics names only two, because the size of a status is limited. */
+  private static final int MAX_NAMED_TOPICS = 20;
+
   private final Map<String, Integer> counts = new HashMap<>();
   private final Map<String, List<Subtopology>> readers = new HashMap<>();
   private final Map<String, List<Subtopology>> writers = new HashMap<>();
@@ -26,8 +31,8 @@ final class PartitionCounts {
   /** For each subtopology, the largest number of partitions among its inputs so far. */
   private final Map<String, Integer> widths = new HashMap<>();
 
-  /** The subtopologies that have an input with a known number. */
-  private final ArrayDeque<Subtopology> pending = new ArrayDeque<>();
+  /** The subtopologies that have an input with a known number, and whose sinks are undecided. */
+  private final TreeSet<Subtopology> pending = new TreeSet<>(Topology.ORDER);
 
   PartitionCounts(Topology topology, ToIntFunction<String> ofSource) {
     for (Subtopology each : topology.subtopologies()) {
@@ -41,17 +46,18 @@ final class PartitionCounts {
           .forEach(it -> decide(it.name(), it.partitions()));
     }
     // The subtopologies of a foreign-key join form a cycle, so no order has all inputs first.
-    for (Subtopology each : topology.subtopologies()) {
-      decideSinks(each);
-    }
+    // Kafka passes over them repeatedly, and a sink gets the largest input that is known by then.
     while (!pending.isEmpty()) {
-      decideSinks(pending.remove());
+      for (Subtopology next = pending.first(); next != null; next = pending.higher(next)) {
+        pending.remove(next);
+        decideSinks(next);
+      }
     }
   }
 
   private void decideSinks(Subtopology subtopology) {
     for (String sink : subtopology.sinks()) {
-      if (widths.containsKey(subtopology.id()) && !counts.containsKey(sink)) {
+      if (!counts.containsKey(sink)) {
         decide(
             sink,
             writers.getOrDefault(sink, List.of()).stream()
@@ -95,6 +101,10 @@ final class PartitionCounts {
       }
     }
     if (Set.copyOf(fixed.values()).size() > 1) {
+      if (fixed.size() > MAX_NAMED_TOPICS) {
+        var seen = new HashSet<Integer>();
+        fixed.values().removeIf(it -> seen.size() > 1 || !seen.add(it));
+      }
       return Optional.of(
           "Following topics do not have the same number of partitions: [" + fixed + "]");
     }

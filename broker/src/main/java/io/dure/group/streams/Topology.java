@@ -9,14 +9,12 @@ import java.util.stream.Stream;
 
 /** The topics that an application reads and writes, by subtopology, as its members send them. */
 public record Topology(int epoch, List<Subtopology> subtopologies) {
-  /** Sorts the subtopologies, numerically if their IDs are numbers. */
+  /** The order of the subtopologies, which is numerical if their IDs are numbers. */
+  static final Comparator<Subtopology> ORDER =
+      Comparator.comparingInt((Subtopology it) -> it.id().length()).thenComparing(Subtopology::id);
+
   public Topology {
-    subtopologies =
-        subtopologies.stream()
-            .sorted(
-                Comparator.comparingInt((Subtopology it) -> it.id().length())
-                    .thenComparing(Subtopology::id))
-            .toList();
+    subtopologies = subtopologies.stream().sorted(ORDER).toList();
   }
 
   /**
@@ -36,6 +34,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies) {
     /** Returns all topics that it reads. */
     public List<String> inputs() {
       return Stream.concat(sources.stream(), repartitions.stream().map(InternalTopic::name))
+          .distinct()
           .toList();
     }
   }

@@ -25,14 +25,20 @@ public record TopologyLayout(
     Map<String, Integer> tasks,
     Map<String, InternalTopic> internalTopics,
     List<InternalTopic> missing) {
-  /** The assignor runs on the event loop. */
-  static final int MAX_TASKS = 100_000;
+  /** Bounds the time of the assignor, which runs on the event loop. */
+  static final int MAX_TASKS = 20_000;
+
+  /** Every member's records repeat the IDs, and error messages contain them. */
+  private static final int MAX_ID_CHARS = 64;
 
   /** Returns why the topology is invalid with any topics, or empty if it is valid. */
   static Optional<String> validationError(Topology topology) {
     var ids = new HashSet<String>();
     var counts = new PartitionCounts(topology, _ -> 1);
     for (Subtopology each : topology.subtopologies()) {
+      if (each.id().length() > MAX_ID_CHARS) {
+        return Optional.of("A subtopology ID can't exceed " + MAX_ID_CHARS + " characters.");
+      }
       Optional<String> error =
           ids.add(each.id())
               ? validationError(each, counts)
