@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * A shard with a memory allowance, together with its log and helpers for the requests that consume
  * memory.
  */
-final class LimitedShard {
+class LimitedShard {
   final List<GroupRecord> log = new ArrayList<>();
   MemoryBudget memory;
   ClusterImage image = ClusterImage.EMPTY;
@@ -86,6 +86,12 @@ final class LimitedShard {
       nowMs += 50;
       collect(shard.tick(now()));
     }
+  }
+
+  /** Advances the time with a single tick. */
+  void skipTime(long ms) {
+    nowMs += ms;
+    collect(shard.tick(now()));
   }
 
   void createTopics(int partitions, List<String> names) {

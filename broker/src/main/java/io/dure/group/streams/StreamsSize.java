@@ -80,6 +80,26 @@ final class StreamsSize {
     return (long) TASK_BYTES * (state.offsets().size() + state.endOffsets().size());
   }
 
+  /**
+   * Returns by how much the next assignment can grow if the group has this many members. It adds
+   * the tasks that are not assigned yet, and an entry for each subtopology of each new member.
+   */
+  static long ofNextAssignment(StreamsGroup group, TopologyLayout layout, long members) {
+    long tasks = layout.taskCount();
+    if (tasks == 0 || tasks > TopologyLayout.MAX_TASKS) {
+      return 0;
+    }
+    long copies = Math.max(Math.ceilDiv(group.targetTasks(), tasks), 1);
+    long roles = Math.min(copies, 2);
+    long assigned = group.targetTasks() == 0 ? 0 : group.targets().size();
+    long bytes = ofTasks(0, Math.max(tasks - group.targetTasks(), 0));
+    for (int width : layout.tasks().values()) {
+      long keys = Math.min(members * roles, width * copies) - assigned * roles;
+      bytes += Math.max(keys, 0) * (ofTasks(1, 0) + 3L * width / Byte.SIZE);
+    }
+    return bytes;
+  }
+
   /** Returns the size of tasks that make up {@code keys} entries in member assignments. */
   static long ofTasks(long keys, long tasks) {
     return AssignmentSize.of(keys, tasks) + tasks * TASK_BYTES;
