@@ -205,13 +205,7 @@ public final class StreamsHeartbeats {
           context.settings().initialDelayMs(),
           "Assignment delayed due to the configured initial rebalance delay.");
     }
-    // A known member has no target if its coordinator failed while it replaced a static member.
-    boolean isOverlooked =
-        known
-            .filter(
-                it -> group.epoch() > group.targetEpoch() || group.targets().containsKey(it.id()))
-            .isEmpty();
-    if (isOverlooked
+    if (known.isEmpty()
         || !details.processId().equals(before.processId())
         || !details.tags().equals(before.tags())
         || targets.haveInputsChanged()) {
