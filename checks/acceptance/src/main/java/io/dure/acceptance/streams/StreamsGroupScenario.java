@@ -140,7 +140,12 @@ public record StreamsGroupScenario(int brokerCount) implements Scenario {
       int end = fed + inputs.all().size() / parts;
       try (var feed =
           new Feed(brokers.bootstrap(), inputs.all().subList(fed, end), PER_SECOND, Map.of())) {
+        int before = application.progress().counts();
         feed.awaitAcknowledged(0.2);
+        Await.until(
+            "the part is being processed",
+            Application.TIMEOUT,
+            () -> application.progress().counts() > before);
         faults.inject(feed);
         feed.awaitAcknowledged(1);
       }

@@ -27,7 +27,7 @@ public final class StreamsScenario implements Scenario {
 
   @Override
   public String name() {
-    return "streams";
+    return "streams-classic";
   }
 
   @Override
