@@ -8,6 +8,7 @@ import {age, badgeOf, diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
 import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 import {queueView} from './queue.js';
+import {problemCard, threadTable} from './streams.js';
 
 const EVERY_MS = 3000;
 
@@ -119,6 +120,7 @@ function one(main, group) {
       if (g.type === 'share') return queue(g, paged(g, 'from'));
       return [
         summary(g),
+        ...(g.streams?.problems.map(problemCard) ?? []),
         g.total > 0 &&
           h(
             'section',
@@ -166,18 +168,21 @@ function one(main, group) {
           'section',
           {class: 'card'},
           h('h2', {}, t('members')),
-          g.membersPage.total
-            ? listTable(
-                [[t('member')], [t('client')], [t('host')], [t('holds')]],
-                g.members.map(m => [h('code', {}, m.id), m.client, hostOf(m), m.holds || '–']),
-              )
-            : h('p', {class: 'soft'}, t('nomembers')),
+          g.membersPage.total ? memberTable(g) : h('p', {class: 'soft'}, t('nomembers')),
           paged(g.membersPage, 'membersFrom'),
         ),
       ];
     },
   );
   return {beat};
+}
+
+function memberTable(g) {
+  if (g.streams) return threadTable(g.streams.members, hostOf);
+  return listTable(
+    [[t('member')], [t('client')], [t('host')], [t('holds')]],
+    g.members.map(m => [h('code', {}, m.id), m.client, hostOf(m), m.holds || '–']),
+  );
 }
 
 function summary(g) {

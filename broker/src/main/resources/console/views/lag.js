@@ -12,6 +12,9 @@ addWords({
     laghint_PROBLEM:
       'Records cannot be delivered, or dead letters cannot be written. The page of the group shows the cause.',
     lag_NO_MEMBERS: 'no members',
+    lag_NOT_READY: 'not ready',
+    laghint_NOT_READY:
+      'No task runs until the topics are corrected. The log of the application has the reason that the broker reports.',
     lag_REBALANCING: 'rebalancing',
     lag_NO_COMMITS: 'not committing',
     lag_UNKNOWN: 'partly unknown',
@@ -49,6 +52,9 @@ addWords({
     lag_PROBLEM: '확인 필요',
     laghint_PROBLEM: '레코드를 전달할 수 없거나 데드 레터를 기록할 수 없습니다. 원인은 그룹 페이지에 표시됩니다.',
     lag_NO_MEMBERS: '멤버 없음',
+    lag_NOT_READY: '준비되지 않음',
+    laghint_NOT_READY:
+      '토픽 문제를 해결할 때까지 태스크가 실행되지 않습니다. 브로커가 보고한 원인은 애플리케이션 로그에 있습니다.',
     lag_REBALANCING: '리밸런싱 중',
     lag_NO_COMMITS: '커밋하지 않음',
     lag_UNKNOWN: '일부 알 수 없음',
@@ -83,6 +89,7 @@ addWords({
 
 const SEVERITY = {
   PROBLEM: 'badtext',
+  NOT_READY: 'badtext',
   STUCK: 'badtext',
   UNASSIGNED: 'warntext',
   FALLING_BEHIND: 'warntext',

@@ -31,6 +31,8 @@ public record LagDiagnosis(Kind kind, List<Lag> partitions) {
     /** The leader of a share-partition reports a problem. */
     PROBLEM,
     NO_MEMBERS,
+    /** The topics of a streams group have a {@link TopologyProblem}. */
+    NOT_READY,
     REBALANCING,
     STUCK,
     UNASSIGNED,
@@ -68,6 +70,9 @@ public record LagDiagnosis(Kind kind, List<Lag> partitions) {
     public LagDiagnosis diagnosis() {
       if (!hasMembers) {
         return new LagDiagnosis(Kind.NO_MEMBERS, List.of());
+      }
+      if (state.equals(StreamsDescription.NOT_READY)) {
+        return new LagDiagnosis(Kind.NOT_READY, List.of());
       }
       if (REBALANCING_STATES.contains(state)) {
         return new LagDiagnosis(Kind.REBALANCING, List.of());

@@ -331,6 +331,10 @@ final class EnglishFindings {
           new FindingText(
               "Group {group} has no members and is {time} behind on partition {partition}.",
               "Records are arriving. Start its consumers, or delete the group if it is no longer used.");
+      case GROUP_NOT_READY ->
+          new FindingText(
+              "Streams group {group} is not ready, and processes no records.",
+              "A topic is missing or has a wrong partition count. To see which, run: {command}");
       case GROUPS_UNEXAMINED ->
           new FindingText(
               "{count} lagging {count:group was|groups were} not examined.",

@@ -67,6 +67,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     GROUP_STUCK,
     GROUP_FAR_BEHIND,
     GROUP_STOPPED,
+    GROUP_NOT_READY,
     GROUPS_UNEXAMINED,
     LAG_UNKNOWN,
     QUEUE_PROBLEM,

@@ -290,6 +290,10 @@ final class KoreanFindings {
           new FindingText(
               "{group} 그룹에 멤버가 없으며 {partition} 파티션에서 {time} 뒤처져 있습니다.",
               "레코드가 계속 들어오고 있습니다. 컨슈머를 시작하거나, 사용하지 않는 그룹이면 삭제하세요.");
+      case GROUP_NOT_READY ->
+          new FindingText(
+              "{group} 스트림즈 그룹이 준비되지 않아 레코드를 처리하지 않습니다.",
+              "토픽이 없거나 파티션 수가 잘못되었습니다. 다음 명령으로 해당 토픽을 확인하세요: {command}");
       case GROUPS_UNEXAMINED ->
           new FindingText(
               "지연된 그룹 {count}개를 검사하지 못했습니다.",

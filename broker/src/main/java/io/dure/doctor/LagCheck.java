@@ -12,15 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reports the consumer groups that are stuck or far behind. */
+/** Reports the groups that are stuck, far behind or not ready. */
 public final class LagCheck {
   private LagCheck() {}
 
   /**
    * @param unexamined the number of groups that may have a problem as well
    */
-  public static List<Finding> of(List<LagProblem> problems, int unexamined) {
+  public static List<Finding> of(List<LagProblem> problems, int unexamined, List<String> notReady) {
     var findings = new ArrayList<>(problems.stream().map(LagCheck::of).toList());
+    for (String group : notReady) {
+      var facts = Map.of("group", PrintableText.escape(group), "command", describeCommand(group));
+      findings.add(new Finding(Code.GROUP_NOT_READY, Severity.MEDIUM, facts));
+    }
     if (unexamined > 0) {
       findings.add(
           Finding.of(Code.GROUPS_UNEXAMINED, Severity.LOW, "count", String.valueOf(unexamined)));
@@ -47,9 +51,13 @@ public final class LagCheck {
             "time",
             Units.formatDuration(problem.durationMs() / 60_000 * 60_000),
             "command",
-            DURE
-                + " group describe "
-                + (group.startsWith("-") ? "-- " : "")
-                + ShellWord.quote(group)));
+            describeCommand(group)));
+  }
+
+  private static String describeCommand(String group) {
+    return DURE
+        + " group describe "
+        + (group.startsWith("-") ? "-- " : "")
+        + ShellWord.quote(group);
   }
 }

@@ -97,10 +97,18 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
   record ListLagProblems() implements AdminRequest<ListLagProblems.Response> {
     /**
      * @param unexamined the number of lagging groups that could not be examined in time
+     * @param notReady the streams groups that have members and cannot run
      */
-    public record Response(List<LagProblem> problems, int unexamined) {
-      public Response filter(Predicate<LagProblem> isVisible) {
-        return new Response(problems.stream().filter(isVisible).toList(), unexamined);
+    public record Response(
+        List<LagProblem> problems, int unexamined, @Tag(0) List<String> notReady) {
+      /** Returns the part for a user who may describe these groups and topics. */
+      public Response filter(Predicate<String> groups, Predicate<String> topics) {
+        return new Response(
+            problems.stream()
+                .filter(it -> groups.test(it.group()) && topics.test(it.topic()))
+                .toList(),
+            unexamined,
+            notReady.stream().filter(groups).toList());
       }
     }
   }

@@ -276,7 +276,7 @@ final class AdminExamples {
 
   private static AdminRequest<?> lagProblems(AuthorizationFixture fixture) {
     var stuck = new LagProblem(GROUP, LagProblem.Kind.STUCK, TOPIC, 0, 60_000);
-    var problems = new AdminRequest.ListLagProblems.Response(List.of(stuck), 0);
+    var problems = new AdminRequest.ListLagProblems.Response(List.of(stuck), 0, List.of());
     fixture
         .cluster
         .handlersOf(SELF)

@@ -14,7 +14,6 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.BrokerImage;
-import io.dure.model.LagProblem;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeLagHistory;
 import io.dure.rpc.AdminRequest.ListLagProblems;
@@ -44,19 +43,17 @@ public record ObservationRequests(Cluster cluster) {
             Permission.cluster(DESCRIBE).and(group(DESCRIBE)).and(topic(DESCRIBE)),
             (request, context, done, rejected) ->
                 askMonitor(
-                    request,
-                    context,
-                    all -> done.accept(all.filter(it -> isVisible(it, context.access()))),
-                    rejected))
+                    request, context, all -> done.accept(visible(all, context.access())), rejected))
         .read(
             ReadAuditLog.class,
             ADMINISTRATOR,
             (request, context, done, _) -> readAuditLogs(request, context, done));
   }
 
-  private static boolean isVisible(LagProblem problem, Access access) {
-    return access.allowsQuietly(DESCRIBE, ResourceType.GROUP, problem.group())
-        && access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, problem.topic());
+  private static ListLagProblems.Response visible(ListLagProblems.Response all, Access access) {
+    return all.filter(
+        group -> access.allowsQuietly(DESCRIBE, ResourceType.GROUP, group),
+        topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic));
   }
 
   private void lagHistory(

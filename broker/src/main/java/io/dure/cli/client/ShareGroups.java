@@ -83,12 +83,17 @@ public final class ShareGroups {
                     .orElse("")));
   }
 
-  /** Fails if the name belongs to a consumer group. */
+  /** Fails if the name belongs to a consumer or streams group. */
   public static void requireNoConsumerGroup(Admin admin, String group) throws InterruptedException {
-    if (OptionalDetails.await(admin.describeConsumerGroups(List.of(group)).all()).isPresent()) {
+    DescribedGroup found = DescribedGroup.read(admin, List.of(group)).found().get(group);
+    if (found != null) {
       throw new CommandException(
-          "%s is a consumer group, not a queue; use another name, or see %s group describe %s"
-              .formatted(group, DURE, CommandWords.last(group)));
+          "%s is a %s group, not a queue; use another name, or see %s group describe %s"
+              .formatted(
+                  group,
+                  found.streams().isPresent() ? "streams" : "consumer",
+                  DURE,
+                  CommandWords.last(group)));
     }
   }
 

@@ -247,7 +247,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private void checkGroups() throws ExecutionException, InterruptedException {
     try {
       var groups = cluster.dureAdmin().call(new ListLagProblems());
-      findings.addAll(LagCheck.of(groups.problems(), groups.unexamined()));
+      findings.addAll(LagCheck.of(groups.problems(), groups.unexamined(), groups.notReady()));
     } catch (KafkaException e) {
       findings.add(Finding.of(Code.LAG_UNKNOWN, Severity.LOW, "why", FailureText.message(e)));
     }

@@ -4,6 +4,7 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DeletionResult;
+import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.ShareGroups;
@@ -16,14 +17,17 @@ import io.dure.security.ResourceType;
 import io.dure.text.Json;
 import io.dure.text.Units;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -34,7 +38,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     mixinStandardHelpOptions = true,
-    description = "List, describe, export, reset, and delete consumer groups.",
+    description = "List, describe, export, reset, and delete consumer and streams groups.",
     subcommands = {
       GroupCommand.ListAll.class,
       GroupCommand.Describe.class,
@@ -53,14 +57,14 @@ public final class GroupCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "List consumer groups with their member counts and lag.")
+      description = "List consumer and streams groups with their member counts and lag.")
   static final class ListAll implements Callable<Integer> {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.majorityAdmin()) {
-        List<GroupView> groups = GroupView.read(admin, GroupView.names(admin));
+        List<GroupView> groups = GroupView.withOffsets(admin, describeAll(admin));
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           terminalOutput.line(Json.write(groups.stream().map(GroupView::summary).toList()));
@@ -93,6 +97,22 @@ public final class GroupCommand {
       }
     }
 
+    /** Describing a group also requires a permission on each of its topics. */
+    private static Collection<DescribedGroup> describeAll(Admin admin)
+        throws ExecutionException, InterruptedException {
+      TerminalOutput errors = TerminalOutput.standardError();
+      DescribedGroup.Results all = DescribedGroup.read(admin, GroupView.names(admin));
+      for (var failure : all.failures().entrySet()) {
+        String id = failure.getKey();
+        if (failure.getValue().getCause() instanceof TopicAuthorizationException) {
+          errors.line("group " + id + " is omitted: DESCRIBE on all of its topics is required");
+        } else if (all.find(id).isEmpty()) {
+          errors.line("group " + id + " is omitted: it was just deleted, or its type is disabled");
+        }
+      }
+      return all.found().values();
+    }
+
     private static List<List<Cell>> rows(List<GroupView> groups) {
       var rows = new ArrayList<List<Cell>>();
       for (GroupView group : groups) {
@@ -114,7 +134,7 @@ public final class GroupCommand {
       name = "describe",
       mixinStandardHelpOptions = true,
       description =
-          "Show a group's committed offset, lag, time lag, and consumer for each partition.")
+          "Show a group's committed offset, lag, time lag, and consumer for each partition, and the tasks of a streams group.")
   static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -165,6 +185,7 @@ public final class GroupCommand {
                     "PARTITION", "COMMITTED", "END OFFSET", "LAG", "CLIENT ID", "HOST", "TIME LAG"),
                 rows(group, timeLags));
           }
+          group.streams().ifPresent(it -> it.print(terminalOutput));
           terminalOutput.line("diagnosis: " + GroupDiagnosis.of(cluster, group, timeLags).text());
           terminalOutput.blank();
         }
@@ -186,7 +207,7 @@ public final class GroupCommand {
                     .reader()
                     .map(r -> Cell.of(r.clientId()))
                     .orElse(new Cell("unassigned", Style.DIM)),
-                Cell.of(share.reader().map(GroupView.Member::hostWithoutSlash).orElse("-")),
+                Cell.of(share.reader().map(it -> GroupView.withoutSlash(it.host())).orElse("-")),
                 Cell.of(timeLags.of(share.partition()).map(Units::formatDuration).orElse("-"))));
       }
       return rows;

@@ -83,6 +83,7 @@ record GroupDiagnosis(
               "stuck on %s: records are waiting, but the offset has not changed for a minute"
                   .formatted(Plural.list("partition", partitions));
           case UNASSIGNED -> "no member for " + Plural.list("partition", partitions);
+          case NOT_READY -> "not ready: no task runs until the topics are corrected";
           case NO_COMMITS -> "not committing, so the lag is unknown";
           case UNKNOWN -> "partly unknown: some partitions have no offset or no leader";
           case CONSUMING ->

@@ -6,6 +6,7 @@ import static io.dure.text.ProgramName.DURE;
 import io.dure.admin.OffsetReset;
 import io.dure.admin.Position;
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.Positions;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.Topics;
@@ -31,9 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,7 +78,10 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
     checkOptions();
     Optional<Position> position = target.to.map(Positions::parse);
     try (Admin admin = cluster.majorityAdmin()) {
-      Optional<ConsumerGroupDescription> existing = describe(admin);
+      Optional<DescribedGroup> existing = DescribedGroup.read(admin, List.of(group)).find(group);
+      if (existing.isEmpty()) {
+        GroupView.requireNoQueue(admin, group);
+      }
       int members = existing.map(found -> found.members().size()).orElse(0);
       // An active group may drop the offsets of a topic to which it does not subscribe.
       boolean isBlocked = members > 0 && !target.delete;
@@ -104,6 +106,9 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
           confirmCreation(admin);
         }
         reset(offsets, plan, members);
+      }
+      if (existing.flatMap(DescribedGroup::streams).isPresent()) {
+        warn("a reset does not change the state stores of a streams application");
       }
       if (isBlocked) {
         warn("the reset would be rejected: " + GroupOffsets.activeMembers(group));
@@ -238,20 +243,6 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
         members,
         "%s the offsets that %s had before the reset at %s"
             .formatted(options.dryRun ? "would restore" : "restored", group, last.time()));
-  }
-
-  private Optional<ConsumerGroupDescription> describe(Admin admin)
-      throws ExecutionException, InterruptedException {
-    try {
-      return Optional.ofNullable(
-          admin.describeConsumerGroups(List.of(group)).all().get().get(group));
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof GroupIdNotFoundException) {
-        GroupView.requireNoQueue(admin, group);
-        return Optional.empty();
-      }
-      throw failure;
-    }
   }
 
   private void confirmCreation(Admin admin)

@@ -3,6 +3,8 @@ package io.dure.cli.group;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.cli.client.DescribedGroup;
+import io.dure.cli.client.DescribedGroup.Member;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
@@ -16,7 +18,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -24,20 +25,22 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** A snapshot of a consumer group's members and offsets, as reported by the Admin client. */
+/** A snapshot of a group's members and offsets, as reported by the Admin client. */
 record GroupView(
-    String id, String state, String type, int members, List<PartitionState> partitionStates) {
+    String id,
+    String state,
+    String type,
+    int members,
+    List<PartitionState> partitionStates,
+    Optional<StreamsView> streams) {
   static final Comparator<TopicPartition> PARTITION_ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
@@ -62,12 +65,9 @@ record GroupView(
     }
   }
 
-  /** The member to which a partition is assigned. */
-  record Member(String memberId, String clientId, String host) {
-    /** Returns the host for display. Brokers report it with a leading slash. */
-    String hostWithoutSlash() {
-      return host.startsWith("/") ? host.substring(1) : host;
-    }
+  /** Returns a host for display. Brokers report it with a leading slash. */
+  static String withoutSlash(String host) {
+    return host.startsWith("/") ? host.substring(1) : host;
   }
 
   /**
@@ -92,34 +92,39 @@ record GroupView(
     return unmeasured() > 0 && lag().isPresent();
   }
 
-  @SuppressWarnings("removal") // removed in kafka-clients 5
   static List<String> names(Admin admin) throws ExecutionException, InterruptedException {
-    return admin.listConsumerGroups().all().get().stream()
-        .map(group -> group.groupId())
-        .sorted()
-        .toList();
+    return DescribedGroup.ids(admin.listGroups().all().get());
   }
 
   /** Returns the groups with these names, in the same order. */
   static List<GroupView> read(Admin admin, Collection<String> names)
       throws ExecutionException, InterruptedException {
-    if (names.isEmpty()) {
+    DescribedGroup.Results described = DescribedGroup.read(admin, names);
+    var groups = new ArrayList<DescribedGroup>();
+    for (String name : names) {
+      Optional<DescribedGroup> group = described.find(name);
+      if (group.isEmpty()) {
+        requireNoQueue(admin, name);
+        throw missing(admin, name);
+      }
+      groups.add(group.get());
+    }
+    return withOffsets(admin, groups);
+  }
+
+  static List<GroupView> withOffsets(Admin admin, Collection<DescribedGroup> groups)
+      throws ExecutionException, InterruptedException {
+    if (groups.isEmpty()) {
       return List.of();
     }
-    Map<String, KafkaFuture<ConsumerGroupDescription>> described =
-        admin.describeConsumerGroups(names).describedGroups();
     var specs = new HashMap<String, ListConsumerGroupOffsetsSpec>();
-    names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
+    groups.forEach(it -> specs.put(it.id(), new ListConsumerGroupOffsetsSpec()));
     var offsets = admin.listConsumerGroupOffsets(specs);
-    var groups = new ArrayList<ConsumerGroupDescription>();
-    for (String name : names) {
-      groups.add(found(admin, name, described));
-    }
     Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = offsets.all().get();
     Set<TopicPartition> all = new HashSet<>();
-    for (ConsumerGroupDescription group : groups) {
-      all.addAll(committed.getOrDefault(group.groupId(), Map.of()).keySet());
-      group.members().forEach(m -> all.addAll(m.assignment().topicPartitions()));
+    for (DescribedGroup group : groups) {
+      all.addAll(committed.getOrDefault(group.id(), Map.of()).keySet());
+      group.members().forEach(m -> all.addAll(m.partitions()));
     }
     Map<String, List<TopicPartition>> topics = new HashMap<>();
     var topicNames = all.stream().map(TopicPartition::topic).distinct().toList();
@@ -131,22 +136,8 @@ record GroupView(
     topics.values().forEach(all::addAll);
     Map<TopicPartition, Long> ends = ends(admin, all);
     return groups.stream()
-        .map(group -> of(group, committed.getOrDefault(group.groupId(), Map.of()), topics, ends))
+        .map(group -> of(group, committed.getOrDefault(group.id(), Map.of()), topics, ends))
         .toList();
-  }
-
-  private static ConsumerGroupDescription found(
-      Admin admin, String name, Map<String, KafkaFuture<ConsumerGroupDescription>> described)
-      throws ExecutionException, InterruptedException {
-    try {
-      return Objects.requireNonNull(described.get(name)).get();
-    } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof GroupIdNotFoundException) {
-        requireNoQueue(admin, name);
-        throw missing(admin, name);
-      }
-      throw failure;
-    }
   }
 
   /** Fails if the name belongs to a share group. */
@@ -172,15 +163,12 @@ record GroupView(
   }
 
   private static GroupView of(
-      ConsumerGroupDescription group,
+      DescribedGroup group,
       Map<TopicPartition, OffsetAndMetadata> committed,
       Map<String, List<TopicPartition>> topics,
       Map<TopicPartition, Long> ends) {
     Map<TopicPartition, Member> readers = new HashMap<>();
-    for (MemberDescription member : group.members()) {
-      var reader = new Member(member.consumerId(), member.clientId(), member.host());
-      member.assignment().topicPartitions().forEach(p -> readers.put(p, reader));
-    }
+    group.members().forEach(member -> member.partitions().forEach(p -> readers.put(p, member)));
     Map<TopicPartition, PartitionState> partitionStates = new TreeMap<>(PARTITION_ORDER);
     Set<TopicPartition> known = new HashSet<>(readers.keySet());
     Set<String> consumed = new HashSet<>();
@@ -206,11 +194,12 @@ record GroupView(
               Optional.ofNullable(readers.get(partition))));
     }
     return new GroupView(
-        group.groupId(),
-        group.groupState().toString(),
-        group.type().toString(),
+        group.id(),
+        group.state(),
+        group.type(),
         group.members().size(),
-        List.copyOf(partitionStates.values()));
+        List.copyOf(partitionStates.values()),
+        group.streams().map(StreamsView::of));
   }
 
   /**
@@ -244,7 +233,8 @@ record GroupView(
       @Inline Summary summary,
       List<?> partitions,
       Optional<Long> timeLagMs,
-      GroupDiagnosis diagnosis) {}
+      GroupDiagnosis diagnosis,
+      Optional<StreamsView> streams) {}
 
   Summary summary() {
     return new Summary(id, state, type, members, lag());
@@ -252,7 +242,7 @@ record GroupView(
 
   Details details(TimeLags timeLags, GroupDiagnosis diagnosis) {
     var partitions = partitionStates.stream().map(it -> partitionMap(it, timeLags)).toList();
-    return new Details(summary(), partitions, timeLags.max(this), diagnosis);
+    return new Details(summary(), partitions, timeLags.max(this), diagnosis, streams);
   }
 
   private static Map<String, Object> partitionMap(PartitionState share, TimeLags timeLags) {

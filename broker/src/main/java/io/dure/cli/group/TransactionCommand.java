@@ -4,7 +4,7 @@ import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.cli.client.ClusterOptions;
-import io.dure.cli.client.OptionalDetails;
+import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.Plural;
@@ -187,12 +187,8 @@ public final class TransactionCommand {
   /** Returns the groups that the user may describe. */
   private static List<GroupView> groups(Admin admin)
       throws ExecutionException, InterruptedException {
-    var described = admin.describeConsumerGroups(GroupView.names(admin)).describedGroups();
-    var names = new TreeSet<String>();
-    for (var group : described.entrySet()) {
-      OptionalDetails.await(group.getValue()).ifPresent(_ -> names.add(group.getKey()));
-    }
-    return GroupView.read(admin, names);
+    var described = DescribedGroup.read(admin, GroupView.names(admin));
+    return GroupView.withOffsets(admin, described.found().values());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.dure.cli.topic;
 
+import io.dure.cli.client.DescribedGroup;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.ShareGroups;
@@ -11,17 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The consumer groups that have committed offsets or assigned partitions in each topic. Omits the
- * groups that the user may not describe or whose coordinator does not respond.
+ * The consumer and streams groups that have committed offsets or assigned partitions in each topic.
+ * Omits the groups that the user may not describe or whose coordinator does not respond.
  */
 final class TopicGroups {
   /**
@@ -45,19 +45,17 @@ final class TopicGroups {
     if (ids.isEmpty()) {
       return groups;
     }
-    var described =
-        admin.describeConsumerGroups(ids, new DescribeConsumerGroupsOptions().timeoutMs(timeoutMs));
     var committed =
         admin.listConsumerGroupOffsets(
             ids.stream()
                 .collect(Collectors.toMap(id -> id, _ -> new ListConsumerGroupOffsetsSpec())),
             new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs));
-    for (var each : described.describedGroups().entrySet()) {
-      String id = each.getKey();
-      OptionalDetails.await(each.getValue()).map(ConsumerGroupDescription::members).stream()
-          .flatMap(members -> members.stream())
-          .flatMap(member -> member.assignment().topicPartitions().stream())
-          .forEach(partition -> groups.add(partition, id, Optional.empty()));
+    for (DescribedGroup group : DescribedGroup.read(admin, ids, timeoutMs).found().values()) {
+      group.members().stream()
+          .flatMap(member -> member.partitions().stream())
+          .forEach(partition -> groups.add(partition, group.id(), Optional.empty()));
+    }
+    for (String id : ids) {
       OptionalDetails.await(committed.partitionsToOffsetAndMetadata(id))
           .orElse(Map.of())
           .forEach((partition, offset) -> {
@@ -98,15 +96,8 @@ final class TopicGroups {
         .merge(group, lag, (sum, more) -> more.map(it -> it + sum.orElse(0L)).or(() -> sum));
   }
 
-  @SuppressWarnings({"deprecation", "removal"}) // removed in kafka-clients 5
   private static List<String> ids(Admin admin, int timeoutMs) throws InterruptedException {
-    var options =
-        new org.apache.kafka.clients.admin.ListConsumerGroupsOptions().timeoutMs(timeoutMs);
-    return OptionalDetails.await(admin.listConsumerGroups(options).valid())
-        .orElse(List.of())
-        .stream()
-        .map(group -> group.groupId())
-        .distinct()
-        .toList();
+    var listed = admin.listGroups(new ListGroupsOptions().timeoutMs(timeoutMs)).valid();
+    return DescribedGroup.ids(OptionalDetails.await(listed).orElse(List.of()));
   }
 }

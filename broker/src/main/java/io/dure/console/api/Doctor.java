@@ -22,7 +22,6 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.model.LagProblem;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
@@ -87,17 +86,16 @@ final class Doctor {
     long nowMs = nodeView.wallMs();
     if (Math.abs(nowMs - foundAtMs) > CACHE_MS) {
       var all = new ArrayList<>(Checkup.of(observe(nowMs)));
-      var groups = lag.problems().filter(this::isVisible);
-      all.addAll(LagCheck.of(groups.problems(), groups.unexamined()));
+      var groups = lag.problems().filter(this::showsGroup, permissions::showsTopic);
+      all.addAll(LagCheck.of(groups.problems(), groups.unexamined(), groups.notReady()));
       found = Checkup.sorted(all);
       foundAtMs = nodeView.wallMs();
     }
     return found;
   }
 
-  private boolean isVisible(LagProblem problem) {
-    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, problem.group())
-        && permissions.showsTopic(problem.topic());
+  private boolean showsGroup(String group) {
+    return permissions.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group);
   }
 
   private Observations observe(long nowMs) {

@@ -1,6 +1,8 @@
 package io.dure.console.api;
 
 import io.dure.admin.LagDiagnosis;
+import io.dure.admin.StreamsDescription;
+import io.dure.admin.TopologyProblem;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -22,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Serves a consumer group with its members, its lag, and the trend and diagnosis of the lag. */
+/**
+ * Serves a consumer or streams group with its members, its lag, and the trend and diagnosis of the
+ * lag.
+ */
 record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, boolean mayWrite) {
   private static final int PARTITIONS_PER_PAGE = 100;
   private static final int MEMBERS_PER_PAGE = 100;
@@ -76,7 +81,14 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
     Paging paging = Paging.of(query, "from", lags, PARTITIONS_PER_PAGE);
     json.members(paging).put("lags", paging.map(sorted(lags), it -> row(it, progress)));
     json.put("uncommitted", uncommitted(progress, query));
-    writeMembers(json, progress.members(), query);
+    Paging members = writeMembers(json, progress.members(), query);
+    // As in StreamsGroupDescribe, the user must be allowed to describe all topics.
+    record Streams(List<StreamsDescription.Member> members, List<TopologyProblem> problems) {}
+    json.put(
+        "streams",
+        lag.streams(group)
+            .filter(it -> it.topics().allMatch(permissions::showsTopic))
+            .map(it -> new Streams(members.map(it.members(), m -> m), TopologyProblem.of(it))));
     record May(boolean reset, boolean delete) {}
     json.put("topicNames", progress.topics());
     json.put("may", new May(offers(AclOperation.READ, group), offers(AclOperation.DELETE, group)));
@@ -115,13 +127,14 @@ record GroupApi(NodeView nodeView, GroupLag lag, UserPermissions permissions, bo
   }
 
   /** Writes all members, or one page of them if {@code membersFrom} is given. */
-  private void writeMembers(JsonWriter json, List<Member> all, Query query) {
+  private Paging writeMembers(JsonWriter json, List<Member> all, Query query) {
     record Row(String id, String client, String host, String holds) {}
     int page = query.value("membersFrom").isPresent() ? MEMBERS_PER_PAGE : all.size();
     Paging paging = Paging.of(query, "membersFrom", all, page);
     List<Row> rows =
         paging.map(all, it -> new Row(it.id(), it.client(), it.host(), formatAssignment(it)));
     json.put("members", rows).put("membersPage", paging);
+    return paging;
   }
 
   /** Sorts by topic and partition, or by descending lag if there is more than one page. */

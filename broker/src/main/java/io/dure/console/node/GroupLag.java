@@ -1,6 +1,7 @@
 package io.dure.console.node;
 
 import io.dure.admin.LagDiagnosis;
+import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
 import io.dure.model.LagProblem;
 import io.dure.rpc.AdminRequest.ListLagProblems;
@@ -51,7 +52,7 @@ public final class GroupLag {
   private record Cached(
       CachedValue<List<Lag>> lags,
       CachedValue<List<Uncommitted>> uncommitted,
-      CachedValue<List<GroupReader.Member>> members) {
+      CachedValue<GroupReader.Described> described) {
     Cached(LongSupplier wallMs) {
       this(new CachedValue<>(wallMs), new CachedValue<>(wallMs), new CachedValue<>(wallMs));
     }
@@ -63,7 +64,7 @@ public final class GroupLag {
   public GroupLag(NodeView nodeView, ClusterClient client) {
     this.nodeView = nodeView;
     this.problems = new CachedValue<>(nodeView::wallMs);
-    this.reader = new GroupReader(client);
+    this.reader = new GroupReader(nodeView, client);
     this.monitor = new LagMonitor(nodeView, reader, new ClusterReader(nodeView, client));
   }
 
@@ -90,7 +91,7 @@ public final class GroupLag {
     problems.invalidate();
   }
 
-  /** Returns the consumer groups that are stuck or far behind. */
+  /** Returns the consumer groups that are stuck, far behind or not ready. */
   public ListLagProblems.Response problems() {
     return problems.get(this::findProblems);
   }
@@ -125,11 +126,25 @@ public final class GroupLag {
         // The coordinator has moved, so the group is reported as not examined.
       }
     }
-    return new ListLagProblems.Response(found, suspects.size() - examined);
+    var notReady =
+        monitor.groups().stream()
+            .filter(it -> it.state().equals(StreamsDescription.NOT_READY))
+            .map(GroupReader.Group::id);
+    return new ListLagProblems.Response(
+        found, suspects.size() - examined, notReady.sorted().toList());
   }
 
   public List<GroupReader.Member> members(GroupReader.Group group) {
-    return cached(group).members().get(() -> reader.members(group));
+    return describe(group).members();
+  }
+
+  /** Returns the description of a streams group, or empty for another type. */
+  public Optional<StreamsDescription> streams(GroupReader.Group group) {
+    return describe(group).streams();
+  }
+
+  private GroupReader.Described describe(GroupReader.Group group) {
+    return cached(group).described().get(() -> reader.describe(group));
   }
 
   /**

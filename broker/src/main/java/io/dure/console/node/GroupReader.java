@@ -4,6 +4,7 @@ import static io.dure.console.node.ClusterClient.READ_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.check;
 
+import io.dure.admin.StreamsDescription;
 import io.dure.base.NodeId;
 import io.dure.console.node.ClusterClient.Rejected;
 import io.dure.rpc.AdminRequest.DescribeDeadRecords;
@@ -19,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerProtocolAssignment;
@@ -32,6 +35,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
@@ -40,14 +45,16 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * Thread-safe.
  */
 public final class GroupReader {
+  private final NodeView nodeView;
   private final ClusterClient client;
 
-  public GroupReader(ClusterClient client) {
+  GroupReader(NodeView nodeView, ClusterClient client) {
+    this.nodeView = nodeView;
     this.client = client;
   }
 
   /**
-   * @param type {@code classic}, {@code consumer} or {@code share}
+   * @param type {@code classic}, {@code consumer}, {@code share} or {@code streams}
    */
   public record Group(String id, String type, String state, String protocol, NodeId coordinator) {
     boolean isEmpty() {
@@ -65,6 +72,9 @@ public final class GroupReader {
       partitions = Map.copyOf(partitions);
     }
   }
+
+  /** The members of a group, and the description from which those of a streams group follow. */
+  record Described(List<Member> members, Optional<StreamsDescription> streams) {}
 
   public record Committed(String topic, int partition, long offset) {
     public TopicPartition topicPartition() {
@@ -93,16 +103,34 @@ public final class GroupReader {
 
   private static String type(String listed) {
     String type = listed.toLowerCase(Locale.ROOT);
-    return type.equals("consumer") || type.equals("share") ? type : "classic";
+    return Set.of("consumer", "share", "streams").contains(type) ? type : "classic";
   }
 
   /** Returns the members of a group with their partitions. */
   public List<Member> members(Group group) {
+    return describe(group).members();
+  }
+
+  Described describe(Group group) {
     return switch (group.type()) {
-      case "consumer" -> consumerMembers(group);
-      case "share" -> shareMembers(group);
-      default -> classicMembers(group);
+      case "streams" -> describeStreams(group);
+      case "consumer" -> new Described(consumerMembers(group), Optional.empty());
+      case "share" -> new Described(shareMembers(group), Optional.empty());
+      default -> new Described(classicMembers(group), Optional.empty());
     };
+  }
+
+  private Described describeStreams(Group group) {
+    var request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(group.id()));
+    StreamsGroupDescribeResponseData response =
+        client.send(group.coordinator(), request, 0, READ_TIMEOUT_MS);
+    var described = response.groups().getFirst();
+    check(described.errorCode(), described.errorMessage(), "group " + group.id());
+    StreamsDescription streams = StreamsDescriptions.of(described, nodeView.image());
+    var members =
+        streams.members().stream()
+            .map(it -> new Member(it.id(), it.client(), it.host(), streams.partitionsOf(it)));
+    return new Described(members.toList(), Optional.of(streams));
   }
 
   private List<Member> shareMembers(Group group) {

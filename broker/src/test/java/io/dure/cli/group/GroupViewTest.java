@@ -33,7 +33,7 @@ class GroupViewTest {
   }
 
   private static GroupView group(GroupView.PartitionState... partitions) {
-    return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions));
+    return new GroupView("billing", "Stable", "Consumer", 1, List.of(partitions), Optional.empty());
   }
 
   private static GroupView.PartitionState partitionState(OptionalLong committed) {
