@@ -130,6 +130,9 @@ final class GroupsCheck {
     }
     result.handle(
         settings -> {
+          settings
+              .streamsRejection(image)
+              .ifPresent(why -> findings.block("Streams groups cannot run here.", why, group.id()));
           for (String omitted :
               settings.omitted(image.configs().of(ConfigResource.group(group.id())))) {
             findings.note(

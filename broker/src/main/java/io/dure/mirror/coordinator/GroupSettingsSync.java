@@ -8,6 +8,7 @@ import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -53,6 +54,11 @@ final class GroupSettingsSync {
       CopiedGroupSettings settings,
       boolean isRejected,
       Consumer<List<String>> done) {
+    Optional<String> disabled = settings.streamsRejection(round.image());
+    if (disabled.isPresent()) {
+      done.accept(List.of("It is a streams group.", disabled.get()));
+      return;
+    }
     Map<String, String> overrides = round.image().configs().of(ConfigResource.group(group));
     List<String> reasons = new ArrayList<>(settings.omitted(overrides));
     Consumer<List<String>> finish =

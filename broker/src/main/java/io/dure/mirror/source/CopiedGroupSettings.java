@@ -5,6 +5,8 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.ShareGroupKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.text.ProgramName;
 import io.dure.text.ShellWord;
 import java.util.List;
@@ -13,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The settings of a source's group that apply to its type and do not have Kafka's default.
+ * The settings of a source's group that apply to its type and are overridden or not Dure's default.
  *
  * @param prefix the start of the keys for the group's type, such as {@code share.}
  */
@@ -38,6 +40,11 @@ public record CopiedGroupSettings(String group, String prefix, Map<String, Strin
 
   private static boolean differs(Setting<?> setting, String value) {
     return setting.rejection(value).isEmpty() && !setting.isDefault(value);
+  }
+
+  /** Returns why this cluster cannot run a streams group, if these are the settings of one. */
+  public Optional<String> streamsRejection(ClusterImage image) {
+    return FeatureLevel.STREAMS_GROUPS.rejection(image).filter(_ -> prefix.equals("streams."));
   }
 
   /** Returns the changes for a group with these overrides. An empty value removes an override. */

@@ -359,6 +359,20 @@ class QueueCopyTest {
   }
 
   @Test
+  void streamsGroupWithoutSettingsBlocksUntilStreamsGroupsAreEnabled() {
+    node.controller.configure(new MetadataRecord.FeatureLevelSet("streams.version", 0));
+    source.commit("app", "jobs", 3);
+    source.groups.put("app", new Source.Group("app", "streams", false));
+    assertBlocked("app", "streams group", "streams.version=1");
+
+    set("app", "streams.num.standby.replicas", "1", true);
+    set("app", "consumer.session.timeout.ms", "50000", true);
+    node.controller.configure(new MetadataRecord.FeatureLevelSet("streams.version", 1));
+    assertPromoted();
+    assertThat(settings("app")).isEqualTo(Map.of("streams.num.standby.replicas", "1"));
+  }
+
+  @Test
   void invalidAndUnknownSettingsBlockButOthersAreCopied() {
     set(GROUP, "share.ordering", "key", true);
     set(GROUP, "share.record.lock.duration.ms", "50000000", true);
