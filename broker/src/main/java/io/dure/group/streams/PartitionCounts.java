@@ -58,12 +58,8 @@ final class PartitionCounts {
   private void decideSinks(Subtopology subtopology) {
     for (String sink : subtopology.sinks()) {
       if (!counts.containsKey(sink)) {
-        decide(
-            sink,
-            writers.getOrDefault(sink, List.of()).stream()
-                .mapToInt(it -> widths.getOrDefault(it.id(), 0))
-                .max()
-                .orElseThrow());
+        List<Subtopology> all = writers.getOrDefault(sink, List.of());
+        decide(sink, all.stream().mapToInt(it -> widths.getOrDefault(it.id(), 0)).max().orElse(0));
       }
     }
   }

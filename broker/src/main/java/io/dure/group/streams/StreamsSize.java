@@ -90,7 +90,7 @@ final class StreamsSize {
       return 0;
     }
     long copies = Math.max(Math.ceilDiv(group.targetTasks(), tasks), 1);
-    long roles = Math.min(copies, 2);
+    long roles = Math.min(copies, TaskKey.Role.values().length);
     long assigned = group.targetTasks() == 0 ? 0 : group.targets().size();
     long bytes = ofTasks(0, Math.max(tasks - group.targetTasks(), 0));
     for (int width : layout.tasks().values()) {

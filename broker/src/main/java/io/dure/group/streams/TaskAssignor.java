@@ -60,17 +60,15 @@ public final class TaskAssignor {
   private TaskAssignor(TaskLoads loads) {
     this.loads = loads;
     for (Worker worker : loads.workers) {
-      Candidate member = worker.candidate;
-      member.offsets().forEach((task, offset) -> addWarm(task, new Warm(worker, offset)));
-      member
-          .before()
-          .forEach((key, partition) -> {
-            var task = new Task(key.subtopology(), partition);
-            addWarm(task, new Warm(worker, CURRENT));
-            if (key.role() == Role.ACTIVE) {
-              formerOwners.put(task, worker);
-            }
-          });
+      worker.candidate.offsets().forEach((task, offset) -> addWarm(task, new Warm(worker, offset)));
+      PartitionSet<TaskKey> before = worker.candidate.before();
+      before.forEach((key, partition) -> {
+        var task = new Task(key.subtopology(), partition);
+        addWarm(task, new Warm(worker, CURRENT));
+        if (key.role() == Role.ACTIVE) {
+          formerOwners.put(task, worker);
+        }
+      });
     }
   }
 
@@ -100,11 +98,7 @@ public final class TaskAssignor {
     loads.limitTo(stateful.size() + stateless.size());
     assignor.assignActive(stateless);
     assignor.assignStandbys(stateful, Math.min(standbys + 1, loads.instances.size()));
-    return assignor.targets();
-  }
-
-  private Map<String, PartitionSet<TaskKey>> targets() {
-    copies.forEach((task, workers) -> {
+    assignor.copies.forEach((task, workers) -> {
       for (int i = 0; i < workers.size(); i++) {
         var key = new TaskKey(task.subtopology(), i == 0 ? Role.ACTIVE : Role.STANDBY);
         workers.get(i).tasks.add(key, task.partition());
@@ -118,8 +112,7 @@ public final class TaskAssignor {
   private void assignActive(List<Task> tasks) {
     // A member with too many tasks keeps some of each subtopology, and gives up those first for
     // which a less loaded process has state.
-    var ordered = new ArrayList<>(tasks);
-    ordered.sort(Comparator.comparingInt(Task::partition));
+    List<Task> ordered = tasks.stream().sorted(Comparator.comparingInt(Task::partition)).toList();
     for (boolean canMove : List.of(false, true)) {
       for (Task task : ordered) {
         Worker owner = formerOwners.get(task);
@@ -129,13 +122,10 @@ public final class TaskAssignor {
       }
     }
     for (Task task : tasks) {
-      if (!copies.containsKey(task)) {
-        warmFor(task)
-            .filter(it -> loads.withRoomNear(it.worker).isPresent())
-            .min(WARMEST)
-            .flatMap(it -> loads.withRoomNear(it.worker))
-            .ifPresent(it -> give(it, task));
-      }
+      warmFor(task)
+          .filter(it -> !copies.containsKey(task) && loads.withRoomNear(it.worker).isPresent())
+          .min(WARMEST)
+          .ifPresent(it -> give(loads.withRoomNear(it.worker).orElseThrow(), task));
     }
     var open = new TreeSet<>(TaskLoads.LEAST_LOADED);
     open.addAll(loads.instances.values());
@@ -162,12 +152,11 @@ public final class TaskAssignor {
   private void assignStandbys(List<Task> tasks, int wanted) {
     for (Task task : tasks) {
       List<Worker> taken = copiesOf(task);
+      Comparator<Warm> byTags = Comparator.comparingInt(it -> it.worker.instance.sharedTags(taken));
       for (int copy = 1; copy < wanted; copy++) {
         warmFor(task)
             .filter(it -> !it.worker.instance.isAmong(taken))
-            .min(
-                Comparator.comparingInt((Warm it) -> it.worker.instance.sharedTags(taken))
-                    .thenComparing(WARMEST))
+            .min(byTags.thenComparing(WARMEST))
             .map(it -> it.offset == CURRENT ? it.worker : it.worker.instance.leastLoaded())
             .ifPresent(it -> give(it, task));
       }
@@ -202,8 +191,7 @@ public final class TaskAssignor {
         }
       }
     }
-    all.sort(Comparator.comparingInt(Standby::level).reversed());
-    return all;
+    return all.stream().sorted(Comparator.comparingInt(Standby::level).reversed()).toList();
   }
 
   /** Moves a standby to a better member, preferably one with its state. Returns whether it did. */
@@ -239,7 +227,7 @@ public final class TaskAssignor {
 
   /** Gives the next copy of a task to the member. The first is the active one. */
   private void give(Worker worker, Task task) {
-    loads.give(worker);
+    loads.addLoad(worker, 1);
     copiesOf(task).add(worker);
   }
 }

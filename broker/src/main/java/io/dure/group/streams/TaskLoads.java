@@ -174,23 +174,18 @@ final class TaskLoads {
   /** Returns the member if it is below the quota's base, or else one of its process with room. */
   Optional<Worker> withRoomNear(Worker worker) {
     Worker least = worker.instance.leastLoaded();
-    return Optional.of(worker.load < base || worker.load == least.load ? worker : least)
-        .filter(this::allows);
+    boolean stays = worker.load < base || worker.load == least.load;
+    return Optional.of(stays ? worker : least).filter(this::allows);
   }
 
-  /** Adds a task to the member's load and to the quota. */
-  void give(Worker worker) {
+  /** Adds 1 or -1 to the member's load. The quota is valid only until a task is taken away. */
+  void addLoad(Worker worker, int tasks) {
     Instance instance = worker.instance;
     if (worker.load == base) {
       roundingsLeft -= instance.extras >= shareOf(instance) ? 1 : 0;
       extrasLeft--;
       instance.extras++;
     }
-    addLoad(worker, 1);
-  }
-
-  void addLoad(Worker worker, int tasks) {
-    Instance instance = worker.instance;
     TreeSet<Instance> zone = zoneOf(instance);
     zone.remove(instance);
     instance.workers.remove(worker);
@@ -209,14 +204,11 @@ final class TaskLoads {
       while (next != null && next.isAmong(taken)) {
         next = zone.higher(next);
       }
-      if (next != null) {
-        int shared = next.sharedTags(taken);
-        if (best == null
-            || shared < fewest
-            || (shared == fewest && LEAST_LOADED.compare(next, best) < 0)) {
-          best = next;
-          fewest = shared;
-        }
+      int shared = next == null ? Integer.MAX_VALUE : next.sharedTags(taken);
+      boolean isIdler = next != null && best != null && LEAST_LOADED.compare(next, best) < 0;
+      if (shared < fewest || (shared == fewest && isIdler)) {
+        best = next;
+        fewest = shared;
       }
     }
     return Objects.requireNonNull(best).leastLoaded();
