@@ -319,6 +319,11 @@ class StreamsMigrationTest {
           compact();
         }
         shard.failOver();
+        if (shard.listed().toString().contains("streams")) {
+          StreamsResponse.Described group = shard.described();
+          assertThat(group.topology()).isEqualTo(StreamsShard.TOPOLOGY);
+          assertThat(group.epoch()).isPositive().isGreaterThanOrEqualTo(group.targetEpoch());
+        }
         shard.skipTime(60_000);
 
         assertThat(shard.start("next").active()).as("%d records", end).hasSize(4);
