@@ -103,6 +103,40 @@ class StreamsMemoryTest {
     assertThat(first.error(first.epoch)).isEqualTo(WireError.POLICY_VIOLATION);
   }
 
+  /** Each member needs an entry for each subtopology of which it has a task. */
+  @Test
+  void tasksThatSpreadOverMoreMembersAreBounded() {
+    Topology topology = topology(shard, 30, 30);
+
+    thread(GROUP, "first", topology).joined();
+    shard.settle();
+
+    assertThat(fill(i -> thread(GROUP, "m" + i, topology))).isGreaterThan(3);
+
+    while (shard.running.size() > 1) {
+      shard.running.getFirst().leave();
+    }
+    shard.settle();
+    assertThat(shard.running.getFirst().tasks.size()).isEqualTo(900);
+  }
+
+  @Test
+  void reportedOffsetsAreDroppedIfTheyDoNotFit() {
+    Topology topology = topology(shard, 1, 300);
+    for (int i = 0; i < 20; i++) {
+      StreamThread thread = thread(GROUP, "m" + i, topology);
+      thread.offsets = offsets(1_000);
+      thread.joined();
+    }
+    shard.settle();
+
+    assertThat(shard.memory.usedBytes()).isLessThanOrEqualTo(LIMIT);
+    assertThat(shard.described().members())
+        .extracting(it -> it.state().offsets().size())
+        .containsOnly(0, 300);
+    assertThat(shard.running.stream().mapToInt(it -> it.active().size()).sum()).isEqualTo(300);
+  }
+
   @Test
   void groupIsRejectedWithAdviceIfItsTasksDoNotFit() {
     StreamsResponse.Heartbeat response = thread(GROUP, "a", topology(shard, 1, 3_000)).send(0);

@@ -105,6 +105,7 @@ public final class StreamsHeartbeats {
     long growth =
         StreamsSize.ofMember(group.id(), request.memberId(), details)
             - known.map(it -> StreamsSize.ofMember(group.id(), it.id(), it.details())).orElse(0L);
+    growth += known.isEmpty() ? StreamsSize.ofNextAssignment(group, layout, group.size() + 1L) : 0;
     return context.memory().admit(context.memory().stepOf(group.sizeBytes()), growth);
   }
 
@@ -222,7 +223,7 @@ public final class StreamsHeartbeats {
     targets.assignIfDue();
   }
 
-  /** Keeps the reported offsets if there is memory for them. They are only hints. */
+  /** Keeps the reported offsets if they leave memory for the tasks. They are only hints. */
   private void updateLocalState() {
     if (request.offsets().isEmpty() && request.endOffsets().isEmpty()) {
       return;
@@ -236,7 +237,10 @@ public final class StreamsHeartbeats {
         context
             .memory()
             .fits(
-                MemoryBudget.Growth.NEW, StreamsSize.ofState(state) - StreamsSize.ofState(before));
+                MemoryBudget.Growth.NEW,
+                StreamsSize.ofState(state)
+                    - StreamsSize.ofState(before)
+                    + StreamsSize.ofNextAssignment(group, layout, group.size()));
     group.setLocalState(request.memberId(), fits ? state : LocalState.NONE);
   }
 
