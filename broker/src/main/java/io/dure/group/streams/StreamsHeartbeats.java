@@ -233,14 +233,9 @@ public final class StreamsHeartbeats {
         new LocalState(
             request.offsets().map(this::ofTopology).orElse(before.offsets()),
             request.endOffsets().map(this::ofTopology).orElse(before.endOffsets()));
-    boolean fits =
-        context
-            .memory()
-            .fits(
-                MemoryBudget.Growth.NEW,
-                StreamsSize.ofState(state)
-                    - StreamsSize.ofState(before)
-                    + StreamsSize.ofNextAssignment(group, layout, group.size()));
+    long growth = StreamsSize.ofState(state) - StreamsSize.ofState(before);
+    long reserve = StreamsSize.ofNextAssignment(group, layout, group.size());
+    boolean fits = context.memory().fits(MemoryBudget.Growth.NEW, growth + reserve);
     group.setLocalState(request.memberId(), fits ? state : LocalState.NONE);
   }
 
