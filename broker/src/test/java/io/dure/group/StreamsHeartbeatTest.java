@@ -71,6 +71,41 @@ class StreamsHeartbeatTest {
   }
 
   @Test
+  void noPrefixOfStaticReplacementLosesOrDuplicatesTask() {
+    shard.configure("num.standby.replicas", 1);
+    StreamThread former = shard.thread("former");
+    former.instanceId = Optional.of("instance");
+    former.joined();
+    StreamThread other = shard.start("other");
+    former.send(-2);
+    int start = shard.log.size();
+    StreamThread successor = shard.thread("successor");
+    successor.instanceId = former.instanceId;
+    successor.process = other.process;
+    successor.joined();
+    List<GroupRecord> all = List.copyOf(shard.log);
+
+    for (int end = start; end <= all.size(); end++) {
+      shard.log.clear();
+      shard.log.addAll(all.subList(0, end));
+      shard.failOver();
+
+      List<StreamsResponse.DescribedMember> members = shard.described().members();
+      assertThat(members.stream().flatMap(it -> it.target().partitionsOf(ACTIVE).stream()))
+          .as("%d records", end)
+          .containsExactlyInAnyOrder(0, 1, 2, 3);
+      assertThat(
+              members.stream()
+                  .map(StreamsResponse.DescribedMember::member)
+                  .filter(it -> it.details().processId().equals(other.process))
+                  .mapToInt(it -> it.memberAssignment().held().size())
+                  .sum())
+          .as("%d records", end)
+          .isEqualTo(4);
+    }
+  }
+
+  @Test
   void onlyJoinChangesProcess() {
     StreamThread a = shard.start("a");
 

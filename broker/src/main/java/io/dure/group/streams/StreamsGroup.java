@@ -192,7 +192,10 @@ public final class StreamsGroup extends Roster<TaskKey, StreamsMember> {
    */
   @Override
   public PartitionSet<TaskKey> freeFor(String memberId, PartitionSet<TaskKey> wanted) {
-    String process = memberOrNew(memberId).details().processId();
+    return freeFor(memberId, memberOrNew(memberId).details().processId(), wanted);
+  }
+
+  PartitionSet<TaskKey> freeFor(String memberId, String process, PartitionSet<TaskKey> wanted) {
     var free = new PartitionSet.Builder<TaskKey>();
     wanted.forEach((key, partition) -> {
       boolean isFree = true;

@@ -55,16 +55,25 @@ public final class StreamsMembership extends Membership<TaskKey, StreamsMember> 
 
   /** Takes from a joining member the tasks that another member of its process has. */
   void dropCollisions(String memberId) {
-    MemberAssignment<TaskKey> now = group.member(memberId).orElseThrow().memberAssignment();
-    PartitionSet<TaskKey> free = group.freeFor(memberId, now.held());
+    group.member(memberId).ifPresent(it -> dropCollisions(it, it.details().processId()));
+  }
+
+  private void dropCollisions(StreamsMember member, String processId) {
+    MemberAssignment<TaskKey> now = member.memberAssignment();
+    PartitionSet<TaskKey> free = group.freeFor(member.id(), processId, now.held());
     if (!free.equals(now.held())) {
       storeAssignment(
-          memberId,
+          member.id(),
           new MemberAssignment<>(0, 0, MemberAssignment.Stage.STABLE, free.and(now.assigned())));
     }
   }
 
+  /** Stores the details. A member that joins in another process first loses that one's tasks. */
   void storeDetails(String memberId, MemberDetails details) {
+    group
+        .member(memberId)
+        .filter(it -> !it.details().processId().equals(details.processId()))
+        .ifPresent(it -> dropCollisions(it, details.processId()));
     context.store(new StreamsRecord.OfMember(group.id(), memberId, Optional.of(details)));
   }
 
