@@ -216,9 +216,6 @@ public final class StreamsHeartbeats {
     if (known.isEmpty() || !details.equals(before)) {
       membership.storeDetails(request.memberId(), details);
     }
-    if (request.joins()) {
-      membership.dropCollisions(request.memberId());
-    }
     updateLocalState();
     targets.assignIfDue();
   }

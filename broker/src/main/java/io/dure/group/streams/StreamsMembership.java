@@ -53,11 +53,7 @@ public final class StreamsMembership extends Membership<TaskKey, StreamsMember> 
     super.replace(former, memberId);
   }
 
-  /** Takes from a joining member the tasks that another member of its process has. */
-  void dropCollisions(String memberId) {
-    group.member(memberId).ifPresent(it -> dropCollisions(it, it.details().processId()));
-  }
-
+  /** Takes from a joining member the tasks that another member of the process has. */
   private void dropCollisions(StreamsMember member, String processId) {
     MemberAssignment<TaskKey> now = member.memberAssignment();
     PartitionSet<TaskKey> free = group.freeFor(member.id(), processId, now.held());
@@ -68,7 +64,10 @@ public final class StreamsMembership extends Membership<TaskKey, StreamsMember> 
     }
   }
 
-  /** Stores the details. A member that joins in another process first loses that one's tasks. */
+  /**
+   * Stores the details. A member that joins in another process first loses the tasks that collide
+   * there.
+   */
   void storeDetails(String memberId, MemberDetails details) {
     group
         .member(memberId)
