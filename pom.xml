@@ -291,7 +291,7 @@
         <module>checks/bench/mirrormaker</module>
         <module>checks/acceptance/kafka</module>
         <module>checks/acceptance/suites/kafka</module>
-        <module>checks/acceptance/suites/share</module>
+        <module>checks/acceptance/suites/current</module>
       </modules>
     </profile>
     <!-- Modules that require the artifacts of ./dev package maven. The examples are standalone projects and do

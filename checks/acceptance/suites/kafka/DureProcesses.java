@@ -54,7 +54,11 @@ public final class DureProcesses {
       Set.of("node.id", "listeners", "advertised.listeners", "log.dirs");
 
   private static final Set<Feature> LOWERED =
-      Set.of(Feature.GROUP_VERSION, Feature.TRANSACTION_VERSION, Feature.SHARE_VERSION);
+      Set.of(
+          Feature.GROUP_VERSION,
+          Feature.TRANSACTION_VERSION,
+          Feature.SHARE_VERSION,
+          Feature.STREAMS_VERSION);
 
   private final Set<Integer> ids;
   private final Map<String, String> settings;

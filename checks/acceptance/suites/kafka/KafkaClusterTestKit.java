@@ -13,6 +13,9 @@ import org.apache.kafka.common.config.types.Password;
  * their clusters.
  */
 public final class KafkaClusterTestKit implements AutoCloseable {
+  /** A limit for small machines. Most tests that start several brokers need only one. */
+  private static final int MAX_BROKERS = Integer.getInteger("dure.brokers", Integer.MAX_VALUE);
+
   private final TestKitNodes nodes;
   private final DureProcesses dure;
   private final MockFaultHandler faults = new MockFaultHandler("faults");
@@ -22,8 +25,8 @@ public final class KafkaClusterTestKit implements AutoCloseable {
     Map<Integer, Map<String, String>> own =
         nodes.brokerNodes().entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().propertyOverrides()));
-    this.dure =
-        new DureProcesses(nodes.brokerNodes().size(), settings, own, ExternalListener.of(settings));
+    int brokers = Math.min(nodes.brokerNodes().size(), MAX_BROKERS);
+    this.dure = new DureProcesses(brokers, settings, own, ExternalListener.of(settings));
   }
 
   /** A builder with the same interface as Kafka's. */

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- This module has no sources. It makes Maven download Apache Kafka's share group tests
-     (checks/acceptance/suites/run share). -->
+<!-- This module has no sources. It makes Maven download the tests of Apache Kafka's current release
+     (checks/acceptance/suites/run share, and streams-groups). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -13,7 +13,7 @@
     <relativePath>../../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>dure-suite-share</artifactId>
+  <artifactId>dure-suite-current</artifactId>
   <packaging>pom</packaging>
 
   <dependencies>
@@ -96,6 +96,12 @@
       <artifactId>kafka-streams</artifactId>
       <version>${kafka.version}</version>
       <classifier>test</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
+      <classifier>test-fixtures</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

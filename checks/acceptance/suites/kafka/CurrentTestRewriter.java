@@ -16,9 +16,9 @@ import net.bytebuddy.implementation.bind.annotation.FieldValue;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 
-/** Replaces the helper methods with which Kafka's share group tests access broker internals. */
-public final class ShareTestRewriter {
-  private ShareTestRewriter() {}
+/** Replaces the helper methods with which the current release's tests access broker internals. */
+public final class CurrentTestRewriter {
+  private CurrentTestRewriter() {}
 
   /** Rewrites the classes. The argument is the output directory. */
   public static void main(String[] args) throws IOException {
@@ -34,7 +34,7 @@ public final class ShareTestRewriter {
         .saveIn(classes);
     HarnessBrokers.redefine("kafka.server.GroupCoordinatorBaseRequestTest")
         .method(named("getTopicIds"))
-        .intercept(MethodDelegation.to(ShareTestRewriter.class))
+        .intercept(MethodDelegation.to(CurrentTestRewriter.class))
         .make()
         .saveIn(classes);
     // This lambda looks for a broker in another's metadata cache. Ready brokers know each other.
