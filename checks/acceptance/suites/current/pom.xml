@@ -129,6 +129,12 @@
       <artifactId>junit-platform-console</artifactId>
       <version>1.14.4</version>
     </dependency>
+    <!-- StreamsGroupDescribeRequestTest uses the assertions of JUnit 4. -->
+    <dependency>
+      <groupId>junit</groupId>
+      <artifactId>junit</artifactId>
+      <version>4.13.2</version>
+    </dependency>
     <dependency>
       <groupId>org.mockito</groupId>
       <artifactId>mockito-core</artifactId>
