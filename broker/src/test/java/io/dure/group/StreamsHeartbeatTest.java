@@ -127,6 +127,22 @@ class StreamsHeartbeatTest {
   }
 
   @Test
+  void timeToReconnectStartsAfterLongerInterval() {
+    StreamThread a = shard.start("a");
+    shard.start("b");
+    deleteTopic("t");
+    int intervalMs = a.beat().heartbeatIntervalMs();
+    shard.createTopics(4, List.of("t"));
+
+    shard.call(new GroupCommand.ConnectionLost(StreamsShard.GROUP, "a", "connection-a"));
+
+    shard.advanceTime(intervalMs + 4_950);
+    assertThat(shard.described().members()).hasSize(2);
+    shard.advanceTime(50);
+    assertThat(shard.described().members()).hasSize(1);
+  }
+
+  @Test
   void memberWithoutRequiredTagIsToldAndGetsTasks() {
     shard.configure("rack.aware.assignment.tags", "zone");
     StreamThread a = shard.start("a");
