@@ -299,6 +299,12 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
     return waits ? Math.max(settings.settlingHeartbeatMs(), minIntervalMs()) : settledIntervalMs();
   }
 
+  /** Returns an interval of at least {@code minMs}, and allows for it if the connection is lost. */
+  public int grantInterval(M member, int minMs) {
+    group.deadlines().sessions().recordMinInterval(member.id(), minMs);
+    return Math.max(intervalMs(member), minMs);
+  }
+
   private int settledIntervalMs() {
     return Math.max(settings.heartbeatMs(), minIntervalMs());
   }

@@ -18,8 +18,12 @@ public final class Sessions<I> {
    */
   private static final int RECONNECT_MS = 5_000;
 
-  /** The time of a member's last heartbeat, and the deadline for the next one. */
-  private record Session(long fromMs, long untilMs) {}
+  /**
+   * The time of a member's last heartbeat, and the deadline for the next one.
+   *
+   * @param minIntervalMs the member was told to wait at least this long
+   */
+  private record Session(long fromMs, long untilMs, int minIntervalMs) {}
 
   private final boolean needsSuccessor;
   private final Map<I, Session> sessions = new LinkedHashMap<>();
@@ -42,8 +46,13 @@ public final class Sessions<I> {
   }
 
   public void expect(I member, long fromMs, long untilMs) {
-    sessions.put(member, new Session(fromMs, untilMs));
+    sessions.put(member, new Session(fromMs, untilMs, 0));
     suspects.remove(member);
+  }
+
+  /** Records that the member's next heartbeat is not due before this interval has passed. */
+  void recordMinInterval(I member, int intervalMs) {
+    sessions.computeIfPresent(member, (_, it) -> new Session(it.fromMs, it.untilMs, intervalMs));
   }
 
   /** Records the name by which the loss of the member's latest connection will be reported. */
@@ -61,7 +70,8 @@ public final class Sessions<I> {
     if (session == null || !connection.equals(connections.get(member))) {
       return false;
     }
-    long untilMs = Math.max(nowMs, session.fromMs + intervalMs) + RECONNECT_MS;
+    long dueMs = session.fromMs + Math.max(intervalMs, session.minIntervalMs);
+    long untilMs = Math.max(nowMs, dueMs) + RECONNECT_MS;
     boolean sooner = untilMs < session.untilMs;
     if (sooner) {
       suspects.put(member, untilMs);

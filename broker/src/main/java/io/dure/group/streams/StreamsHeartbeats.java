@@ -261,7 +261,7 @@ public final class StreamsHeartbeats {
     int patientMs = Math.min(MISSING_SOURCE_INTERVAL_MS, context.settings().sessionMs() / 3);
     return new StreamsResponse.Accepted(
         member.epoch(),
-        Math.max(membership.intervalMs(member), lacksSource ? patientMs : 0),
+        membership.grantInterval(member, lacksSource ? patientMs : 0),
         context.settings(),
         statuses(member),
         knowsTasks ? Optional.empty() : Optional.of(assigned),
