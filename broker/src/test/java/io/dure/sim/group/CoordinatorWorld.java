@@ -411,7 +411,7 @@ abstract class CoordinatorWorld<K extends Comparable<K>, M extends Client> {
   }
 
   void trace(Supplier<String> line) {
-    if (sink != Trace.DISCARD) {
+    if (!sink.equals(Trace.DISCARD)) {
       sink.line(nowMs + " " + line.get());
     }
   }
