@@ -49,7 +49,7 @@ class JsonOutputIT {
         [{'id':'g','state':'Empty','type':'Classic','members':0,'lag':0,'timeLagMs':0,'partitions':[
          {'topic':'t','partition':0,'committed':3,'end':3,'lag':0,'member':null,'client':null,
           'host':null,'timeLagMs':0}],'diagnosis':{'kind':'NO_MEMBERS','partitions':[],'problem':null,
-          'hasHistory':false}}]
+          'hasHistory':false},'streams':null}]
         """);
   }
 
@@ -64,9 +64,9 @@ class JsonOutputIT {
          {'topic':'t','partition':0,'offset':1,'previous':0,'lag':2,'previousLag':3}]}
         """);
     String counts =
-        "'lag':2,'waiting':2,'inFlight':0,'delayed':0,'blocked':0,'archiving':0,'dead':0,'deadNow':0,'deleted':0";
+        "'lag':2,'waiting':2,'inFlight':0,'delayed':0,'blocked':0,'archiving':0,'dead':0,'deadNow':0,'deleted':0,'oldestWaitingMs':0";
     assertJson(
-        json("queue describe q"),
+        json("queue describe q").replaceAll("\"oldestWaitingMs\":\\d+", "\"oldestWaitingMs\":0"),
         """
         [{'id':'q','state':'Empty','members':0,%s,'deadLetterTopic':'dlq.q','problems':[],'workers':[],
          'partitions':[{'topic':'t','partition':0,'start':1,'end':3,%s,'nextDueInMs':null,'holders':[]}]}]
