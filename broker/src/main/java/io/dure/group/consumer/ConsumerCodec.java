@@ -1,18 +1,24 @@
 package io.dure.group.consumer;
 
+import static io.dure.group.member.CompactFields.items;
+import static io.dure.group.member.CompactFields.list;
+import static io.dure.group.member.CompactFields.opened;
+import static io.dure.group.member.CompactFields.readEpochs;
+import static io.dure.group.member.CompactFields.structs;
+import static io.dure.group.member.CompactFields.tags;
+import static io.dure.group.member.CompactFields.writePartitions;
+
 import io.dure.base.TopicId;
-import io.dure.codec.Blob;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
-import io.dure.codec.MalformedData;
 import io.dure.group.member.AssignmentEpochs;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 
 /**
  * Encodes and decodes the records of KIP-848 groups in Apache Kafka's format: a key that starts
@@ -82,7 +88,7 @@ public final class ConsumerCodec {
                   .toArray());
       case ConsumerRecord.TargetStored r -> {
         var out = new FieldWriter().int16(0);
-        write(out, r.partitions());
+        write(out, r.partitions(), Optional.empty());
         yield Optional.of(out.varint(0).toArray());
       }
       case ConsumerRecord.AssignmentStored r -> {
@@ -93,13 +99,13 @@ public final class ConsumerCodec {
                 .int32(h.epoch())
                 .int32(h.previousEpoch())
                 .int8(h.stage().code());
-        write(out, h.assigned(), h.assignmentEpochs());
-        write(out, h.revoking(), h.assignmentEpochs());
+        write(out, h.assigned(), Optional.of(h.assignmentEpochs()));
+        write(out, h.revoking(), Optional.of(h.assignmentEpochs()));
         yield Optional.of(out.varint(0).toArray());
       }
       case ConsumerRecord.RegexStored r -> {
         var out = new FieldWriter().int16(0);
-        write(out, r.topics());
+        list(out, r.topics(), out::compactString);
         yield Optional.of(out.int64(r.imageEnd()).int64(r.matchedMs()).varint(0).toArray());
       }
       case ConsumerRecord.EpochForgotten _,
@@ -134,7 +140,7 @@ public final class ConsumerCodec {
             .compactNullableString(t.rackId())
             .compactString(t.clientId())
             .compactString(t.clientHost());
-    write(out, t.topics());
+    list(out, t.topics(), out::compactString);
     out.compactNullableString(t.regex())
         .int32(t.rebalanceTimeoutMs())
         .compactNullableString(t.assignor());
@@ -158,39 +164,14 @@ public final class ConsumerCodec {
     return out.varint(0).toArray();
   }
 
-  private static void write(FieldWriter out, Set<String> texts) {
-    out.varint(texts.size() + 1);
-    texts.forEach(out::compactString);
-  }
-
-  private static void write(FieldWriter out, PartitionSet<TopicId> partitions) {
-    out.varint(partitions.keys().size() + 1);
-    for (TopicId topic : partitions.keys()) {
-      List<Integer> its = partitions.partitionsOf(topic);
-      out.uuid(topic.value()).varint(its.size() + 1);
-      its.forEach(out::int32);
-      out.varint(0);
-    }
-  }
-
-  /**
-   * Writes partitions with their assignment epochs. The epochs are in a tagged field, which readers
-   * that predate KIP-1251 skip.
-   */
-  private static void write(
+  private static FieldWriter write(
       FieldWriter out,
       PartitionSet<TopicId> partitions,
-      AssignmentEpochs<TopicId> assignmentEpochs) {
-    out.varint(partitions.keys().size() + 1);
-    for (TopicId topic : partitions.keys()) {
-      List<Integer> its = partitions.partitionsOf(topic);
-      out.uuid(topic.value()).varint(its.size() + 1);
-      its.forEach(out::int32);
-      var epochs = new FieldWriter().varint(its.size() + 1);
-      its.forEach(partition -> epochs.int32(assignmentEpochs.of(topic, partition).orElseThrow()));
-      byte[] bytes = epochs.toArray();
-      out.varint(1).varint(0).varint(bytes.length).raw(bytes);
-    }
+      Optional<AssignmentEpochs<TopicId>> epochs) {
+    return list(
+        out,
+        partitions.keys(),
+        topic -> writePartitions(out.uuid(topic.value()), topic, partitions, epochs));
   }
 
   // ---- reading
@@ -205,16 +186,6 @@ public final class ConsumerCodec {
               value.isPresent() ? stored(kind, in, opened(value.get())) : forgotten(kind, in));
       default -> Optional.empty();
     };
-  }
-
-  /** Returns a reader for the fields of a value of version 0. */
-  public static FieldReader opened(byte[] value) {
-    var in = new FieldReader(value);
-    int version = in.int16();
-    if (version != 0) {
-      throw new MalformedData("value version " + version + " is not supported; expected version 0");
-    }
-    return in;
   }
 
   private static ConsumerRecord forgotten(int kind, FieldReader key) {
@@ -234,7 +205,8 @@ public final class ConsumerCodec {
     return switch (kind) {
       case EPOCH -> epochStored(group, in);
       case MEMBER -> new ConsumerRecord.MemberStored(group, key.string(), terms(in));
-      case TARGET_EPOCH -> targetEpochStored(group, in);
+      case TARGET_EPOCH ->
+          new ConsumerRecord.TargetEpochStored(group, in.int32(), int64(tags(in).apply(0), 0));
       case TARGET -> new ConsumerRecord.TargetStored(group, key.string(), partitions(in));
       case CURRENT_ASSIGNMENT ->
           new ConsumerRecord.AssignmentStored(group, key.string(), readAssignment(in));
@@ -245,35 +217,13 @@ public final class ConsumerCodec {
 
   private static ConsumerRecord epochStored(String group, FieldReader in) {
     int epoch = in.int32();
-    long hash = 0;
-    long createdMs = -1;
-    for (int tags = in.varint(); tags > 0; tags--) {
-      int tag = in.varint();
-      int size = in.varint();
-      if (tag == 0 && size == Long.BYTES) {
-        hash = in.int64();
-      } else if (tag == 1 && size == Long.BYTES) {
-        createdMs = in.int64();
-      } else {
-        in.skip(size);
-      }
-    }
-    return new ConsumerRecord.EpochStored(group, epoch, hash, createdMs);
+    IntFunction<Optional<FieldReader>> tags = tags(in);
+    return new ConsumerRecord.EpochStored(
+        group, epoch, int64(tags.apply(0), 0), int64(tags.apply(1), -1));
   }
 
-  private static ConsumerRecord targetEpochStored(String group, FieldReader in) {
-    int epoch = in.int32();
-    long dealtMs = 0;
-    for (int tags = in.varint(); tags > 0; tags--) {
-      int tag = in.varint();
-      int size = in.varint();
-      if (tag == 0 && size == Long.BYTES) {
-        dealtMs = in.int64();
-      } else {
-        in.skip(size);
-      }
-    }
-    return new ConsumerRecord.TargetEpochStored(group, epoch, dealtMs);
+  private static long int64(Optional<FieldReader> field, long absent) {
+    return field.filter(it -> it.remaining() == Long.BYTES).map(FieldReader::int64).orElse(absent);
   }
 
   private static MemberSubscription terms(FieldReader in) {
@@ -285,16 +235,8 @@ public final class ConsumerCodec {
     Optional<String> regex = in.compactNullableString();
     int rebalanceTimeoutMs = in.int32();
     Optional<String> assignor = in.compactNullableString();
-    Optional<ClassicMemberMetadata> classic = Optional.empty();
-    for (int tags = in.varint(); tags > 0; tags--) {
-      int tag = in.varint();
-      int size = in.varint();
-      if (tag == 0) {
-        classic = classicMetadata(in);
-      } else {
-        in.skip(size);
-      }
-    }
+    Optional<ClassicMemberMetadata> classic =
+        tags(in).apply(0).flatMap(ConsumerCodec::classicMetadata);
     return new MemberSubscription(
         instanceId,
         rackId,
@@ -311,24 +253,16 @@ public final class ConsumerCodec {
     if (in.int8() < 0) {
       return Optional.empty();
     }
-    int sessionMs = in.int32();
-    var protocols = new ArrayList<ClassicMemberMetadata.Supported>();
-    for (int left = in.varint() - 1; left > 0; left--) {
-      String name = in.compactString();
-      Blob metadata = in.compactBytes();
-      skipTags(in);
-      protocols.add(new ClassicMemberMetadata.Supported(name, metadata));
-    }
-    skipTags(in);
-    return Optional.of(new ClassicMemberMetadata(sessionMs, protocols));
+    return Optional.of(
+        new ClassicMemberMetadata(
+            in.int32(),
+            structs(
+                in,
+                () -> new ClassicMemberMetadata.Supported(in.compactString(), in.compactBytes()))));
   }
 
   private static Set<String> texts(FieldReader in) {
-    var texts = new TreeSet<String>();
-    for (int left = in.varint() - 1; left > 0; left--) {
-      texts.add(in.compactString());
-    }
-    return texts;
+    return new TreeSet<>(items(in, in::compactString));
   }
 
   private static MemberAssignment<TopicId> readAssignment(FieldReader in) {
@@ -354,42 +288,10 @@ public final class ConsumerCodec {
     var draft = new PartitionSet.Builder<TopicId>();
     for (int left = in.varint() - 1; left > 0; left--) {
       var topic = new TopicId(in.uuid());
-      var its = new ArrayList<Integer>();
-      for (int more = in.varint() - 1; more > 0; more--) {
-        its.add(in.int32());
-      }
+      List<Integer> its = items(in, in::int32);
       its.forEach(partition -> draft.add(topic, partition));
-      for (int tags = in.varint(); tags > 0; tags--) {
-        int tag = in.varint();
-        int size = in.varint();
-        if (tag == 0) {
-          epochs(in, topic, its, assignmentEpochs);
-        } else {
-          in.skip(size);
-        }
-      }
+      readEpochs(in, topic, its, assignmentEpochs);
     }
     return draft.build();
-  }
-
-  /** Reads one epoch for each partition, in the same order. */
-  private static void epochs(
-      FieldReader in,
-      TopicId topic,
-      List<Integer> partitions,
-      AssignmentEpochs.Builder<TopicId> assignmentEpochs) {
-    int count = in.varint() - 1;
-    if (count != partitions.size()) {
-      throw new MalformedData(
-          count + " assignment epochs for " + partitions.size() + " partitions");
-    }
-    partitions.forEach(partition -> assignmentEpochs.add(topic, partition, in.int32()));
-  }
-
-  private static void skipTags(FieldReader in) {
-    for (int tags = in.varint(); tags > 0; tags--) {
-      in.varint();
-      in.skip(in.varint());
-    }
   }
 }

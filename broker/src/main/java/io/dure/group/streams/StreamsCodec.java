@@ -1,24 +1,27 @@
 package io.dure.group.streams;
 
+import static io.dure.group.member.CompactFields.items;
+import static io.dure.group.member.CompactFields.list;
+import static io.dure.group.member.CompactFields.readEpochs;
+import static io.dure.group.member.CompactFields.structs;
+import static io.dure.group.member.CompactFields.tags;
+import static io.dure.group.member.CompactFields.writePartitions;
+
 import io.dure.base.Endpoint;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
-import io.dure.group.consumer.ConsumerCodec;
 import io.dure.group.member.AssignmentEpochs;
+import io.dure.group.member.CompactFields;
 import io.dure.group.member.MemberAssignment;
 import io.dure.group.member.PartitionSet;
 import io.dure.group.streams.TaskKey.Role;
 import io.dure.group.streams.Topology.Copartitioning;
 import io.dure.group.streams.Topology.InternalTopic;
 import io.dure.group.streams.Topology.Subtopology;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Encodes and decodes the records of streams groups in Apache Kafka's format: a key that starts
@@ -91,12 +94,6 @@ public final class StreamsCodec {
     return value.map(FieldWriter::toArray);
   }
 
-  private static <T> FieldWriter list(FieldWriter out, Collection<T> items, Consumer<T> write) {
-    out.varint(items.size() + 1);
-    items.forEach(write);
-    return out;
-  }
-
   private static void writeSubtopology(FieldWriter out, Subtopology subtopology) {
     out.compactString(subtopology.id());
     list(out, subtopology.sources(), out::compactString).varint(1);
@@ -154,16 +151,7 @@ public final class StreamsCodec {
       list(
           out,
           tasks.keys().stream().filter(it -> it.role() == role).toList(),
-          key -> {
-            List<Integer> partitions = tasks.partitionsOf(key);
-            list(out.compactString(key.subtopology()), partitions, out::int32)
-                .varint(epochs.isPresent() ? 1 : 0);
-            if (epochs.isPresent()) {
-              var tag = new FieldWriter();
-              list(tag, partitions, it -> tag.int32(epochs.get().of(key, it).orElseThrow()));
-              out.varint(0).varint(tag.sizeBytes()).raw(tag.toArray());
-            }
-          });
+          key -> writePartitions(out.compactString(key.subtopology()), key, tasks, epochs));
     }
     return out.varint(1);
   }
@@ -178,7 +166,7 @@ public final class StreamsCodec {
       return Optional.empty();
     }
     String group = key.string();
-    Optional<FieldReader> value = valueBytes.map(ConsumerCodec::opened);
+    Optional<FieldReader> value = valueBytes.map(CompactFields::opened);
     return Optional.of(
         switch (type) {
           case EPOCH ->
@@ -204,38 +192,9 @@ public final class StreamsCodec {
         });
   }
 
-  private static <T> List<T> items(FieldReader in, Supplier<T> read) {
-    var all = new ArrayList<T>();
-    for (int left = in.varint() - 1; left > 0; left--) {
-      all.add(read.get());
-    }
-    return List.copyOf(all);
-  }
-
-  private static <T> List<T> structs(FieldReader in, Supplier<T> read) {
-    return items(
-        in,
-        () -> {
-          T struct = read.get();
-          firstTag(in);
-          return struct;
-        });
-  }
-
-  /** Reads a section of tagged fields, and returns the one with tag 0. */
-  private static Optional<FieldReader> firstTag(FieldReader in) {
-    Optional<FieldReader> found = Optional.empty();
-    for (int left = in.varint(); left > 0; left--) {
-      int tag = in.varint();
-      var field = new FieldReader(in.slice(in.varint()));
-      found = tag == 0 ? Optional.of(field) : found;
-    }
-    return found;
-  }
-
   private static StreamsRecord.TargetEpoch readTargetEpoch(FieldReader in) {
     return new StreamsRecord.TargetEpoch(
-        in.int32(), firstTag(in).map(FieldReader::int64).orElse(0L));
+        in.int32(), tags(in).apply(0).map(FieldReader::int64).orElse(0L));
   }
 
   private static Subtopology readSubtopology(FieldReader in) {
@@ -286,7 +245,7 @@ public final class StreamsCodec {
       return Optional.empty();
     }
     var endpoint = new Endpoint(in.compactString(), Short.toUnsignedInt(in.int16()));
-    firstTag(in);
+    tags(in);
     return Optional.of(endpoint);
   }
 
@@ -314,10 +273,7 @@ public final class StreamsCodec {
         var key = new TaskKey(in.compactString(), role);
         List<Integer> partitions = items(in, in::int32);
         partitions.forEach(it -> tasks.add(key, it));
-        List<Integer> since = firstTag(in).map(tag -> items(tag, tag::int32)).orElse(List.of());
-        for (int i = 0; i < Math.min(since.size(), partitions.size()); i++) {
-          epochs.add(key, partitions.get(i), since.get(i));
-        }
+        readEpochs(in, key, partitions, epochs);
       }
     }
     structs(in, () -> Map.entry(in.compactString(), items(in, in::int32)));
