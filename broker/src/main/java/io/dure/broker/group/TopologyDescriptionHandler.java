@@ -27,7 +27,8 @@ public final class TopologyDescriptionHandler
         context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId())
             ? response
                 .setErrorCode(WireError.UNSUPPORTED_VERSION.code())
-                .setErrorMessage("The broker does not store topology descriptions.")
+                .setErrorMessage(
+                    "The broker has no streams group topology description plugin configured.")
             : response.setErrorCode(WireError.GROUP_AUTHORIZATION_FAILED.code()));
   }
 }

@@ -88,9 +88,16 @@ final class PartitionCounts {
     var fixed = new TreeMap<String, Integer>();
     var flexible = new ArrayList<String>();
     group.sources().stream().map(subtopology.sources()::get).forEach(it -> fixed.put(it, of(it)));
+    Set<Integer> ofSources = Set.copyOf(fixed.values());
     for (short index : group.repartitions()) {
       InternalTopic topic = subtopology.repartitions().get(index);
-      if (topic.partitions() > 0) {
+      if (topic.partitions() > 0
+          && ofSources.size() == 1
+          && !ofSources.contains(topic.partitions())) {
+        return Optional.of(
+            "Number of partitions [%d] of repartition topic [%s] doesn't match number of partitions [%d] of the source topic."
+                .formatted(topic.partitions(), topic.name(), ofSources.iterator().next()));
+      } else if (topic.partitions() > 0) {
         fixed.put(topic.name(), topic.partitions());
       } else {
         flexible.add(topic.name());
