@@ -3,6 +3,7 @@ package io.dure.group.member;
 import io.dure.group.member.MemberAssignment.Stage;
 import io.dure.wire.WireError;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -119,7 +120,7 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
     PartitionSet<K> target = group.targetOf(former.id());
     forget(former.id());
     storeSuccessor(memberId, former);
-    if (!target.equals(group.targets().get(memberId))) {
+    if (!Objects.equals(target, group.targets().get(memberId))) {
       storeTarget(memberId, target);
     }
     storeAssignment(
@@ -168,7 +169,7 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
     for (M member : group.members()) {
       PartitionSet<K> target = targets.getOrDefault(member.id(), PartitionSet.none());
       partitions += target.size();
-      if (!target.equals(group.targets().get(member.id()))) {
+      if (!Objects.equals(target, group.targets().get(member.id()))) {
         storeTarget(member.id(), target);
       }
     }

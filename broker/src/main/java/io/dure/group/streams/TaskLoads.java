@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -134,7 +135,7 @@ final class TaskLoads {
     instances.values().forEach(it -> zoneOf(it).add(it));
   }
 
-  private TreeSet<Instance> zoneOf(Instance instance) {
+  private Set<Instance> zoneOf(Instance instance) {
     return zones.computeIfAbsent(instance.zone, _ -> new TreeSet<>(LEAST_LOADED));
   }
 
@@ -186,7 +187,7 @@ final class TaskLoads {
       extrasLeft--;
       instance.extras++;
     }
-    TreeSet<Instance> zone = zoneOf(instance);
+    Set<Instance> zone = zoneOf(instance);
     zone.remove(instance);
     instance.workers.remove(worker);
     worker.load += tasks;
