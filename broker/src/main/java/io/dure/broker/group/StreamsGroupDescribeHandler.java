@@ -150,16 +150,17 @@ public final class StreamsGroupDescribeHandler
         .setRepartitionSourceTopics(topics(subtopology.repartitions(), layout));
   }
 
-  /** Returns the topics with their partition counts if the group is ready, else as declared. */
+  /**
+   * Returns the topics with the partitions that they need, if the sources determine them. Kafka
+   * omits them unless the group is ready, but they explain why it is not.
+   */
   private static List<TopicInfo> topics(
       List<Topology.InternalTopic> topics, TopologyLayout layout) {
-    Map<String, Topology.InternalTopic> counted =
-        layout.problem().isEmpty() ? layout.internalTopics() : Map.of();
     return topics.stream()
         .map(it ->
             new TopicInfo()
                 .setName(it.name())
-                .setPartitions(counted.getOrDefault(it.name(), it).partitions())
+                .setPartitions(layout.internalTopics().getOrDefault(it.name(), it).partitions())
                 .setReplicationFactor(it.replicationFactor())
                 .setTopicConfigs(entries(it.configs())))
         .toList();
