@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** A snapshot of a group's members and offsets, as reported by the Admin client. */
 record GroupView(
@@ -102,6 +103,12 @@ record GroupView(
     DescribedGroup.Results described = DescribedGroup.read(admin, names);
     var groups = new ArrayList<DescribedGroup>();
     for (String name : names) {
+      ExecutionException failure = described.failures().get(name);
+      if (failure != null && failure.getCause() instanceof TopicAuthorizationException) {
+        throw new CommandException(
+            "describing group %s requires DESCRIBE on all of its topics; an administrator can grant it with %s acl add USER describe topic NAME"
+                .formatted(name, DURE));
+      }
       Optional<DescribedGroup> group = described.find(name);
       if (group.isEmpty()) {
         requireNoQueue(admin, name);
