@@ -64,10 +64,10 @@ record StreamsView(List<StreamsDescription.Member> members, List<TopologyProblem
           "missing source %s\nThe broker never creates source topics. Create them with %s topic create."
               .formatted(list, DURE);
       case UNEQUAL_PARTITION_COUNTS ->
-          "unequal partition counts in %s\nTopics that are joined need the same count. Add partitions with %s topic add-partitions, or repartition in the application."
+          "unequal partition counts in %s\nTopics that are joined need the same count. Add partitions with %s topic add-partitions, or repartition in the application and delete the group, which keeps its first topology."
               .formatted(list, DURE);
       case WRONG_PARTITION_COUNTS ->
-          "wrong partition count in internal %s\nThis usually follows the growth of a source. Stop the application, reset it with kafka-streams-application-reset.sh, and delete its local state. This discards the state."
+          "wrong partition count in internal %s\nThis usually follows the growth of a source. Stop the application. When the group is empty, reset it with kafka-streams-application-reset.sh, and delete its local state. It then reads its input again."
               .formatted(list);
       case MISSING_INTERNAL_TOPICS ->
           "missing internal %s\nThe broker creates them once the other topics are correct. If they stay missing, the application's log has the reason, such as a missing CREATE permission."
