@@ -298,7 +298,8 @@ final class StreamThread implements Client {
     switch (((GroupResponse.OfStreams) response).response()) {
       case StreamsResponse.Accepted accepted -> onAccepted(accepted);
       case StreamsResponse.Rejected rejected -> onRejected(rejected);
-      case StreamsResponse.Left _ -> world.check(false, name + " is told that it has left");
+      case StreamsResponse.Left _ ->
+          world.check(false, name + " received an unexpected leave response");
     }
   }
 

@@ -150,7 +150,7 @@ final class StreamsToolChecks {
     runner
         .run(STREAMS_GROUPS, DESCRIBE + "--offsets --verbose")
         .succeedsWith("counter\\s+visits\\s+0\\s+3\\s+\\S+\\s+3\\s+0\\b");
-    runner.run(STREAMS_GROUPS, "--describe --group nobody").failsWith("nobody");
+    runner.run(STREAMS_GROUPS, "--describe --group absent").failsWith("absent");
   }
 
   private void rejectedWhileActive() throws Exception {
