@@ -98,8 +98,8 @@ class GroupCommandStreamsIT {
     }
     assertThat(assertSuccess(run("group list")).errors()).contains("group private is omitted");
     assertThat(run("group describe private").errors())
-        .contains("DESCRIBE")
-        .doesNotContain("secret");
+        .contains("DESCRIBE", "describe topic NAME")
+        .doesNotContain("secret", "describe group private");
     assertThat(page("/api/group?group=private")).contains("\"private\"").doesNotContain("secret");
   }
 
