@@ -140,6 +140,7 @@ final class CompactionPlanner {
       return false;
     }
     Segment into = written.segment();
+    logState.pinned.ifPresent(view -> view.onRemoving(first, first + sources.size()));
     logState.clearRecent();
     points.recordCompactionSync(into, group.end());
     written.rename(); // this replaces the first source's file

@@ -75,6 +75,9 @@ public final class LogState {
   /** See {@link DamagedRanges}. */
   List<Damage> damages = List.of();
 
+  /** The view for which removed segments stay open. */
+  Optional<LogView> pinned = Optional.empty();
+
   private LogSettings settings;
   private EpochHistory history;
   private long flushedEnd;
@@ -260,6 +263,7 @@ public final class LogState {
 
   void nextGeneration() {
     generation++;
+    pinned = Optional.empty();
   }
 
   /**
@@ -362,6 +366,7 @@ public final class LogState {
    * Removes the first segments from the log. Their files are deleted once the removal is durable.
    */
   void retire(int count) {
+    pinned.ifPresent(view -> view.onRemoving(0, count));
     List<Segment> first = segments.subList(0, count);
     retired = Stream.concat(retired.stream(), first.stream()).toList();
     first.clear();
@@ -380,7 +385,7 @@ public final class LogState {
   /** Closes the files passed to {@link #closeLater} whose delay has elapsed. */
   void closeDeleted(long nowMs) {
     if (deleted.isPresent()) {
-      deleted.get().close(nowMs);
+      deleted.get().close(nowMs, file -> pinned.filter(view -> view.keeps(file)).isPresent());
       deleted = deleted.filter(files -> !files.isEmpty());
     }
   }

@@ -292,8 +292,6 @@ public final class PartitionLog implements AutoCloseable {
     logState.active().endDirect();
   }
 
-  // ---- flush ----
-
   /**
    * Starts a flush of all data appended so far. Tickets must be run in the order in which they were
    * created.
@@ -393,7 +391,9 @@ public final class PartitionLog implements AutoCloseable {
     return logState.takeUnreadable();
   }
 
-  // ---- truncation ----
+  public LogView view() {
+    return new LogView(logState, purgeGuard.purgedEnd());
+  }
 
   /**
    * Truncates the log to {@code end}, which must be a batch boundary at or after the start of the
@@ -563,8 +563,6 @@ public final class PartitionLog implements AutoCloseable {
     }
     return logState.cleanedEnd();
   }
-
-  // ---- damage ----
 
   /** Returns the interface for detecting and repairing damage. */
   public LogRepair repair() {

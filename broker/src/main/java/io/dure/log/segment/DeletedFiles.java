@@ -3,6 +3,7 @@ package io.dure.log.segment;
 import io.dure.base.DiskFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Open files that are no longer used by any segment, usually because of deletion, truncation or
@@ -27,12 +28,12 @@ public final class DeletedFiles {
   }
 
   /**
-   * Closes the files whose delay has elapsed. The delay starts at the first call after a file was
-   * added.
+   * Closes the files whose delay has elapsed, unless they are pinned. The delay starts at the first
+   * call after a file was added.
    */
-  public void close(long nowMs) {
+  public void close(long nowMs, Predicate<DiskFile> isPinned) {
     held.removeIf(each -> {
-      boolean over = nowMs >= each.untilMs();
+      boolean over = nowMs >= each.untilMs() && !isPinned.test(each.file());
       if (over) {
         each.file().close();
       }

@@ -29,20 +29,20 @@ class DeletedFilesTest {
   void deletedFileIsClosedAfterGracePeriod() {
     deleted.add(file);
 
-    deleted.close(5_000);
-    deleted.close(5_000 + DeletedFiles.HELD_MS - 1);
+    deleted.close(5_000, _ -> false);
+    deleted.close(5_000 + DeletedFiles.HELD_MS - 1, _ -> false);
     assertThat(file.size()).isZero();
 
-    deleted.close(5_000 + DeletedFiles.HELD_MS);
+    deleted.close(5_000 + DeletedFiles.HELD_MS, _ -> false);
     assertThatThrownBy(file::size).hasMessageContaining("closed");
-    deleted.close(5_000 + 2 * DeletedFiles.HELD_MS);
+    deleted.close(5_000 + 2 * DeletedFiles.HELD_MS, _ -> false);
   }
 
   @Test
   void closeAllClosesEveryFile() {
     DiskFile other = new SimDisk(new SimRng(1)).open("b");
     deleted.add(file);
-    deleted.close(0);
+    deleted.close(0, _ -> false);
     deleted.add(other);
 
     deleted.closeAll();
