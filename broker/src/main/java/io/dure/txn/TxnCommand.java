@@ -5,6 +5,7 @@ import io.dure.coordinator.ProducerRef;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * A command for a shard. Most commands have a single response type, which is stated in their
@@ -81,6 +82,12 @@ public sealed interface TxnCommand extends CoordinatorCommand<TxnResponse> {
 
   /** Reports that all markers of a {@link MarkerRequest} are written. Has no response. */
   record MarkersWritten(String transactionalId, ProducerRef producer) implements TxnCommand {}
+
+  /** Begins a {@link CommitHold}, and ends any other. The response is {@link TxnResponse.Held}. */
+  record Hold(UUID cut) implements TxnCommand {}
+
+  /** Ends the hold of a cut. The response is {@link TxnResponse.Held}. */
+  record Release(UUID cut) implements TxnCommand {}
 
   /** Describes one transactional ID. The response is {@link TxnResponse.Described}. */
   record Describe(String transactionalId) implements TxnCommand {}

@@ -35,6 +35,11 @@ public sealed interface TxnResponse {
   /** The state of a transactional ID, or empty if it does not exist. */
   record Described(Optional<Transaction> transaction) implements TxnResponse {}
 
+  /**
+   * @param isIntact whether the hold was granted, and no commit has been decided since
+   */
+  record Held(boolean isIntact, long heldMs) implements TxnResponse {}
+
   /** The transactional IDs, sorted. */
   record Listed(List<Entry> entries) implements TxnResponse {
     public Listed {

@@ -4,6 +4,7 @@ import io.dure.base.Moment;
 import io.dure.coordinator.Decision;
 import io.dure.memory.MemoryBudget;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,7 @@ public final class TxnShard {
   private final DelayedTxnRequests delayedTxnRequests = new DelayedTxnRequests();
   private final InitProducerIdRules initProducerIdRules;
   private final AddPartitionsRules addPartitionsRules;
+  private Optional<CommitHold> hold = Optional.empty();
   private long nextExpiryMs = Long.MAX_VALUE;
 
   /** Creates a shard with no memory limit. */
@@ -80,14 +82,32 @@ public final class TxnShard {
           settle(c.transactionalId(), request, addPartitionsRules.add(c, turn), turn);
       case TxnCommand.Verify c ->
           settle(c.transactionalId(), request, addPartitionsRules.verify(c, turn), turn);
+      case TxnCommand.End c when c.commit() && hold.isPresent() -> hold.get().defer(request);
       case TxnCommand.End c ->
           settle(c.transactionalId(), request, EndTxnRules.decide(c, turn), turn);
       case TxnCommand.MarkersWritten c -> complete(c, turn);
+      case TxnCommand.Hold c -> {
+        endHold(turn);
+        hold = Optional.of(new CommitHold(c.cut(), request.ticket(), table, turn));
+      }
+      case TxnCommand.Release c -> {
+        Optional<CommitHold> own = hold.filter(it -> it.isFor(c.cut()));
+        turn.reply(
+            request.ticket(),
+            own.map(it -> it.outcome(turn)).orElse(new TxnResponse.Held(false, 0)));
+        own.ifPresent(_ -> endHold(turn));
+      }
       case TxnCommand.Describe c ->
           turn.reply(request.ticket(), new TxnResponse.Described(table.find(c.transactionalId())));
       case TxnCommand.ListAll _ ->
           turn.reply(request.ticket(), new TxnResponse.Listed(table.all()));
     }
+  }
+
+  private void endHold(TxnDecisionBuilder turn) {
+    List<DelayedTxnRequests.Parked> deferred = hold.map(it -> it.end(turn)).orElse(List.of());
+    hold = Optional.empty();
+    deferred.forEach(commit -> decide(commit, turn));
   }
 
   private void settle(
@@ -130,6 +150,7 @@ public final class TxnShard {
         table.find(id).filter(t -> t.state().isEnding() && t.producer().equals(written.producer()));
     if (ending.isPresent()) {
       turn.store(id, ending.get().completed(turn.wallMs()));
+      hold.ifPresent(it -> it.onCompleted(id, turn));
       delayedTxnRequests.removeAll(id).forEach(parked -> decide(parked, turn));
     }
   }
@@ -140,6 +161,9 @@ public final class TxnShard {
    */
   public Decision<TxnRecord, TxnResponse, MarkerRequest> tick(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
+    if (hold.filter(it -> it.isExpired(now.nowMs())).isPresent()) {
+      endHold(turn);
+    }
     for (String id : table.overdue(now.nowMs())) {
       Transaction ongoing = table.find(id).orElseThrow();
       turn.conclude(id, ongoing.timedOut(now.wallMs()));

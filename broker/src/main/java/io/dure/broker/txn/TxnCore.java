@@ -56,7 +56,11 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnResponse> {
       case TxnResponse.ProducerResult given -> isRejection(given.error());
       case TxnResponse.Partitions partitions ->
           partitions.errors().values().stream().anyMatch(TxnCore::isRejection);
-      case TxnResponse.NeedsId _, TxnResponse.Described _, TxnResponse.Listed _ -> false;
+      case TxnResponse.NeedsId _,
+          TxnResponse.Described _,
+          TxnResponse.Listed _,
+          TxnResponse.Held _ ->
+          false;
     };
   }
 
