@@ -9,6 +9,8 @@ import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerCodec;
 import io.dure.group.share.ShareCodec;
 import io.dure.group.streams.StreamsCodec;
+import io.dure.log.format.LogRecord;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +96,24 @@ public final class RecordCodec {
             record instanceof GroupRecord.OffsetStored stored
                 ? new GroupRecord.OffsetPending(producer, stored)
                 : record);
+  }
+
+  /** Decodes a record of the log. Returns empty for a marker, or if its type is unknown. */
+  public static Optional<GroupRecord> decode(LogRecord record) {
+    if (record.marker().isPresent() || record.key().isEmpty()) {
+      return Optional.empty();
+    }
+    byte[] key = bytes(record.key().get());
+    Optional<byte[]> value = record.value().map(RecordCodec::bytes);
+    return record.transactional()
+        ? decode(key, value, new ProducerRef(record.producerId(), record.producerEpoch()))
+        : decode(key, value);
+  }
+
+  private static byte[] bytes(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return bytes;
   }
 
   private static byte[] offsetKey(String groupId, String topic, int partition) {

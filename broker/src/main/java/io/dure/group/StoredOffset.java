@@ -41,7 +41,7 @@ public record StoredOffset(
    * Returns whether the offset was committed for the topic with the given ID. An unknown ID on
    * either side matches.
    */
-  boolean matchesTopic(TopicId requested) {
+  public boolean matchesTopic(TopicId requested) {
     return topicId.equals(TopicId.ZERO)
         || requested.equals(TopicId.ZERO)
         || topicId.equals(requested);

@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.coordinator.Decision;
-import io.dure.coordinator.ProducerRef;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupRecord;
 import io.dure.group.GroupResponse;
@@ -23,8 +22,6 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.wire.WireError;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -57,18 +54,9 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
   public void replay(LogRecord record) {
     if (record.marker().isPresent()) {
       onTransactionEnded(record.marker().get());
-    } else if (record.key().isPresent()) {
-      decoded(record, record.key().get()).ifPresent(shard::apply);
+    } else {
+      RecordCodec.decode(record).ifPresent(shard::apply);
     }
-  }
-
-  private static Optional<GroupRecord> decoded(LogRecord record, ByteBuffer keyBytes) {
-    byte[] key = CoordinatorCore.bytes(keyBytes);
-    Optional<byte[]> value = record.value().map(CoordinatorCore::bytes);
-    return record.transactional()
-        ? RecordCodec.decode(
-            key, value, new ProducerRef(record.producerId(), record.producerEpoch()))
-        : RecordCodec.decode(key, value);
   }
 
   @Override

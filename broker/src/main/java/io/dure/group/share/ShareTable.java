@@ -4,12 +4,15 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareSummary;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 
 /** The share groups of a shard, and their memory accounting. */
 public final class ShareTable {
@@ -54,6 +57,29 @@ public final class ShareTable {
           find(new ShareKey(groupId, id)).flatMap(StoredPartition::header);
       visitor.accept(id.topic(), header.filter(it -> it.owner().isEmpty()).isPresent());
     }
+  }
+
+  /** Returns the start offsets of each group, or -1 where it has not chosen one yet. */
+  public Map<String, Map<PartitionId, Long>> startOffsets(ToIntFunction<TopicId> partitionCount) {
+    Map<String, Map<PartitionId, Long>> starts = new TreeMap<>();
+    for (ShareGroup group : groups.values()) {
+      Map<PartitionId, Long> offsets = new LinkedHashMap<>();
+      for (TopicId topic :
+          group.storedPartitions().stream().map(PartitionId::topic).distinct().toList()) {
+        for (int i = 0; i < partitionCount.applyAsInt(topic); i++) {
+          var id = new PartitionId(topic, i);
+          Optional<ShareSummary> summary =
+              group
+                  .partition(id)
+                  .flatMap(StoredPartition::header)
+                  .flatMap(StateHeader::summary)
+                  .or(() -> group.implicitSummary(id));
+          offsets.put(id, summary.map(ShareSummary::start).orElse(-1L));
+        }
+      }
+      starts.put(group.id(), offsets);
+    }
+    return starts;
   }
 
   public int size() {

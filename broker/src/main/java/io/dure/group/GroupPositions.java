@@ -1,0 +1,63 @@
+package io.dure.group;
+
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.group.share.ShareRecord;
+import io.dure.log.format.LogRecord;
+import io.dure.memory.MemoryBudget;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/**
+ * Replays a partition of {@code __consumer_offsets} from a backup, to find the position of each
+ * group. The offsets of a transaction that is open at the end have no effect. Confined to one
+ * thread at a time.
+ */
+public final class GroupPositions {
+  /** Receives a committed offset, whose topic has this storage name. */
+  public interface OffsetVisitor {
+    void visit(String groupId, String storageName, int partition, StoredOffset offset);
+  }
+
+  private final MemoryBudget memory = MemoryBudget.unlimited();
+  private final GroupTable table = new GroupTable(memory);
+
+  /**
+   * Applies the next record.
+   *
+   * @throws io.dure.codec.MalformedData if no coordinator has written it
+   */
+  public void replay(LogRecord record) {
+    record.marker().ifPresent(it -> table.complete(it.producerId(), it.commit()));
+    RecordCodec.decode(record).filter(GroupPositions::isPosition).ifPresent(table::apply);
+  }
+
+  private static boolean isPosition(GroupRecord record) {
+    return switch (record) {
+      case GroupRecord.OffsetStored _, GroupRecord.OffsetPending _, GroupRecord.OffsetForgotten _ ->
+          true;
+      case GroupRecord.OfShare(ShareRecord change) ->
+          change instanceof ShareRecord.HeaderStored
+              || change instanceof ShareRecord.HeaderForgotten;
+      default -> false;
+    };
+  }
+
+  public long heapBytes() {
+    return memory.usedBytes();
+  }
+
+  public void forEachOffset(OffsetVisitor visitor) {
+    for (Group group : table.all()) {
+      group
+          .offsets()
+          .forEach(
+              (topic, partition, offset) -> visitor.visit(group.id(), topic, partition, offset));
+    }
+  }
+
+  /** See {@link io.dure.group.share.ShareTable#startOffsets}. */
+  public Map<String, Map<PartitionId, Long>> startOffsets(ToIntFunction<TopicId> partitionCount) {
+    return table.shares().startOffsets(partitionCount);
+  }
+}
