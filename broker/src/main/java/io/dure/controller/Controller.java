@@ -11,6 +11,7 @@ import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEffect;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.controller.api.ControllerSettings;
+import io.dure.controller.backup.BackupChanges;
 import io.dure.controller.balancer.BalancerExecutor;
 import io.dure.controller.config.ConfigChanges;
 import io.dure.controller.config.FeatureLevels;
@@ -322,6 +323,7 @@ public final class Controller {
       case Command.PurgeTopics c -> c.cause();
       case Command.ChangeMirror c ->
           image.mirrors().mirror(c.change().mirror()).map(it -> "mirror " + it.name());
+      case Command.ChangeBackup _ -> Optional.of("restore from a backup");
       case Command.CreateTopics _,
           Command.DeleteTopics _,
           Command.RestoreTopic _,
@@ -368,6 +370,7 @@ public final class Controller {
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
       case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c.change()));
+      case Command.ChangeBackup c -> new BackupChanges(context).decide(c.change());
       case Command.UpdateMirroredPartitions c ->
           decided(new MirroredPartitionUpdates(context).update(c.updates()));
     };

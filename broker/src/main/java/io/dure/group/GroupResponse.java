@@ -8,7 +8,7 @@ import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.Topics;
 import io.dure.group.member.PartitionSet;
 import io.dure.group.streams.StreamsResponse;
-import io.dure.rpc.GroupUse;
+import io.dure.model.GroupUse;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;

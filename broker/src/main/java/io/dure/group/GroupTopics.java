@@ -3,7 +3,7 @@ package io.dure.group;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.rpc.GroupUse;
+import io.dure.model.GroupUse;
 import java.util.Optional;
 import java.util.Set;
 

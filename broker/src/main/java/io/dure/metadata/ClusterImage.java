@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
 import io.dure.config.Feature;
+import io.dure.metadata.backup.BackupImage;
 import io.dure.security.AclSet;
 import java.util.AbstractCollection;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ public final class ClusterImage {
           ConfigsImage.EMPTY,
           Map.of(),
           SecurityImage.EMPTY,
-          MirrorsImage.EMPTY);
+          MirrorsImage.EMPTY,
+          BackupImage.EMPTY);
 
   private final Optional<UUID> clusterId;
   private final long endOffset;
@@ -56,6 +58,7 @@ public final class ClusterImage {
   private final Map<String, Integer> features;
   private final SecurityImage security;
   private final MirrorsImage mirrors;
+  private final BackupImage backup;
   private final ClusterImage forClients;
 
   ClusterImage(
@@ -69,7 +72,8 @@ public final class ClusterImage {
       ConfigsImage configs,
       Map<String, Integer> features,
       SecurityImage security,
-      MirrorsImage mirrors) {
+      MirrorsImage mirrors,
+      BackupImage backup) {
     this.clusterId = clusterId;
     this.endOffset = endOffset;
     this.nextProducerId = nextProducerId;
@@ -81,6 +85,7 @@ public final class ClusterImage {
     this.features = Map.copyOf(features);
     this.security = security;
     this.mirrors = mirrors;
+    this.backup = backup;
     this.forClients = topics.hasDeleted() && !hidesDeleted ? view(topics, true) : this;
   }
 
@@ -96,7 +101,8 @@ public final class ClusterImage {
         configs,
         features,
         security,
-        mirrors);
+        mirrors,
+        backup);
   }
 
   /**
@@ -137,6 +143,11 @@ public final class ClusterImage {
 
   public Optional<UUID> clusterId() {
     return clusterId;
+  }
+
+  /** Returns the ID of a cluster that has formed, in the notation that it shares with topic IDs. */
+  public String clusterIdText() {
+    return new TopicId(clusterId.orElseThrow()).toString();
   }
 
   /** Returns the end offset (exclusive) of the applied records. */
@@ -303,6 +314,10 @@ public final class ClusterImage {
     return mirrors;
   }
 
+  public BackupImage backup() {
+    return backup;
+  }
+
   /** Returns the total number of partitions. */
   public int partitionCount() {
     return topics.partitions() - (hidesDeleted ? topics.deletedPartitions() : 0);
@@ -432,6 +447,7 @@ public final class ClusterImage {
     security.addRecords(records);
     allTopics().forEach(topic -> topic.addRecords(records));
     mirrors.addRecords(records, topics);
+    backup.addRecords(records);
     return records;
   }
 

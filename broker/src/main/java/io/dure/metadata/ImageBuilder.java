@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
+import io.dure.metadata.backup.BackupImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +36,7 @@ final class ImageBuilder {
   private ConfigsImage configs;
   private final Map<String, Integer> features;
   private SecurityImage security;
+  private BackupImage backup;
 
   /** Null until a record changes the mirrors, so that other batches keep the same instance. */
   private @Nullable MirrorsBuilder mirrors;
@@ -53,6 +55,7 @@ final class ImageBuilder {
     configs = base.configs();
     features = new HashMap<>(base.features());
     security = base.security();
+    backup = base.backup();
   }
 
   private static final class TopicDraft {
@@ -142,6 +145,7 @@ final class ImageBuilder {
       case MetadataRecord.JoinTokenChanged r -> security = security.with(r.token());
       case MetadataRecord.JoinTokenRemoved r -> security = security.withoutJoinToken(r.id());
       case MetadataRecord.OfMirror r -> mirrors().apply(r, this::partitionCount);
+      case MetadataRecord.OfBackup r -> backup = backup.apply(r);
     }
   }
 
@@ -161,6 +165,7 @@ final class ImageBuilder {
 
   private void erase(TopicId id) {
     TopicImage topic = remove(id);
+    backup = backup.without(topic);
     if (mirrors == null ? base.mirrors().topic(id).isPresent() : mirrors.contains(id)) {
       mirrors().onErased(topic);
     }
@@ -319,6 +324,7 @@ final class ImageBuilder {
         configs,
         features,
         security,
-        mirrors == null ? base.mirrors() : mirrors.finish());
+        mirrors == null ? base.mirrors() : mirrors.finish(),
+        backup);
   }
 }

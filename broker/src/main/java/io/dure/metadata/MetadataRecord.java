@@ -7,6 +7,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.CopyStop;
 import io.dure.security.Acl;
 import io.dure.security.IpNetwork;
@@ -71,6 +75,7 @@ public sealed interface MetadataRecord {
               .isPresent() ->
           FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
+      case OfBackup _ -> FeatureLevel.RELEASE_0_2;
     };
   }
 
@@ -327,4 +332,22 @@ public sealed interface MetadataRecord {
   /** The ID belonged to a deleted mirror, which a delayed request must not create again. */
   @Id(66)
   record MirrorIdRetired(UUID mirror) implements Tagged, OfMirror {}
+
+  /** A record that changes {@link BackupImage}. */
+  sealed interface OfBackup {}
+
+  @Id(67)
+  record BackupClaimed(BackupClaim claim) implements Tagged, OfBackup {}
+
+  /** Records whether the objects of a purged topic have yet to be deleted from the backup. */
+  @Id(68)
+  record BackupPurgeChanged(TopicId topic, boolean isPending) implements Tagged, OfBackup {}
+
+  /** The current state of the most recent restore. */
+  @Id(69)
+  record RestoreChanged(RestoreImage restore) implements Tagged, OfBackup {}
+
+  /** Follows the creation of a topic by a restore, in the same batch. */
+  @Id(70)
+  record TopicRestoredFromBackup(RestoredTopic topic) implements Tagged, OfBackup {}
 }

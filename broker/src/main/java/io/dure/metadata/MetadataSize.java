@@ -51,7 +51,8 @@ public final class MetadataSize {
     for (var quotas : image.quotas().all()) {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
     }
-    return bytes + aclBytes[0] + ofMirrors(image);
+    int ofBackup = image.backup().restored().size() + image.backup().purged().size();
+    return bytes + aclBytes[0] + ofMirrors(image) + (long) ofBackup * ENTRY_BYTES;
   }
 
   private static long ofMirrors(ClusterImage image) {
@@ -146,6 +147,7 @@ public final class MetadataSize {
       case MetadataRecord.MirroredTopicChanged r ->
           image.mirrors().topic(r.topic().id()).isPresent() ? 0 : of(r.topic());
       case MetadataRecord.MirroredAclChanged r -> r.owned() ? of(r.acl()) : 0;
+      case MetadataRecord.TopicRestoredFromBackup _ -> ENTRY_BYTES;
       default -> 0;
     };
   }

@@ -6,6 +6,7 @@ import io.dure.config.Setting;
 import io.dure.config.ShareGroupKeys;
 import io.dure.config.ShareKeys;
 import io.dure.config.TopicKeys;
+import io.dure.metadata.backup.CopiedTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public record ShareTopics(ClusterImage image, Map<String, String> startup) {
   /** Returns why dead letters cannot be written to the topic now, with the remedy. */
   public Optional<String> deadLetterProblem(String name) {
     return deadLetterSettingProblem(name)
-        .or(() -> image.topic(name).flatMap(it -> image.mirrors().readOnlyReason(it.id())));
+        .or(() -> image.topic(name).flatMap(it -> CopiedTopics.readOnlyReason(image, it.id())));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.codec.Id;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
+import io.dure.model.GroupUse;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

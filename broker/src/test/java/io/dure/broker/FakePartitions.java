@@ -10,6 +10,7 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
+import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions;
@@ -91,6 +92,11 @@ public class FakePartitions implements Partitions {
   @Override
   public Loop loopOf(PartitionId partition) {
     return loop;
+  }
+
+  @Override
+  public Optional<BackupLog> backupLog(PartitionId partition) {
+    return Optional.empty();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.CopiedTopics;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.security.AclOperation;
@@ -99,7 +100,7 @@ public final class DeleteRecordsHandler
     if (topic.get().internal()) {
       return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
     }
-    if (image.mirrors().isReadOnly(topic.get().id())) {
+    if (CopiedTopics.isReadOnly(image, topic.get().id())) {
       return Optional.of(WireError.POLICY_VIOLATION);
     }
     List<String> policy =

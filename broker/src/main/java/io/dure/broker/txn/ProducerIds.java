@@ -2,7 +2,7 @@ package io.dure.broker.txn;
 
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.Cluster;
-import io.dure.metadata.ProducerIdRange;
+import io.dure.metadata.backup.CopiedTopics;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.ArrayDeque;
@@ -45,11 +45,11 @@ public final class ProducerIds {
   }
 
   /**
-   * Returns the lowest ID that every topic accepts, which rises once, with the cluster's first
-   * mirror. May be called from any thread.
+   * Returns the lowest ID that every topic accepts, which rises with the cluster's first mirror and
+   * with restores. May be called from any thread.
    */
   long minId() {
-    return cluster.image().mirrors().producerIds().map(ProducerIdRange::start).orElse(0L);
+    return CopiedTopics.minProducerId(cluster.image());
   }
 
   private void discardOutdatedBlock() {

@@ -7,6 +7,7 @@ import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.backup.BackupChange;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
 import io.dure.security.Author;
@@ -289,6 +290,8 @@ public sealed interface Command {
       implements Command {}
 
   record ChangeMirror(MirrorChange change) implements Command {}
+
+  record ChangeBackup(BackupChange change) implements Command {}
 
   /**
    * Records the states of mirrored partitions; each update is accepted or ignored independently.

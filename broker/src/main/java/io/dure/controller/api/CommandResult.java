@@ -162,6 +162,9 @@ public sealed interface CommandResult {
     }
   }
 
+  /** The backup or the restore is now in the requested state. */
+  record BackupChanged() implements CommandResult {}
+
   /** The entire command was rejected. */
   record Rejected(Result result) implements CommandResult {}
 

@@ -14,12 +14,9 @@ import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.text.ProgramName;
 import io.dure.wire.WireError;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 
 /**
@@ -73,7 +70,9 @@ public final class MirrorChanges {
         MirrorValidation.ofName(change.name())
             .or(() -> MirrorValidation.ofSource(change.source()))
             .or(change.options()::rejection)
-            .or(() -> MirrorValidation.ofClusters(clusterId(), change.sourceClusterId()));
+            .or(() ->
+                MirrorValidation.ofClusters(
+                    context.image().clusterIdText(), change.sourceClusterId()));
     if (invalid.isPresent()) {
       return MirrorResults.invalid(invalid.get());
     }
@@ -89,7 +88,8 @@ public final class MirrorChanges {
     }
     List<MetadataRecord> records = new ArrayList<>();
     if (mirrors.producerIds().isEmpty()) {
-      ProducerIdRange range = ProducerIdRange.of(clusterId(), change.sourceClusterId());
+      ProducerIdRange range =
+          ProducerIdRange.of(context.image().clusterIdText(), change.sourceClusterId());
       records.add(new MetadataRecord.ProducerIdRangeSet(range));
       records.add(
           new MetadataRecord.ProducerIdsAllocated(
@@ -109,16 +109,6 @@ public final class MirrorChanges {
                 false,
                 List.of())));
     return append(MemoryBudget.Growth.NEW, records);
-  }
-
-  /** Returns this cluster's ID as Kafka's protocol shows it. */
-  private String clusterId() {
-    UUID id = context.image().clusterId().orElseThrow();
-    ByteBuffer bytes =
-        ByteBuffer.allocate(16)
-            .putLong(id.getMostSignificantBits())
-            .putLong(id.getLeastSignificantBits());
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
   private CommandResult alter(MirrorImage mirror, MirrorChange.Alter change) {

@@ -57,7 +57,7 @@ public final class DeletedTopics {
     return CommandJob.forEach(
         context,
         command.deletions(),
-        this::purge,
+        deletion -> purge(deletion, command.cause().isEmpty()),
         erased ->
             erased.contains(false)
                 ? rejected(
@@ -65,10 +65,17 @@ public final class DeletedTopics {
                 : new CommandResult.DeletedTopicsChanged());
   }
 
-  /** Returns whether the topic no longer exists. */
-  private boolean purge(Command.Deletion deletion) {
+  /**
+   * Returns whether the topic no longer exists. Only a client's request also removes it from the
+   * backup, which must protect against every other erasure.
+   */
+  private boolean purge(Command.Deletion deletion, boolean isRequested) {
     if (isCurrent(deletion)) {
-      context.append(List.of(new MetadataRecord.TopicDeleted(deletion.topic())));
+      var erasure = new MetadataRecord.TopicDeleted(deletion.topic());
+      context.append(
+          isRequested && context.image().backup().claim().isPresent()
+              ? List.of(erasure, new MetadataRecord.BackupPurgeChanged(deletion.topic(), true))
+              : List.of(erasure));
     }
     return context.image().topic(deletion.topic()).isEmpty();
   }

@@ -10,6 +10,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.CopiedTopics;
 import io.dure.wire.WireError;
 import java.util.HashSet;
 import java.util.List;
@@ -110,10 +111,7 @@ public final class TopicDeletions {
 
   private CommandResult.TopicDeletion delete(TopicImage topic) {
     Optional<CommandResult.Result> rejection =
-        context
-            .image()
-            .mirrors()
-            .readOnlyReason(topic.id())
+        CopiedTopics.readOnlyReason(context.image(), topic.id())
             .map(reason -> CommandResult.Result.rejected(WireError.POLICY_VIOLATION, reason))
             .or(() -> protection(context, topic.id()));
     if (rejection.isPresent()) {

@@ -8,6 +8,7 @@ import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
+import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.PartitionMetrics;
@@ -29,6 +30,7 @@ import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
+import io.dure.runtime.partition.read.HostedBackupLog;
 import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.PartitionReads;
 import io.dure.runtime.partition.replica.CommitWatchers;
@@ -79,10 +81,21 @@ public final class PartitionRouter implements Partitions {
 
   @Override
   public Optional<LeaderLog> leaderLog(PartitionId partition) {
+    return leader(partition)
+        .filter(_ -> metadata.image().backup().restoring(partition.topic()).isEmpty())
+        .map(HostedLeaderLog::new);
+  }
+
+  @Override
+  public Optional<BackupLog> backupLog(PartitionId partition) {
+    return leader(partition).map(HostedBackupLog::new);
+  }
+
+  private Optional<ReplicaHost> leader(PartitionId partition) {
     return ownerOf(partition)
         .host(partition)
-        .filter(host -> !host.isClosed() && host.partition().leads() && host.partition().isOpened())
-        .map(HostedLeaderLog::new);
+        .filter(
+            host -> !host.isClosed() && host.partition().leads() && host.partition().isOpened());
   }
 
   @Override

@@ -18,11 +18,18 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.backup.RestoredTopic;
+import io.dure.model.BackupStatus;
+import io.dure.model.ChunkSeries;
 import io.dure.model.CopySeal;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -161,6 +168,19 @@ class MetadataCodecTest {
                   List.of())),
           new MetadataRecord.MirrorRemoved("old"),
           new MetadataRecord.MirrorIdRetired(MIRROR),
+          new MetadataRecord.BackupClaimed(
+              new BackupClaim(3, MIRROR, List.of(MIRROR), new ChunkSeries(7, 0), Set.of("a:1"), 5)),
+          new MetadataRecord.BackupPurgeChanged(TOPIC, true),
+          new MetadataRecord.RestoreChanged(
+              new RestoreImage(
+                  MIRROR,
+                  new PointRef("file:///b/c", "p"),
+                  RestoreOptions.CLUSTER,
+                  1_000,
+                  BackupStatus.Phase.RUNNING,
+                  List.of("notice"))),
+          new MetadataRecord.TopicRestoredFromBackup(
+              new RestoredTopic(TOPIC, TopicId.METADATA, MIRROR, 1_000)),
           new MetadataRecord.MirroredTopicChanged(
               new MirroredTopic(TOPIC, "orders", MIRROR, TopicId.ZERO, MirrorPhase.FAILED_OVER)),
           new MetadataRecord.MirroredTopicRemoved(TOPIC),

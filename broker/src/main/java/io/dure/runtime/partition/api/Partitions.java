@@ -194,7 +194,10 @@ public interface Partitions {
    */
   Optional<LeaderLog> leaderLog(PartitionId partition);
 
-  /** Returns the interface through which mirrors write. */
+  /** Like {@link #leaderLog}, for the backup. A topic that is being restored has only this log. */
+  Optional<BackupLog> backupLog(PartitionId partition);
+
+  /** Returns the interface through which mirrors and restores write. */
   MirrorLogs mirrorLogs();
 
   /** Reads complete committed batches starting at {@code offset}. */

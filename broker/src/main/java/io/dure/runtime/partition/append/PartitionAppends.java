@@ -8,9 +8,8 @@ import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.producer.VerificationGuard;
-import io.dure.metadata.MirroredTopic;
-import io.dure.metadata.MirrorsImage;
-import io.dure.model.MirrorPhase;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.backup.CopiedTopics;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -75,7 +74,7 @@ public final class PartitionAppends {
     int sizeBytes = batches.remaining();
     Optional<AppendOutcome.Rejected> rejection = rejection(sizeBytes, leaderEpoch);
     if (rejection.isEmpty()) {
-      rejection = mirrorRejection(BatchFormat.producerId(batches, batches.position()));
+      rejection = copyRejection(BatchFormat.producerId(batches, batches.position()));
     }
     if (rejection.isPresent()) {
       services.metrics().countRejection();
@@ -189,25 +188,23 @@ public final class PartitionAppends {
     return Optional.empty();
   }
 
-  /** Returns the reason why a producer must not write to a topic that a mirror has created. */
-  Optional<AppendOutcome.Rejected> mirrorRejection(long producerId) {
-    MirrorsImage mirrors = services.metadata().image().mirrors();
+  /** Returns why a producer must not write to a topic that a mirror or a restore has created. */
+  Optional<AppendOutcome.Rejected> copyRejection(long producerId) {
+    ClusterImage image = services.metadata().image();
     TopicId topic = host.id().topic();
-    Optional<MirrorPhase> phase = mirrors.topic(topic).map(MirroredTopic::phase);
-    if (phase.isEmpty()) {
-      return Optional.empty();
+    Optional<String> readOnly = CopiedTopics.readOnlyReason(image, topic);
+    if (readOnly.isPresent()) {
+      // A switch or restore may have completed without this broker knowing yet, so clients retry.
+      boolean isCopying =
+          image.mirrors().topic(topic).filter(it -> it.phase().isCopying()).isPresent();
+      WireError error = isCopying ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
+      return Optional.of(partition.rejected(error, readOnly.get()));
     }
-    if (!phase.get().isWritable()) {
-      // The switch may have completed without this broker knowing yet, so clients must retry.
-      WireError error =
-          phase.get().isCopying() ? WireError.POLICY_VIOLATION : WireError.NOT_ENOUGH_REPLICAS;
-      return Optional.of(partition.rejected(error, mirrors.readOnlyReason(topic).orElseThrow()));
-    }
-    return mirrors.mayClash(topic, producerId)
+    return CopiedTopics.mayClash(image, topic, producerId)
         ? Optional.of(
             partition.rejected(
                 WireError.POLICY_VIOLATION,
-                "The topic was copied from another cluster, where producer ID %d may have been used. Restart the producer, so that it gets a new ID."
+                "The topic was copied from another cluster or a backup, where producer ID %d may have been used. Restart the producer, so that it gets a new ID."
                     .formatted(producerId)))
         : Optional.empty();
   }

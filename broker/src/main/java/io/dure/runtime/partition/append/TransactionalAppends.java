@@ -57,7 +57,7 @@ public final class TransactionalAppends {
     Optional<AppendOutcome.Rejected> rejection =
         appends
             .rejection(0, epoch)
-            .or(() -> appends.mirrorRejection(writer.producerId()))
+            .or(() -> appends.copyRejection(writer.producerId()))
             .or(() ->
                 producers
                     .rejectStaleEpoch(writer.producerId(), writer.producerEpoch())
@@ -100,7 +100,7 @@ public final class TransactionalAppends {
       Loop.reply(caller, done, rejection.get());
       return;
     }
-    if (appends.mirrorRejection(marker.producerId()).isPresent()) {
+    if (appends.copyRejection(marker.producerId()).isPresent()) {
       skipMarker(caller, done);
       return;
     }

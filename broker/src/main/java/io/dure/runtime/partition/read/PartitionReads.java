@@ -191,6 +191,10 @@ public final class PartitionReads {
    */
   private static Optional<WireError> rejection(
       ReplicaHost host, boolean mayServeAsFollower, int leaderEpoch) {
+    if (host.services().metadata().image().backup().restoring(host.id().topic()).isPresent()) {
+      // An application that saw a part of the log would take it for the whole.
+      return Optional.of(WireError.OFFSET_NOT_AVAILABLE);
+    }
     boolean leads = host.partition().leads();
     if (!leads && mayServeAsFollower) {
       return Optional.empty();

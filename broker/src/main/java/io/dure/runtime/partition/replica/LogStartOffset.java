@@ -2,6 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
+import io.dure.metadata.backup.CopiedTopics;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -82,9 +83,12 @@ public final class LogStartOffset {
     this.partition = partition;
   }
 
-  /** Returns whether the log is a mirror's copy, whose start follows the source instead. */
+  /**
+   * Returns whether a mirror or a restore fills the log, so that its start follows the source
+   * instead.
+   */
   public boolean isReadOnly() {
-    return metadata.image().mirrors().isReadOnly(partition.image().id().topic());
+    return CopiedTopics.isReadOnly(metadata.image(), partition.image().id().topic());
   }
 
   /** Returns the offset at which the copy of a read-only topic begins, and otherwise 0. */

@@ -1,4 +1,4 @@
-package io.dure.rpc;
+package io.dure.model;
 
 /** What this cluster has under the ID of a group that a mirror would copy. */
 public enum GroupUse {

@@ -1,0 +1,77 @@
+package io.dure.metadata.backup;
+
+import io.dure.base.TopicId;
+import io.dure.codec.Id;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A change of the {@link BackupImage} that the controller decides. A change may arrive late or more
+ * than once; repeating one that has taken effect succeeds.
+ */
+public sealed interface BackupChange {
+  /**
+   * Replaces the claim.
+   *
+   * @param expected the token of the current claim
+   */
+  @Id(1)
+  record Claim(Optional<UUID> expected, BackupClaim claim) implements BackupChange {}
+
+  /** Records that purged topics have left the backup. */
+  @Id(2)
+  record ForgetPurged(List<TopicId> topics) implements BackupChange {}
+
+  /**
+   * Starts a restore.
+   *
+   * @param previous the ID of the cluster's most recent restore
+   * @param source the cluster that has written the point
+   */
+  @Id(3)
+  record BeginRestore(
+      UUID id,
+      Optional<UUID> previous,
+      PointRef from,
+      RestoreOptions options,
+      Source source,
+      List<String> notices)
+      implements BackupChange {}
+
+  /**
+   * The producer IDs of a cluster.
+   *
+   * @param hasIdRange whether it had a mirror, so that its logs may have the IDs of other clusters
+   */
+  record Source(String clusterId, long nextProducerId, boolean hasIdRange) {}
+
+  /** Adds the encoded settings, ACLs, users and quotas that the cluster does not have yet. */
+  @Id(4)
+  record RestoreRecords(UUID id, List<ByteBuffer> records) implements BackupChange {}
+
+  @Id(5)
+  record RestoreTopics(UUID id, List<TopicCopy> topics) implements BackupChange {}
+
+  /**
+   * A topic that a restore creates.
+   *
+   * @param id derived from the IDs of the restore and the source, so that a repetition is detected
+   * @param replicationFactor -1 for the default
+   */
+  record TopicCopy(
+      TopicId id,
+      TopicId sourceId,
+      String name,
+      int partitions,
+      int replicationFactor,
+      Map<String, String> settings) {}
+
+  /** Makes all topics of the restore available at once, or erases them. */
+  @Id(6)
+  record EndRestore(UUID id, boolean cancel) implements BackupChange {}
+}

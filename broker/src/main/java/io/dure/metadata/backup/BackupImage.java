@@ -1,0 +1,92 @@
+package io.dure.metadata.backup;
+
+import io.dure.base.SortedTree;
+import io.dure.base.TopicId;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicImage;
+import io.dure.text.ProgramName;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of the cluster's backup, and of the restores into it. Immutable.
+ *
+ * @param purged the topics that have been purged, but may still have objects in the backup
+ * @param restore the current or most recent restore
+ */
+public record BackupImage(
+    Optional<BackupClaim> claim,
+    SortedTree<TopicId, TopicId> purged,
+    Optional<RestoreImage> restore,
+    SortedTree<TopicId, RestoredTopic> restored) {
+  public static final BackupImage EMPTY =
+      new BackupImage(
+          Optional.empty(),
+          SortedTree.empty(Comparator.<TopicId>naturalOrder()),
+          Optional.empty(),
+          SortedTree.empty(Comparator.<TopicId>naturalOrder()));
+
+  public Optional<RestoreImage> runningRestore() {
+    return restore.filter(RestoreImage::isRunning);
+  }
+
+  /** Returns the topic if its restore is still running, so that clients must not use it. */
+  public Optional<RestoredTopic> restoring(TopicId id) {
+    return runningRestore()
+        .flatMap(it -> restored.get(id).filter(t -> t.restore().equals(it.id())));
+  }
+
+  /** Returns the topics of the running restore, in linear time. */
+  public List<RestoredTopic> restoringTopics() {
+    return restored.values().stream().filter(it -> restoring(it.id()).isPresent()).toList();
+  }
+
+  /** Returns the message for a client that attempts to change a topic that is being restored. */
+  public Optional<String> readOnlyReason(TopicId id) {
+    return restoring(id)
+        .map(_ ->
+            "The topic is being restored from a backup. Wait until this is complete: %s backup status"
+                .formatted(ProgramName.DURE));
+  }
+
+  /** See {@link MirrorsImage#mayClash}. */
+  public boolean mayClash(TopicId id, long producerId) {
+    return producerId >= 0
+        && producerId < restored.get(id).map(RestoredTopic::minProducerId).orElse(0L);
+  }
+
+  /** Returns the lowest producer ID that all restored topics accept. */
+  public long minProducerId() {
+    return restore.map(RestoreImage::minProducerId).orElse(0L);
+  }
+
+  public BackupImage apply(MetadataRecord.OfBackup record) {
+    return switch (record) {
+      case MetadataRecord.BackupClaimed r ->
+          new BackupImage(Optional.of(r.claim()), purged, restore, restored);
+      case MetadataRecord.BackupPurgeChanged(TopicId id, boolean isPending) ->
+          new BackupImage(
+              claim, isPending ? purged.with(id, id) : purged.without(id), restore, restored);
+      case MetadataRecord.RestoreChanged r ->
+          new BackupImage(claim, purged, Optional.of(r.restore()), restored);
+      case MetadataRecord.TopicRestoredFromBackup(RestoredTopic topic) ->
+          new BackupImage(claim, purged, restore, restored.with(topic.id(), topic));
+    };
+  }
+
+  /** Drops the state of an erased topic. */
+  public BackupImage without(TopicImage erased) {
+    return restored.get(erased.id()).isEmpty()
+        ? this
+        : new BackupImage(claim, purged, restore, restored.without(erased.id()));
+  }
+
+  /** Appends the records that rebuild this image. */
+  public void addRecords(List<MetadataRecord> records) {
+    claim.ifPresent(it -> records.add(new MetadataRecord.BackupClaimed(it)));
+    purged.values().forEach(id -> records.add(new MetadataRecord.BackupPurgeChanged(id, true)));
+    restore.ifPresent(it -> records.add(new MetadataRecord.RestoreChanged(it)));
+    restored.values().forEach(it -> records.add(new MetadataRecord.TopicRestoredFromBackup(it)));
+  }
+}

@@ -1,0 +1,79 @@
+package io.dure.model;
+
+import io.dure.base.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The state of a cluster's backup, according to its controller. Times are from the controller's
+ * wall clock.
+ *
+ * @param url the cluster's own backup; empty if the controller has no {@code backup.url}
+ * @param isKnown whether the controller has read the list of points yet
+ * @param oldestMs the time of the oldest point, if there is one
+ * @param attempt the point that is being taken
+ * @param problem why the last attempt to take a point has failed, until one succeeds
+ * @param expiryProblem why expired or purged objects could not be deleted
+ * @param restore the current or most recent restore into this cluster
+ */
+public record BackupStatus(
+    NodeId controller,
+    long nowMs,
+    Optional<String> url,
+    long intervalMs,
+    long retentionMs,
+    boolean isKnown,
+    int points,
+    Optional<Long> oldestMs,
+    Optional<Point> newest,
+    Optional<Attempt> attempt,
+    Optional<Problem> problem,
+    Optional<Problem> expiryProblem,
+    Optional<Restore> restore) {
+  /**
+   * @param holdMs the longest time for which a coordinator held commits
+   * @param notices what the point omits
+   */
+  public record Point(String name, long timeMs, long holdMs, List<String> notices) {}
+
+  /**
+   * @param pendingBytes an estimate of what has yet to be uploaded
+   */
+  public record Attempt(long startedMs, int pendingPartitions, long pendingBytes) {}
+
+  /**
+   * @param text a sentence with the cause and the remedy
+   * @param isPermanent whether retries will fail until an operator acts
+   * @param sinceMs the time of the first consecutive failure
+   * @param attemptMs the time at which the last failed attempt began
+   */
+  public record Problem(String text, boolean isPermanent, long sinceMs, long attemptMs) {}
+
+  public enum Phase {
+    RUNNING,
+    FINISHED,
+    CANCELED
+  }
+
+  /**
+   * @param progress present while the restore runs, once the controller has read its point
+   */
+  public record Restore(
+      UUID id,
+      PointRef from,
+      RestoreOptions options,
+      Phase phase,
+      List<String> notices,
+      Optional<Progress> progress,
+      Optional<Problem> problem) {}
+
+  /** Offsets are counted from each partition's log start offset. */
+  public record Progress(
+      int topics,
+      int partitions,
+      int completePartitions,
+      long offsets,
+      long copiedOffsets,
+      boolean groupsComplete) {}
+}

@@ -1,0 +1,12 @@
+package io.dure.model;
+
+import java.util.Optional;
+
+/**
+ * A partition as of a restore point.
+ *
+ * @param start the log start offset
+ * @param end the high watermark
+ * @param last the chunk that ends at {@code end}; empty if the partition has no records
+ */
+public record PartitionBackup(long start, long end, Optional<Chunk> last) {}

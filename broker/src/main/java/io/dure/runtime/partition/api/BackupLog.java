@@ -1,0 +1,40 @@
+package io.dure.runtime.partition.api;
+
+import io.dure.log.LogView;
+import io.dure.log.segment.AbortedTxn;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A partition that this node leads in an open epoch, as the backup reads it. Valid only within the
+ * current task of the partition's event loop.
+ */
+public interface BackupLog {
+  int epoch();
+
+  long highWatermark();
+
+  long lastStable();
+
+  /** Returns the size of the local segments. */
+  long sizeBytes();
+
+  boolean isCompacted();
+
+  /** Returns the records as of now. */
+  LogView view();
+
+  /** Returns whether the disk is too full to keep the files of a pinned view. */
+  boolean isNearlyFull();
+
+  /**
+   * See {@link io.dure.log.PartitionLog#abortedIn}. Omits deleted records and uncommitted markers.
+   */
+  List<AbortedTxn> abortedIn(long from, long end);
+
+  /** See {@link Partitions.LedPartition#checkLeadership}. */
+  void checkLeadership(Consumer<Boolean> done);
+
+  /** Reports a batch that cannot be read, so that it is repaired. */
+  void onDamage(long offset);
+}
