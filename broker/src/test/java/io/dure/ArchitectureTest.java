@@ -66,7 +66,12 @@ class ArchitectureTest {
           "mirror.copy",
           "mirror.coordinator",
           "mirror.check",
-          "mirror.admin");
+          "mirror.admin",
+          "backup.host",
+          "backup.upload",
+          "backup.point",
+          "backup.restore",
+          "backup.admin");
 
   /**
    * The packages that run on event loops. {@code mirror.link} owns sockets, as {@code net} does.
@@ -114,6 +119,7 @@ class ArchitectureTest {
               "config",
               "security",
               "mirror",
+              "backup",
               "balancer"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
@@ -218,6 +224,17 @@ class ArchitectureTest {
     feature.accept(
         "mirror.admin",
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
+    feature.accept("backup", "broker group txn controller");
+    allowedDependencies.put("backup.store", Set.of("base", "text", "config"));
+    allowedDependencies.put("backup.format", union(DATA, Set.of("metadata", "backup.store")));
+    String backup = "backup.store backup.format backup.host ";
+    feature.accept("backup.host", backup);
+    feature.accept("backup.upload", backup + "txn broker.txn broker.coordinator");
+    feature.accept("backup.point", backup);
+    feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
+    feature.accept(
+        "backup.admin",
+        backup + "backup broker.operation broker.group broker.txn controller.state");
     allowedDependencies.put("doctor", Set.of("base", "text", "model"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("search", Set.of("text", "schema"));
@@ -239,7 +256,8 @@ class ArchitectureTest {
             DATA,
             PROTOCOL,
             SHELL,
-            Set.of("share", "mirror", "client", "config", "console", "doctor", "pki", "schema")));
+            Set.of("share", "mirror", "backup"),
+            Set.of("client", "config", "console", "doctor", "pki", "schema")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",

@@ -24,6 +24,7 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.MirrorChange;
 import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.rpc.BackupRequest;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
@@ -111,6 +112,9 @@ public final class ControllerRequestHandler {
                     request.cause()),
                 respond));
     handlers.register(
+        BackupRequest.Change.class,
+        (request, respond) -> execute(new Command.ChangeBackup(request.change()), respond));
+    handlers.register(
         MirrorRequest.Change.class,
         (request, respond) ->
             controller.accept(
@@ -150,6 +154,7 @@ public final class ControllerRequestHandler {
   private static PeerRequest.Outcome outcome(CommandResult decided) {
     CommandResult.Result result =
         decided instanceof CommandResult.DeletedTopicsChanged
+                || decided instanceof CommandResult.BackupChanged
             ? CommandResult.Result.DONE
             : ControllerErrors.of(decided);
     return new PeerRequest.Outcome(result.error().code(), result.message());

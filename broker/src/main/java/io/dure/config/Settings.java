@@ -22,6 +22,7 @@ public final class Settings {
           ShareKeys.KEYS,
           StreamsKeys.BROKER_KEYS,
           BalanceKeys.KEYS,
+          BackupKeys.KEYS,
           SecurityKeys.KEYS,
           TlsKeys.KEYS,
           SaslKeys.KEYS,

@@ -35,6 +35,12 @@ public final class TopicKeys {
   private static final ValueType<List<String>> REPLICAS =
       LIST.matching("|\\*|none|\\d+:\\d+(,\\d+:\\d+)*", "expected PARTITION:BROKER,… or *");
 
+  public static final Setting<Boolean> BACKUP =
+      KEYS.topic("backup.enable", BOOLEAN, "true")
+          .with(CLUSTER_WIDE)
+          .requires(Feature.DURE_VERSION, 1)
+          .text("Includes the topic in the backup, if the brokers have a backup.url.");
+
   public static final Setting<List<String>> CLEANUP_POLICY =
       KEYS.topic("cleanup.policy", listOf("compact", "delete"), "delete")
           .with(MIRRORED)

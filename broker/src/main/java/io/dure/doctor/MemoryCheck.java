@@ -77,6 +77,7 @@ final class MemoryCheck {
           QUEUES,
           MIRRORS,
           MIRROR_BUFFERS,
+          BACKUP,
           CONSOLE ->
           false;
     };

@@ -19,11 +19,14 @@ public enum Budget {
   /** Incremental fetch sessions and share sessions. */
   FETCH_SESSIONS(3, true, "Close unused consumers"),
   /** Records that were fetched from the source of a mirror and are not yet committed. */
-  MIRRORS(4, false, "Run fewer mirrors at a time"),
+  MIRRORS(3, false, "Run fewer mirrors at a time"),
   /** Responses that are being received from the sources of mirrors. */
   MIRROR_BUFFERS(2, false, "Run fewer mirrors at a time"),
+  /** Records that were read from a backup, and are not yet committed or sent. */
+  BACKUP(2, false, "Restore or verify fewer backups at a time"),
+
   /** Records that the console reads and decodes. */
-  CONSOLE(4, false, "Read fewer records in the console at a time"),
+  CONSOLE(3, false, "Read fewer records in the console at a time"),
   /** Topics, configurations, ACLs, users and quotas. */
   METADATA(12, true, "Delete unused topics, configurations, ACLs, users or quotas");
 

@@ -6,4 +6,4 @@ package io.dure.rpc;
  * that does not know a request, or has no handler for it, sends an empty response.
  */
 public sealed interface TypedRequest<R>
-    permits AdminRequest, ConsoleRequest, MirrorRequest, PeerRequest, ShareRequest {}
+    permits AdminRequest, BackupRequest, ConsoleRequest, MirrorRequest, PeerRequest, ShareRequest {}

@@ -89,6 +89,7 @@ class ConfigurationPageTest {
         NetworkKeys.QUOTA_SAMPLES,
         NetworkKeys.QUOTA_SAMPLE_SECONDS);
     exempt.addAll(StreamsKeys.BROKER_KEYS.settings()); // all are Kafka's
+    exempt.addAll(BackupKeys.KEYS.settings()); // only a cluster with a backup needs them
     // These two correspond to environment variables of Kafka's container images.
     Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
     // Kafka's TLS settings again, with the prefix that Confluent's serializers use.

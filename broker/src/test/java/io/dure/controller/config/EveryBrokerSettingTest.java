@@ -186,6 +186,7 @@ class EveryBrokerSettingTest {
                 || name.equals(BalanceKeys.LEADER_RACKS.key())
                 || name.equals(TopicKeys.DURABILITY.key())
                 || name.equals(TopicKeys.RESTORE_WINDOW_MS.key())
+                || name.equals("log.backup.enable")
                 || name.equals(BalanceKeys.COPY_RATE.key()));
   }
 }

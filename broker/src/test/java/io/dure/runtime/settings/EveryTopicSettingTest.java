@@ -128,6 +128,7 @@ class EveryTopicSettingTest {
               "DeliveryTimeValidatorTest",
               "headerIsCheckedOnlyIfTheTopicEnablesIt"),
           log("share.retention.bytes", "5", "uncompletedRecordsAreSparedUpToTheirLimit"),
+          tested("backup.enable", "BackupServicesTest", "excludedTopicIsNotBackedUp"),
           noEffect("unclean.leader.election.enable"));
 
   /**
@@ -170,6 +171,7 @@ class EveryTopicSettingTest {
                     WITHOUT_CONSTANT.stream(),
                     Stream.of(
                         DURABILITY,
+                        "backup.enable",
                         "deletion.protection",
                         "restore.window.ms",
                         "share.deliver.later.enable",

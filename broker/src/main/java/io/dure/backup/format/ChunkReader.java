@@ -1,0 +1,154 @@
+package io.dure.backup.format;
+
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.base.PartitionId;
+import io.dure.log.format.BatchCheck;
+import io.dure.log.format.BatchFormat;
+import io.dure.log.format.EmptyBatch;
+import io.dure.log.format.EpochHistory;
+import io.dure.model.Chunk;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A position in a series of chunks, which is read up to the end of {@code last}. Immutable, so that
+ * a task that has timed out cannot disturb its successor.
+ *
+ * @param history the epochs according to {@code last}
+ */
+public record ChunkReader(
+    BucketReader bucket,
+    PartitionId partition,
+    Chunk last,
+    EpochHistory history,
+    Chunk chunk,
+    ChunkFooter footer) {
+  /** Only overlapping chunks precede the one that a listing is for. */
+  private static final int FIRST_PAGE = 8;
+
+  /**
+   * Verified batches.
+   *
+   * @param from the base offset of the first
+   * @param reader the position from which to continue
+   */
+  public record Batches(ByteBuffer bytes, long from, long end, ChunkReader reader) {}
+
+  public static ChunkReader open(BucketReader bucket, PartitionId partition, Chunk last) {
+    ChunkFooter footer = ChunkFooter.read(bucket, partition, last);
+    return new ChunkReader(bucket, partition, last, footer.series().history(), last, footer);
+  }
+
+  /** Returns the position in the chunk that contains the offset. */
+  public ChunkReader at(long offset) {
+    if (contains(chunk, offset)) {
+      return this;
+    }
+    Chunk found = contains(last, offset) ? last : find(offset);
+    return new ChunkReader(
+        bucket, partition, last, history, found, ChunkFooter.read(bucket, partition, found));
+  }
+
+  private static boolean contains(Chunk chunk, long offset) {
+    return chunk.from() <= offset && offset < chunk.end();
+  }
+
+  private Chunk find(long offset) {
+    long nextFrom = last.from();
+    int limit = FIRST_PAGE;
+    for (String after = Keys.before(partition, last.series(), offset);
+        ;
+        limit = BucketReader.PAGE) {
+      List<BucketReader.Entry> page =
+          bucket.list(Keys.ofSeries(partition, last.series()), after, limit);
+      for (Chunk each : valid(page)) {
+        if (contains(each, offset)) {
+          return each;
+        }
+        nextFrom = Math.min(nextFrom, each.from());
+      }
+      if (page.size() < limit) {
+        String lastOffset = Keys.before(partition, last.series(), nextFrom - 1);
+        throw new BackupException(
+            BackupException.Kind.DAMAGE,
+            "The object %s_* is missing, and with it the offsets from %d to %d."
+                .formatted(bucket.urlOf(lastOffset), offset, nextFrom - 1));
+      }
+      after = page.getLast().key();
+    }
+  }
+
+  /**
+   * Omits the chunks of another history, and those that end later, because compaction may have
+   * removed records from them that {@code last} still needs.
+   */
+  private List<Chunk> valid(List<BucketReader.Entry> page) {
+    return page.stream()
+        .flatMap(it -> Keys.chunk(it.key()).stream())
+        .map(Keys.ChunkKey::chunk)
+        .filter(it -> it.end() <= last.end() && history.epochAt(it.end() - 1) == it.epoch())
+        .toList();
+  }
+
+  /**
+   * Reads from the batch that contains the offset, which must be below the end. Returns whole
+   * blocks: the first, and as many as fit into {@code maxBytes}.
+   */
+  public Batches read(long offset, int maxBytes) {
+    return at(offset).readBlocks(offset, maxBytes);
+  }
+
+  private Batches readBlocks(long offset, int maxBytes) {
+    List<ChunkFooter.Block> blocks = footer.blocks();
+    int first = 0;
+    while (first + 1 < blocks.size() && blocks.get(first + 1).offset() <= offset) {
+      first++;
+    }
+    int end = first + 1;
+    while (end < blocks.size() && positionOf(end + 1) - positionOf(first) <= maxBytes) {
+      end++;
+    }
+    ByteBuffer bytes = bucket.get(key(), positionOf(first), positionOf(end) - positionOf(first));
+    long next = blocks.get(first).offset();
+    int wantedAt = 0;
+    for (int at = 0; at < bytes.limit(); at += (int) BatchFormat.sizeBytes(bytes, at)) {
+      next = verify(bytes, at, next, offset);
+      wantedAt = next <= offset ? at + (int) BatchFormat.sizeBytes(bytes, at) : wantedAt;
+    }
+    if (next != (end < blocks.size() ? blocks.get(end).offset() : chunk.end())) {
+      throw BackupException.damaged(bucket.urlOf(key()), "its batches end at offset " + next);
+    }
+    return new Batches(
+        bytes.slice(wantedAt, bytes.limit() - wantedAt),
+        BatchFormat.baseOffset(bytes, wantedAt),
+        next,
+        this);
+  }
+
+  /** Checks a batch, shortens an empty one to start at {@code wanted}, and returns its end. */
+  private long verify(ByteBuffer bytes, int at, long expected, long wanted) {
+    boolean isEmpty = bytes.limit() - at >= BatchFormat.HEADER_BYTES && EmptyBatch.is(bytes, at);
+    long base =
+        isEmpty && at == 0 ? Math.min(expected, BatchFormat.baseOffset(bytes, at)) : expected;
+    String flaw = BatchCheck.flaw(bytes, at, bytes.limit() - at, base, footer.series().history());
+    if (!flaw.isEmpty()) {
+      throw BackupException.damaged(bucket.urlOf(key()), flaw);
+    }
+    long end = BatchFormat.endOffset(bytes, at);
+    if (isEmpty && base < wanted && wanted < end) {
+      EmptyBatch.startAt(bytes, at, wanted);
+    }
+    return end;
+  }
+
+  private int positionOf(int block) {
+    return block < footer.blocks().size()
+        ? footer.blocks().get(block).position()
+        : footer.batchBytes();
+  }
+
+  private String key() {
+    return Keys.ofChunk(partition, chunk);
+  }
+}

@@ -1,0 +1,160 @@
+package io.dure.backup.format;
+
+import io.dure.backup.store.BucketReader;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys in the backup of one cluster. They are also its index: the newest claim and the newest
+ * series of a partition are listed first, and the chunks of a series in the order of their ends.
+ */
+public final class Keys {
+  public static final String CLAIMS = "claims/";
+  public static final String LOGS = "log/";
+  public static final String POINTS = "points/";
+  public static final String PURGED = "purged/";
+
+  /** Appended to a prefix, follows all of its keys. */
+  public static final String LAST = "~";
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private static final Pattern CHUNK =
+      Pattern.compile(
+          "log/([0-9a-f-]{36})/(\\d{1,9})/([0-9a-f]{16})-([0-9a-f]{8})/(\\d{19})_(\\d{19})_(\\d{1,10})_(-1|\\d{1,19})_(\\d{1,10})");
+
+  private static final Pattern CLAIM = Pattern.compile("claims/([0-9a-f]{16})_([0-9a-f-]{36})");
+
+  public record ChunkKey(PartitionId partition, Chunk chunk) {}
+
+  public record ClaimKey(long sequence, UUID token) {}
+
+  private Keys() {}
+
+  public static String ofTopic(TopicId topic) {
+    return LOGS + topic.value() + "/";
+  }
+
+  public static String ofPartition(PartitionId partition) {
+    return ofTopic(partition.topic()) + partition.index() + "/";
+  }
+
+  public static String ofSeries(PartitionId partition, ChunkSeries series) {
+    HexFormat hex = HexFormat.of();
+    return ofPartition(partition)
+        + hex.toHexDigits(~series.number())
+        + "-"
+        + hex.toHexDigits(~series.epoch())
+        + "/";
+  }
+
+  /** Returns a key that directly precedes the chunks whose last offset is at least this one. */
+  public static String before(PartitionId partition, ChunkSeries series, long offset) {
+    return ofSeries(partition, series) + digits(offset);
+  }
+
+  public static String ofChunk(PartitionId partition, Chunk chunk) {
+    return ofRange(partition, chunk.series(), chunk.from(), chunk.end())
+        + chunk.epoch()
+        + "_"
+        + chunk.maxTimestampMs()
+        + "_"
+        + chunk.sizeBytes();
+  }
+
+  /** Returns the start of the key of a chunk with these offsets. */
+  static String ofRange(PartitionId partition, ChunkSeries series, long from, long end) {
+    return before(partition, series, end - 1) + "_" + digits(from) + "_";
+  }
+
+  private static String digits(long offset) {
+    return String.format(Locale.ROOT, "%019d", offset);
+  }
+
+  /** Returns empty for an object that is not a chunk, which the backup then leaves alone. */
+  public static Optional<ChunkKey> chunk(String key) {
+    return parse(
+        CHUNK,
+        key,
+        it ->
+            new ChunkKey(
+                new PartitionId(
+                    new TopicId(UUID.fromString(it.group(1))), Integer.parseInt(it.group(2))),
+                new Chunk(
+                    new ChunkSeries(
+                        ~HexFormat.fromHexDigitsToLong(it.group(3)),
+                        ~HexFormat.fromHexDigits(it.group(4))),
+                    Long.parseLong(it.group(6)),
+                    Long.parseLong(it.group(5)) + 1,
+                    Integer.parseInt(it.group(7)),
+                    Long.parseLong(it.group(8)),
+                    Long.parseLong(it.group(9)))));
+  }
+
+  public static String ofClaim(long sequence, UUID token) {
+    return CLAIMS + HexFormat.of().toHexDigits(~sequence) + "_" + token;
+  }
+
+  /** Returns the newest claim in a backup. */
+  public static Optional<ClaimKey> newestClaim(BucketReader bucket) {
+    return bucket.listAll(CLAIMS).stream().flatMap(it -> claim(it.key()).stream()).findFirst();
+  }
+
+  public static Optional<ClaimKey> claim(String key) {
+    return parse(
+        CLAIM,
+        key,
+        it ->
+            new ClaimKey(
+                ~HexFormat.fromHexDigitsToLong(it.group(1)), UUID.fromString(it.group(2))));
+  }
+
+  private static <T> Optional<T> parse(Pattern pattern, String key, Function<Matcher, T> read) {
+    try {
+      return Optional.of(pattern.matcher(key)).filter(Matcher::matches).map(read);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the key of the marker that distinguishes a purged topic from missing objects. */
+  public static String ofPurged(TopicId topic) {
+    return PURGED + topic.value();
+  }
+
+  public static String pointName(long timeMs) {
+    return TIME.format(Instant.ofEpochMilli(timeMs));
+  }
+
+  /** Returns the time of the point with this name, or empty if it is not such a name. */
+  public static Optional<Long> pointTimeMs(String name) {
+    try {
+      return Optional.of(Instant.from(TIME.parse(name)).toEpochMilli())
+          .filter(ms -> pointName(ms).equals(name));
+    } catch (DateTimeParseException | ArithmeticException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the times of all points, in ascending order. */
+  public static List<Long> points(BucketReader bucket) {
+    return bucket.listAll(POINTS).stream()
+        .flatMap(it -> pointTimeMs(it.key().substring(POINTS.length())).stream())
+        .toList();
+  }
+}

@@ -1,0 +1,133 @@
+package io.dure.backup.format;
+
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Content;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.Schema;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.model.BackupFloor;
+import io.dure.model.ChunkSeries;
+import io.dure.model.PartitionBackup;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * The metadata of a cluster and the offsets of its partitions, as of one cut.
+ *
+ * @param previousMs the time of the point whose floors this one respects, or -1
+ * @param metadataOffset the end offset of the metadata log
+ * @param holdMs the longest time for which a coordinator held commits
+ * @param topicDefaults the cluster's defaults for the settings that decide which records are kept
+ * @param records the encoded metadata records of settings, ACLs and quotas
+ * @param users the records of users, as {@link Secrets} encrypts them
+ * @param notices what the point omits
+ */
+public record RestorePoint(
+    BackupChange.Source source,
+    long timeMs,
+    long previousMs,
+    long metadataOffset,
+    long holdMs,
+    List<Topic> topics,
+    Map<String, String> topicDefaults,
+    List<ByteBuffer> records,
+    Optional<ByteBuffer> users,
+    List<String> notices) {
+  private static final int MAX_BYTES = 256 << 20;
+
+  public enum Kind {
+    USER,
+    GROUP_OFFSETS,
+    /** A topic that is deleted or being restored. It is not restored, but keeps its series. */
+    HIDDEN
+  }
+
+  /**
+   * @param replicationFactor -1 for the default
+   */
+  public record Topic(
+      TopicId id,
+      String name,
+      String storageName,
+      Kind kind,
+      int replicationFactor,
+      Map<String, String> settings,
+      List<PartitionBackup> partitions) {}
+
+  public String name() {
+    return Keys.pointName(timeMs);
+  }
+
+  public Map<PartitionId, PartitionBackup> partitions() {
+    Map<PartitionId, PartitionBackup> all = new HashMap<>();
+    for (Topic topic : topics) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        all.put(new PartitionId(topic.id(), i), topic.partitions().get(i));
+      }
+    }
+    return all;
+  }
+
+  /** Returns the floors. A partition without chunks in this point needs a later series. */
+  public Function<PartitionId, BackupFloor> floors() {
+    Map<PartitionId, PartitionBackup> all = partitions();
+    var later = new BackupFloor(new ChunkSeries(metadataOffset, 0), 0);
+    return id ->
+        Optional.ofNullable(all.get(id))
+            .flatMap(it -> it.last().map(last -> new BackupFloor(last.series(), it.start())))
+            .orElse(later);
+  }
+
+  public void write(Bucket bucket) {
+    var bytes = new ByteArrayOutputStream();
+    var out = new FieldWriter();
+    Schema.of(RestorePoint.class).write(this, out);
+    try (var deflated = new DeflaterOutputStream(bytes)) {
+      deflated.write(out.toArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    bucket.put(
+        Keys.POINTS + name(), Content.of(Trailer.append(ByteBuffer.wrap(bytes.toByteArray()))));
+  }
+
+  public static RestorePoint read(BucketReader bucket, long timeMs) {
+    String key = Keys.POINTS + Keys.pointName(timeMs);
+    BucketReader.Entry entry =
+        bucket
+            .list(Keys.POINTS, Keys.POINTS + Keys.pointName(timeMs - 1), BucketReader.PAGE)
+            .stream()
+            .filter(it -> it.key().equals(key))
+            .findFirst()
+            .orElseThrow(() -> BackupException.missing(bucket.urlOf(key)));
+    RestorePoint point = Trailer.read(bucket, key, entry.sizeBytes(), RestorePoint::decode);
+    if (point.timeMs != timeMs) {
+      throw BackupException.damaged(bucket.urlOf(key), "it contains the point " + point.name());
+    }
+    return point;
+  }
+
+  private static RestorePoint decode(ByteBuffer payload) {
+    byte[] bytes = new byte[payload.remaining()];
+    payload.get(bytes);
+    try (var inflated = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+      return Schema.of(RestorePoint.class).decode(ByteBuffer.wrap(inflated.readNBytes(MAX_BYTES)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.dure.backup.format;
+
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.codec.MalformedData;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+import java.util.zip.CRC32C;
+
+/**
+ * The end of every object with content: a payload, its length (4), the format's version (1), the
+ * CRC-32C of all of these (4), and {@code DURB}.
+ */
+final class Trailer {
+  private static final int MAGIC = 0x44555242;
+  private static final byte VERSION = 1;
+  private static final int BYTES = 13;
+
+  /** Usually contains the whole payload, so that one request suffices. */
+  private static final int FIRST_READ_BYTES = 32 << 10;
+
+  private static final int MAX_PAYLOAD_BYTES = 64 << 20;
+
+  private Trailer() {}
+
+  static ByteBuffer append(ByteBuffer payload) {
+    ByteBuffer all = ByteBuffer.allocate(payload.remaining() + BYTES);
+    all.put(payload.duplicate()).putInt(payload.remaining()).put(VERSION);
+    return all.putInt(crc(all.slice(0, all.position()))).putInt(MAGIC).flip();
+  }
+
+  /** Reads and decodes the payload of an object. */
+  static <T> T read(
+      BucketReader bucket, String key, long sizeBytes, Function<ByteBuffer, T> decode) {
+    ByteBuffer end = last(bucket, key, sizeBytes, (int) Math.min(sizeBytes, FIRST_READ_BYTES));
+    if (end.limit() < BYTES || end.getInt(end.limit() - 4) != MAGIC) {
+      throw BackupException.damaged(bucket.urlOf(key), "it has no trailer");
+    }
+    int length = end.getInt(end.limit() - BYTES);
+    if (length < 0 || length > Math.min(sizeBytes - BYTES, MAX_PAYLOAD_BYTES)) {
+      throw BackupException.damaged(bucket.urlOf(key), "its trailer has the length " + length);
+    }
+    int total = length + BYTES;
+    ByteBuffer all =
+        total <= end.limit()
+            ? end.slice(end.limit() - total, total)
+            : last(bucket, key, sizeBytes, total);
+    if (crc(all.slice(0, length + 5)) != all.getInt(length + 5)) {
+      throw BackupException.damaged(
+          bucket.urlOf(key), "the checksum of its trailer does not match");
+    }
+    if (all.get(length + 4) != VERSION) {
+      throw BackupException.permanent(
+          "The object %s has format version %d, which a later release has written. Upgrade the brokers."
+              .formatted(bucket.urlOf(key), all.get(length + 4)));
+    }
+    try {
+      return decode.apply(all.slice(0, length));
+    } catch (MalformedData | UncheckedIOException e) {
+      throw BackupException.damaged(bucket.urlOf(key), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ByteBuffer last(BucketReader bucket, String key, long sizeBytes, int length) {
+    return length == 0 ? ByteBuffer.allocate(0) : bucket.get(key, sizeBytes - length, length);
+  }
+
+  private static int crc(ByteBuffer bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+}

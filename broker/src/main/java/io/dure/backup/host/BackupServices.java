@@ -1,0 +1,338 @@
+package io.dure.backup.host;
+
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
+import io.dure.base.Clock;
+import io.dure.base.DiskException;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.Rng;
+import io.dure.broker.request.BrokerSettings;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.InternalTopics;
+import io.dure.config.TopicKeys;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.memory.MemoryBudgets;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.BackupImage;
+import io.dure.rpc.BackupRequest;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.BackupLog;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The dependencies of the backup's components on one broker, and the steps that they are made of.
+ *
+ * @param home the event loop that owns the state of these components
+ */
+public record BackupServices(
+    Cluster cluster,
+    Partitions partitions,
+    BackupSettings settings,
+    BrokerSettings broker,
+    Bucket.Factory buckets,
+    Workers workers,
+    MemoryBudgets memory,
+    Clock clock,
+    Rng rng,
+    Loop home) {
+  public static final long PEER_TIMEOUT_MS = 10_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupServices.class);
+
+  /** A task makes a few requests, and may wait for a thread. */
+  private static final int REQUESTS_PER_TASK = 3;
+
+  private static final long POLL_MS = 10;
+
+  /** Returns the URL of this cluster's backup, once the cluster has formed. */
+  public Optional<String> ownUrl() {
+    ClusterImage image = cluster.image();
+    return image
+        .clusterId()
+        .flatMap(_ -> settings.url())
+        .map(it -> it + "/" + image.clusterIdText());
+  }
+
+  /** Returns the only bucket that this cluster changes. */
+  public Bucket own() {
+    return buckets.open(
+        ownUrl()
+            .orElseThrow(() ->
+                BackupException.permanent(
+                    "Broker %d has no backup.url. Start all brokers with the same value."
+                        .formatted(cluster.self().value()))));
+  }
+
+  public BucketReader reader(String url) {
+    return buckets.open(url);
+  }
+
+  public UUID newId() {
+    return new UUID(rng.nextLong(), rng.nextLong());
+  }
+
+  /** Returns the size of a read, so that the budget holds 16 of them. */
+  public int readBytes() {
+    return Math.clamp(memory.of(Budget.BACKUP).limitBytes() / 16, 64 << 10, 4 << 20);
+  }
+
+  /** Runs a step once the budget has room for this many reads. */
+  public <T> Async<T> withMemory(int reads, Async<T> step) {
+    MemoryBudget budget = memory.of(Budget.BACKUP);
+    long bytes = (long) reads * readBytes();
+    return until(() -> budget.fitsOrIsEmpty(bytes), "memory for reading the backup")
+        .then(_ -> {
+          budget.add(bytes);
+          return step.always(() -> budget.release(bytes));
+        });
+  }
+
+  /**
+   * Runs a blocking task on another thread. The step fails at a deadline, even if the task hangs.
+   */
+  public <T> Async<T> work(Workers.Lane lane, Supplier<T> task) {
+    return (done, failed) -> {
+      // Empty once the step has completed.
+      List<Runnable> cleanup = new ArrayList<>(2);
+      Consumer<Async<T>> complete =
+          result -> {
+            if (!cleanup.isEmpty()) {
+              cleanup.forEach(Runnable::run);
+              cleanup.clear();
+              result.run(done, failed);
+            }
+          };
+      long timeoutMs = (long) REQUESTS_PER_TASK * settings.requestTimeoutMs();
+      String late = "The backup's store has not responded within %d ms.".formatted(timeoutMs);
+      cleanup.add(
+          home.scheduleTimeout(
+              timeoutMs, () -> complete.accept(failure(BackupException.retriable(late)))));
+      cleanup.add(
+          workers.submit(
+              lane,
+              () -> {
+                Async<T> result = attempt(task);
+                home.execute(() -> complete.accept(result));
+              }));
+    };
+  }
+
+  /** No content of a store and no failure of its client may stop the broker. */
+  private static <T> Async<T> attempt(Supplier<T> task) {
+    try {
+      return Async.of(task.get());
+    } catch (BackupException e) {
+      return failure(e);
+    } catch (DiskException e) {
+      return failure(BackupException.retriable("Cannot read the log: " + e.getMessage() + "."));
+    } catch (RuntimeException e) {
+      LOG.error("a task of the backup failed unexpectedly", e);
+      return failure(
+          BackupException.retriable("Unexpected failure: " + e + ". See the broker's log."));
+    }
+  }
+
+  private static <T> Async<T> failure(BackupException e) {
+    return (_, failed) -> failed.accept(e);
+  }
+
+  /**
+   * Runs a function for each of the partitions that this node leads, on their event loops. The
+   * others are absent from the result.
+   */
+  public <T> Async<Map<PartitionId, T>> onLogs(
+      Collection<PartitionId> ids, BiFunction<PartitionId, BackupLog, T> function) {
+    return Async.defer(() -> {
+      Map<Loop, List<PartitionId>> byLoop = new LinkedHashMap<>();
+      ids.forEach(
+          id -> byLoop.computeIfAbsent(partitions.loopOf(id), _ -> new ArrayList<>()).add(id));
+      Map<PartitionId, T> all = new LinkedHashMap<>();
+      return Async.each(
+              byLoop.entrySet(),
+              Integer.MAX_VALUE,
+              it -> onLoop(it.getKey(), () -> visit(it.getValue(), function)).accept(all::putAll))
+          .map(_ -> all);
+    });
+  }
+
+  private <T> Map<PartitionId, T> visit(
+      List<PartitionId> ids, BiFunction<PartitionId, BackupLog, T> function) {
+    Map<PartitionId, T> results = new LinkedHashMap<>();
+    ids.forEach(
+        id -> partitions.backupLog(id).ifPresent(log -> results.put(id, function.apply(id, log))));
+    return results;
+  }
+
+  /** Like {@link #onLogs} for one partition, but fails unless this node leads it. */
+  public <T> Async<T> onLog(PartitionId id, Function<BackupLog, T> function) {
+    return onLoop(
+        partitions.loopOf(id),
+        () -> function.apply(partitions.backupLog(id).orElseThrow(() -> moved(id))));
+  }
+
+  public <T> Async<T> onLoop(Loop loop, Supplier<T> task) {
+    return (done, failed) ->
+        loop.execute(() -> {
+          Async<T> result = attempt(task);
+          home.execute(() -> result.run(done, failed));
+        });
+  }
+
+  public BackupException moved(PartitionId id) {
+    return BackupException.retriable("The leader of %s has changed.".formatted(nameOf(id)));
+  }
+
+  public String nameOf(PartitionId id) {
+    return cluster
+        .image()
+        .topic(id.topic())
+        .map(it -> it.name() + "-" + id.index())
+        .orElseGet(id::toString);
+  }
+
+  public <R> Async<R> request(NodeId to, TypedRequest<R> request, long timeoutMs) {
+    return (done, failed) ->
+        cluster
+            .requests()
+            .request(
+                to,
+                request,
+                cluster.nowMs() + timeoutMs,
+                home,
+                response ->
+                    response.ifPresentOrElse(
+                        done,
+                        () ->
+                            failed.accept(
+                                BackupException.retriable(
+                                    "Broker %d does not respond.".formatted(to.value())))));
+  }
+
+  /** Sends a request whose response only reports a problem. */
+  public Async<Async.Unit> step(
+      NodeId to, TypedRequest<BackupRequest.Step> request, long timeoutMs) {
+    return request(to, request, timeoutMs).accept(it -> require(it.problem()));
+  }
+
+  public static void require(Optional<String> problem) {
+    if (problem.isPresent()) {
+      throw BackupException.retriable(problem.get());
+    }
+  }
+
+  /** Registers a handler that runs on the home event loop. */
+  public <Q extends TypedRequest<BackupRequest.Step>> void serve(
+      RequestHandlers peers, Class<Q> type, Function<Q, Async<?>> handler) {
+    serve(
+        peers,
+        type,
+        it -> handler.apply(it).map(_ -> BackupRequest.Step.DONE),
+        BackupRequest.Step::new);
+  }
+
+  public <R, Q extends TypedRequest<R>> void serve(
+      RequestHandlers peers,
+      Class<Q> type,
+      Function<Q, Async<R>> handler,
+      Function<Optional<String>, R> onProblem) {
+    peers.register(
+        type,
+        (request, respond) ->
+            home.execute(() ->
+                Async.defer(() -> handler.apply(request))
+                    .run(
+                        response -> respond.accept(Optional.of(response)),
+                        e -> respond.accept(Optional.of(onProblem.apply(Optional.of(e.text())))))));
+  }
+
+  /** Has the controller commit a change. */
+  public Async<Async.Unit> change(BackupChange change) {
+    Async<Optional<PeerRequest.Outcome>> sent =
+        (done, _) ->
+            cluster
+                .requests()
+                .requestController(
+                    new BackupRequest.Change(change),
+                    cluster.nowMs() + PEER_TIMEOUT_MS,
+                    home,
+                    done);
+    return sent.accept(response -> {
+      PeerRequest.Outcome outcome =
+          response.orElseThrow(() -> BackupException.retriable("The controller does not respond."));
+      if (outcome.errorCode() != WireError.NONE.code()) {
+        String message = outcome.message().orElse("The controller has rejected the request.");
+        boolean isStale =
+            outcome.errorCode() == WireError.INVALID_UPDATE_VERSION.code()
+                || outcome.errorCode() == WireError.NOT_CONTROLLER.code();
+        throw isStale ? BackupException.retriable(message) : BackupException.permanent(message);
+      }
+    });
+  }
+
+  /** Like {@link #change(BackupChange)}, and waits until this broker's image shows it. */
+  public Async<Async.Unit> change(BackupChange change, Predicate<BackupImage> isApplied) {
+    return change(change)
+        .then(_ -> until(() -> isApplied.test(cluster.image().backup()), "the metadata"));
+  }
+
+  public Async<Async.Unit> pause(long ms) {
+    return (done, _) -> home.schedule(ms, () -> done.accept(Async.Unit.UNIT));
+  }
+
+  /** Waits for a condition that is expected to hold soon. */
+  public Async<Async.Unit> until(BooleanSupplier condition, String awaited) {
+    return Async.defer(() -> until(condition, awaited, cluster.nowMs() + PEER_TIMEOUT_MS));
+  }
+
+  private Async<Async.Unit> until(BooleanSupplier condition, String awaited, long deadlineMs) {
+    if (condition.getAsBoolean()) {
+      return Async.DONE;
+    }
+    if (cluster.nowMs() >= deadlineMs) {
+      throw BackupException.retriable("Timed out waiting for " + awaited + ".");
+    }
+    return pause(POLL_MS).then(_ -> until(condition, awaited, deadlineMs));
+  }
+
+  /** Returns the topics whose records belong into the backup, including deleted ones. */
+  public List<TopicImage> backedUpTopics(ClusterImage image) {
+    return Stream.concat(image.forClients().topics().stream(), image.deletedTopics().stream())
+        .filter(topic ->
+            topic.internal()
+                ? topic.name().equals(InternalTopics.OFFSETS)
+                : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP))
+        .toList();
+  }
+
+  public TopicSettings settingsOf(Map<String, String> overrides, ClusterImage image) {
+    return TopicSettings.effective(overrides, image, cluster.self(), broker.staticDefaults());
+  }
+}

@@ -1,0 +1,49 @@
+package io.dure.backup.host;
+
+import io.dure.backup.store.BackupException;
+import io.dure.model.BackupStatus;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The consecutive failures of a recurring task, which determine its backoff and its status. */
+public final class Failures {
+  private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+  private static final long FIRST_BACKOFF_MS = 200;
+
+  /** The first failures are usually caused by an election. */
+  private static final int SILENT_FAILURES = 2;
+
+  private final String task;
+  private final long maxBackoffMs;
+  private Optional<BackupStatus.Problem> problem = Optional.empty();
+  private int count;
+
+  /**
+   * @param task completes "failed to"
+   */
+  public Failures(String task, long maxBackoffMs) {
+    this.task = task;
+    this.maxBackoffMs = maxBackoffMs;
+  }
+
+  /** Records the failure of the attempt that began at {@code wallMs}, and returns the backoff. */
+  public long add(BackupException e, long wallMs) {
+    long sinceMs = problem.map(BackupStatus.Problem::sinceMs).orElse(wallMs);
+    problem = Optional.of(new BackupStatus.Problem(e.text(), e.isPermanent(), sinceMs, wallMs));
+    count++;
+    if (count > SILENT_FAILURES && (Integer.bitCount(count) == 1 || count % 64 == 0)) {
+      LOG.warn("failed to {} ({} attempts): {}", task, count, e.text());
+    }
+    return Math.min(maxBackoffMs, FIRST_BACKOFF_MS << Math.min(count - 1, 20));
+  }
+
+  public void clear() {
+    problem = Optional.empty();
+    count = 0;
+  }
+
+  public Optional<BackupStatus.Problem> problem() {
+    return problem;
+  }
+}

@@ -1,0 +1,52 @@
+package io.dure.backup.store;
+
+/**
+ * A failed step of a backup or restore. Its message is a sentence for operators, without secrets.
+ */
+public final class BackupException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public enum Kind {
+    /** A later attempt may succeed. */
+    TRANSIENT,
+    /** The step fails until an operator acts, for example on a setting or a permission. */
+    PERMANENT,
+    /** An object is missing or damaged. */
+    DAMAGE
+  }
+
+  private final Kind kind;
+
+  public BackupException(Kind kind, String message) {
+    super(message, null, false, false);
+    this.kind = kind;
+  }
+
+  public static BackupException retriable(String message) {
+    return new BackupException(Kind.TRANSIENT, message);
+  }
+
+  public static BackupException permanent(String message) {
+    return new BackupException(Kind.PERMANENT, message);
+  }
+
+  public static BackupException missing(String url) {
+    return new BackupException(Kind.DAMAGE, "The object " + url + " is missing.");
+  }
+
+  public static BackupException damaged(String url, String flaw) {
+    return new BackupException(Kind.DAMAGE, "The object " + url + " is damaged: " + flaw + ".");
+  }
+
+  public boolean isPermanent() {
+    return kind != Kind.TRANSIENT;
+  }
+
+  public boolean isDamage() {
+    return kind == Kind.DAMAGE;
+  }
+
+  public String text() {
+    return String.valueOf(getMessage());
+  }
+}

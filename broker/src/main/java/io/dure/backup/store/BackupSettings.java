@@ -1,0 +1,51 @@
+package io.dure.backup.store;
+
+import io.dure.config.BackupKeys;
+import io.dure.config.Setting;
+import java.util.Map;
+import java.util.Optional;
+
+/** The startup settings of the backup; see {@link BackupKeys}. */
+public record BackupSettings(Setting.Values values) {
+  public static final BackupSettings DISABLED = of(Map.of());
+
+  /** Returns the settings with these values, by key, and otherwise the defaults. */
+  public static BackupSettings of(Map<String, String> given) {
+    return new BackupSettings(
+        new Setting.Values() {
+          @Override
+          public <V> V get(Setting<V> setting) {
+            return setting.get(given);
+          }
+        });
+  }
+
+  /** Returns a text setting, unless it is empty. */
+  public Optional<String> text(Setting<String> setting) {
+    return Optional.of(values.get(setting)).filter(it -> !it.isEmpty());
+  }
+
+  public Optional<String> url() {
+    return text(BackupKeys.URL).map(BackupSettings::normalized);
+  }
+
+  public static String normalized(String url) {
+    return url.strip().replaceFirst("/+$", "");
+  }
+
+  public long intervalMs() {
+    return values.get(BackupKeys.INTERVAL_MS);
+  }
+
+  public long retentionMs() {
+    return values.get(BackupKeys.RETENTION_MS);
+  }
+
+  public int requestTimeoutMs() {
+    return values.get(BackupKeys.REQUEST_TIMEOUT_MS);
+  }
+
+  public int chunkBytes() {
+    return values.get(BackupKeys.CHUNK_BYTES);
+  }
+}

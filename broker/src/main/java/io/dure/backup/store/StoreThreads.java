@@ -1,0 +1,44 @@
+package io.dure.backup.store;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A few threads for each lane, which exist only while there is work. They are never interrupted,
+ * because that would close the segment file that a task is reading.
+ */
+public final class StoreThreads implements Workers {
+  private static final long IDLE_SECONDS = 30;
+
+  private final Map<Lane, ThreadPoolExecutor> pools = new EnumMap<>(Lane.class);
+
+  @Override
+  public Runnable submit(Lane lane, Runnable task) {
+    ThreadPoolExecutor pool = poolOf(lane);
+    pool.execute(task);
+    return () -> pool.remove(task);
+  }
+
+  private synchronized ThreadPoolExecutor poolOf(Lane lane) {
+    return pools.computeIfAbsent(lane, StoreThreads::newPool);
+  }
+
+  private static ThreadPoolExecutor newPool(Lane lane) {
+    int threads = lane == Lane.READ ? 8 : 4;
+    String name = "backup-" + lane.name().toLowerCase(Locale.ROOT) + "-";
+    var pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name(name, 0).factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}

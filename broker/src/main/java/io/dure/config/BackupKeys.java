@@ -1,0 +1,69 @@
+package io.dure.config;
+
+import static io.dure.config.Setting.Trait.EXACT;
+import static io.dure.config.Setting.Trait.INTERNAL;
+import static io.dure.config.ValueType.PASSWORD;
+import static io.dure.config.ValueType.choice;
+import static io.dure.config.ValueType.int32;
+import static io.dure.config.ValueType.int64;
+import static io.dure.config.ValueType.string;
+
+/** The settings of the backup. */
+public final class BackupKeys {
+  public static final Section KEYS = new Section("Backup");
+
+  public static final Setting<String> URL =
+      KEYS.node(
+              "backup.url",
+              string("s3://BUCKET/PREFIX or file:///DIRECTORY")
+                  .matching(
+                      "\\s*(|s3://[a-zA-Z0-9._-]{3,255}(/[^?#\\p{Cntrl}]{0,700})?|file:///[^\\p{Cntrl}]{1,700})\\s*",
+                      "expected s3://BUCKET/PREFIX or file:///DIRECTORY"))
+          .text("Enables the continuous backup to this location, which all brokers must share.");
+
+  public static final Setting<Long> INTERVAL_MS =
+      KEYS.node("backup.interval.ms", int64(1_000, 86_400_000).in("ms"), 300_000)
+          .with(EXACT)
+          .text("The interval between restore points.");
+
+  public static final Setting<Long> RETENTION_MS =
+      KEYS.node("backup.retention.ms", int64(1_000, Long.MAX_VALUE / 2).in("ms"), 604_800_000)
+          .with(EXACT)
+          .text("The time after which a restore point is deleted, unless it is the newest.");
+
+  public static final Setting<String> SECRET =
+      KEYS.node("backup.secret", PASSWORD)
+          .text(
+              "The passphrase that encrypts the users in a backup. Without it, they are omitted.");
+
+  public static final Setting<Integer> REQUEST_TIMEOUT_MS =
+      KEYS.node("backup.request.timeout.ms", int32(100, 3_600_000).in("ms"), 60_000)
+          .text("The time limit of one request to the backup's store.");
+
+  public static final Setting<String> S3_ENDPOINT =
+      KEYS.node(
+              "backup.s3.endpoint.url",
+              string("a URL")
+                  .matching(
+                      "\\s*(|https?://[^\\s@/?#]+(/\\S*)?)\\s*",
+                      "expected https://HOST[:PORT], without credentials"))
+          .text("The address of an S3-compatible store other than Amazon's.");
+
+  public static final Setting<String> S3_REGION =
+      KEYS.node("backup.s3.region", string("a region"))
+          .text(
+              "The bucket's region. By default, the AWS SDK determines it; with an endpoint, it is"
+                  + " us-east-1 unless AWS_REGION is set.");
+
+  public static final Setting<String> S3_PATH_STYLE =
+      KEYS.node("backup.s3.path.style.access.enabled", choice("auto", "true", "false"), "auto")
+          .text(
+              "Puts the bucket's name in the path. With auto, this applies if an endpoint is set.");
+
+  public static final Setting<Integer> CHUNK_BYTES =
+      KEYS.node("internal.backup.chunk.bytes", int32(1 << 10, 1 << 30).in("bytes"), 64 << 20)
+          .with(INTERNAL)
+          .text("The size at which records are uploaded between restore points. For testing only.");
+
+  private BackupKeys() {}
+}

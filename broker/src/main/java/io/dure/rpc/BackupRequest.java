@@ -1,0 +1,100 @@
+package io.dure.rpc;
+
+import io.dure.base.PartitionId;
+import io.dure.codec.Id;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.model.BackupFloor;
+import io.dure.model.BackupStatus;
+import io.dure.model.ChunkSeries;
+import io.dure.model.PartitionBackup;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** The requests that nodes send to each other for backups and restores. Their IDs are 80 to 99. */
+public sealed interface BackupRequest<R> extends TypedRequest<R> {
+  /** Requests a change from the controller. */
+  @Id(80)
+  record Change(BackupChange change) implements BackupRequest<PeerRequest.Outcome> {}
+
+  /**
+   * The result of a step.
+   *
+   * @param problem why the step has failed
+   */
+  record Step(Optional<String> problem) {
+    public static final Step DONE = new Step(Optional.empty());
+  }
+
+  /** Permits uploads for two intervals, if the broker finds this token as the backup's newest. */
+  @Id(81)
+  record Authorize(UUID token, ChunkSeries firstSeries) implements BackupRequest<Step> {}
+
+  /**
+   * Begins a cut, and ends any earlier one. The broker notes the log start offsets of these
+   * partitions, which it must lead, and keeps their records readable until they are uploaded.
+   */
+  @Id(82)
+  record Pin(UUID cut, List<PartitionId> partitions) implements BackupRequest<Step> {}
+
+  /** Defers new commits. The response follows the last marker of the earlier ones. */
+  @Id(83)
+  record Hold(UUID cut) implements BackupRequest<Step> {}
+
+  /** Notes the high watermarks of the pinned partitions of group offsets, or of all others. */
+  @Id(84)
+  record ReadEnds(UUID cut, boolean ofGroups) implements BackupRequest<Step> {}
+
+  /** Ends the hold, and confirms that it has lasted and that no pinned partition has moved. */
+  @Id(85)
+  record Release(UUID cut) implements BackupRequest<Release.Response> {
+    public record Response(Optional<String> problem, long holdMs, Map<PartitionId, Range> ranges) {}
+  }
+
+  /**
+   * The offsets of a partition in a cut.
+   *
+   * @param lastEpoch the leader epoch of the last record, or -1
+   */
+  record Range(long start, long end, int lastEpoch) {}
+
+  /**
+   * Uploads these partitions up to their ends in the cut, and unpins the others. The response is
+   * sent when this is complete, or after a second.
+   *
+   * @param floors empty if the request only waits for more progress
+   */
+  @Id(86)
+  record Upload(UUID cut, Optional<Map<PartitionId, BackupFloor>> floors)
+      implements BackupRequest<Upload.Response> {
+    /**
+     * @param partitions empty until all are complete
+     */
+    public record Response(
+        Optional<String> problem,
+        boolean isComplete,
+        int pendingPartitions,
+        long pendingBytes,
+        Map<PartitionId, PartitionBackup> partitions) {}
+  }
+
+  /** Ends a cut that has failed, with its hold and its pins. */
+  @Id(87)
+  record Abandon(UUID cut) implements BackupRequest<Step> {}
+
+  /** Requests the status from the active controller. Other nodes give no response. */
+  @Id(88)
+  record Describe() implements BackupRequest<BackupStatus> {}
+
+
+  /** Requests that a group's coordinator store offsets, or a share group's start offsets. */
+  @Id(91)
+  record RestoreGroup(
+      UUID restore,
+      String groupId,
+      boolean isShare,
+      Map<PartitionId, MirrorRequest.CopiedOffset> offsets)
+      implements BackupRequest<Step> {}
+}
