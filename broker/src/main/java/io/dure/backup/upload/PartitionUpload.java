@@ -1,0 +1,188 @@
+package io.dure.backup.upload;
+
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.Workers;
+import io.dure.base.DiskException;
+import io.dure.base.PartitionId;
+import io.dure.log.LogView;
+import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
+import io.dure.runtime.partition.api.BackupLog;
+import io.dure.runtime.partition.api.Partitions;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Uploads the chunks of one partition, one at a time. Confined to the home event loop. */
+final class PartitionUpload {
+  private final BackupServices services;
+  private final PartitionId id;
+  private final Queue<Runnable> waiting = new ArrayDeque<>(1);
+  private Optional<UploadedEnd> uploaded = Optional.empty();
+  private boolean isBusy;
+  private boolean usesIndex = true;
+
+  /** The high watermark at which less than a chunk was last found to be pending. */
+  private long measuredEnd = -1;
+
+  private record Position(int epoch, long logStart) {}
+
+  PartitionUpload(BackupServices services, PartitionId id) {
+    this.services = services;
+    this.id = id;
+  }
+
+  boolean isBusy() {
+    return isBusy;
+  }
+
+  boolean mayHaveFullChunk(long highWatermark) {
+    return !isBusy && highWatermark != measuredEnd;
+  }
+
+  /** Returns the offset up to which the partition is known to be uploaded, or 0. */
+  long uploadedEnd() {
+    return uploaded.flatMap(UploadedEnd::tip).map(it -> it.chunk().end()).orElse(0L);
+  }
+
+  /**
+   * Uploads one chunk if enough records are pending, and returns whether it has.
+   *
+   * @param isAllowed false once a cut has begun. Its view must be the newest that is uploaded
+   */
+  Async<Boolean> uploadFullChunk(long highWatermark, BackupFloor floor, BooleanSupplier isAllowed) {
+    return exclusively(
+        load(BackupLog::view)
+            .then(known ->
+                isAllowed.getAsBoolean()
+                    ? plan(
+                        known,
+                        log -> new ChunkPlan.Target(log.view(), log.highWatermark(), floor, true))
+                    : Async.of(Optional.<ChunkPlan>empty()))
+            .then(plan -> {
+              if (plan.filter(it -> it.sizeBytes() >= services.settings().chunkBytes()).isEmpty()) {
+                measuredEnd = highWatermark;
+                return Async.of(false);
+              }
+              return write(plan.orElseThrow()).map(_ -> true);
+            }));
+  }
+
+  /** Uploads a pinned view, for as long as it stays pinned, and returns its last chunk. */
+  Async<Chunk> uploadPinned(Pin pin, long end, BackupFloor floor) {
+    Function<BackupLog, LogView> view = log -> pin.viewIn(log).orElseThrow(() -> lost(log, pin));
+    return exclusively(load(view).then(_ -> continuePinned(view, end, floor, true)));
+  }
+
+  private BackupException lost(BackupLog log, Pin pin) {
+    return log.epoch() == pin.epoch() && log.isNearlyFull()
+        ? BackupException.retriable(
+            "The disk of broker %d is too full to keep deleted records until they are uploaded."
+                .formatted(services.cluster().self().value()))
+        : services.moved(id);
+  }
+
+  private Async<Chunk> continuePinned(
+      Function<BackupLog, LogView> view, long end, BackupFloor floor, boolean isFirst) {
+    UploadedEnd known = uploaded.orElseThrow();
+    return plan(known, log -> new ChunkPlan.Target(view.apply(log), end, floor, isFirst))
+        .then(plan ->
+            plan.isEmpty()
+                ? Async.of(known.tip().orElseThrow().chunk())
+                : write(plan.get()).then(_ -> continuePinned(view, end, floor, false)));
+  }
+
+  private <T> Async<T> exclusively(Async<T> step) {
+    Async<T> guarded = step.always(this::startNext);
+    return (done, failed) -> {
+      waiting.add(() -> guarded.run(done, failed));
+      if (!isBusy) {
+        startNext();
+      }
+    };
+  }
+
+  private void startNext() {
+    isBusy = !waiting.isEmpty();
+    if (isBusy) {
+      services.home().execute(waiting.remove());
+    }
+  }
+
+  private Async<UploadedEnd> load(Function<BackupLog, LogView> view) {
+    return services
+        .onLog(id, log -> new Position(log.epoch(), view.apply(log).batchStart()))
+        .then(at -> {
+          uploaded = uploaded.filter(it -> it.leaderEpoch() == at.epoch());
+          if (uploaded.isPresent()) {
+            return Async.of(uploaded.get());
+          }
+          Bucket bucket = services.own();
+          return services.work(
+              Workers.Lane.UPLOAD, () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart()));
+        })
+        .map(found -> {
+          uploaded = Optional.of(found);
+          return found;
+        });
+  }
+
+  private Async<Optional<ChunkPlan>> plan(
+      UploadedEnd known, Function<BackupLog, ChunkPlan.Target> target) {
+    boolean indexed = usesIndex;
+    long metadataOffset = services.cluster().image().endOffset();
+    return services.onLog(
+        id,
+        log -> {
+          if (log.epoch() != known.leaderEpoch()) {
+            throw services.moved(id);
+          }
+          return ChunkPlan.next(
+              id,
+              log,
+              known,
+              target.apply(log),
+              metadataOffset,
+              services.settings().chunkBytes(),
+              indexed);
+        });
+  }
+
+  private Async<Async.Unit> write(ChunkPlan plan) {
+    UploadedEnd known = uploaded.orElseThrow();
+    // A failed request may still store the chunk, so the series must not be begun again.
+    ChunkSeries highest = Collections.max(List.of(known.highest(), plan.series()));
+    uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, known.tip()));
+    Bucket bucket = services.own();
+    return services
+        .work(Workers.Lane.UPLOAD, () -> writeOrRepair(plan, bucket))
+        .accept(tip -> {
+          uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, Optional.of(tip)));
+          usesIndex = true;
+        });
+  }
+
+  /** Runs on another thread. The cause of a corrupt batch may also be an incorrect index entry. */
+  private UploadedEnd.Tip writeOrRepair(ChunkPlan plan, Bucket bucket) {
+    try {
+      return plan.write(bucket, services.settings().chunkBytes());
+    } catch (DiskException e) {
+      if (e.isCorrupt()) {
+        services.home().execute(() -> usesIndex = false);
+        Partitions partitions = services.partitions();
+        partitions
+            .loopOf(id)
+            .execute(() -> partitions.backupLog(id).ifPresent(log -> log.onDamage(plan.from())));
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.dure.backup.upload;
+
+import io.dure.backup.format.ChunkFooter;
+import io.dure.backup.format.Keys;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.base.PartitionId;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The end of a partition's newest series, as its leader knows it. The backup itself is the only
+ * record of this, so a new leader looks it up.
+ *
+ * @param leaderEpoch the epoch for which this is valid
+ * @param highest the highest series that may have an object
+ * @param tip empty if no series can be continued
+ */
+record UploadedEnd(int leaderEpoch, ChunkSeries highest, Optional<Tip> tip) {
+  record Tip(Chunk chunk, ChunkFooter.SeriesState state) {}
+
+  /** Finds the last chunk of the newest series, unless it ends at or before {@code logStart}. */
+  static UploadedEnd find(BucketReader bucket, PartitionId id, int leaderEpoch, long logStart) {
+    Optional<ChunkSeries> newest =
+        chunks(bucket.list(Keys.ofPartition(id), "", 1)).map(Chunk::series).findFirst();
+    if (newest.isEmpty()) {
+      return new UploadedEnd(leaderEpoch, ChunkSeries.NONE, Optional.empty());
+    }
+    Optional<Chunk> last = Optional.empty();
+    for (String after = Keys.before(id, newest.get(), logStart); ; ) {
+      List<BucketReader.Entry> page =
+          bucket.list(Keys.ofSeries(id, newest.get()), after, BucketReader.PAGE);
+      last = Stream.concat(last.stream(), chunks(page)).reduce((_, later) -> later);
+      if (page.size() < BucketReader.PAGE) {
+        return new UploadedEnd(
+            leaderEpoch, newest.get(), last.flatMap(it -> tipAt(bucket, id, it)));
+      }
+      after = page.getLast().key();
+    }
+  }
+
+  private static Stream<Chunk> chunks(List<BucketReader.Entry> page) {
+    return page.stream().flatMap(it -> Keys.chunk(it.key()).stream()).map(Keys.ChunkKey::chunk);
+  }
+
+  private static Optional<Tip> tipAt(BucketReader bucket, PartitionId id, Chunk chunk) {
+    try {
+      return Optional.of(new Tip(chunk, ChunkFooter.read(bucket, id, chunk).series()));
+    } catch (BackupException e) {
+      if (e.isDamage()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+}

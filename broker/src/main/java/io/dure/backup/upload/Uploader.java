@@ -1,0 +1,247 @@
+package io.dure.backup.upload;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.host.Failures;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.Workers;
+import io.dure.base.Identity;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.txn.TxnShards;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.model.BackupFloor;
+import io.dure.rpc.BackupRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Uploads the partitions that this broker leads: for each cut, and in between whenever one has a
+ * full chunk. Confined to the home event loop.
+ */
+public final class Uploader {
+  private static final long TICK_MS = 1_000;
+  private static final long POLL_MS = 1_000;
+  private static final int CONCURRENT_UPLOADS = 2;
+
+  /**
+   * The controller asks for progress every second, so a longer silence means that it has failed.
+   */
+  private static final long CUT_TIMEOUT_MS = 3 * BackupServices.PEER_TIMEOUT_MS;
+
+  private final BackupServices services;
+  private final TxnShards transactions;
+  private final Map<PartitionId, PartitionUpload> uploads = new HashMap<>();
+  private final Failures failures = new Failures("upload records", 30_000);
+  private Optional<LocalCut> cut = Optional.empty();
+  private Optional<BackupRequest.Upload.Response> outcome = Optional.empty();
+  private Runnable onOutcome = () -> {};
+  private long contactMs;
+  private long authorizedUntilMs = Long.MIN_VALUE;
+  private BackupFloor floor = BackupFloor.NONE;
+  private ClusterImage image = ClusterImage.EMPTY;
+  private List<PartitionId> led = List.of();
+
+  public Uploader(BackupServices services, TxnShards transactions) {
+    this.services = services;
+    this.transactions = transactions;
+  }
+
+  public void registerWith(RequestHandlers peers) {
+    services.serve(peers, BackupRequest.Authorize.class, this::authorize);
+    services.serve(peers, BackupRequest.Pin.class, this::pin);
+    services.serve(peers, BackupRequest.Hold.class, it -> cutOf(it.cut()).hold());
+    services.serve(
+        peers, BackupRequest.ReadEnds.class, it -> cutOf(it.cut()).readEnds(it.ofGroups()));
+    services.serve(
+        peers,
+        BackupRequest.Release.class,
+        it -> cutOf(it.cut()).release(),
+        problem -> new BackupRequest.Release.Response(problem, 0, Map.of()));
+    services.serve(peers, BackupRequest.Upload.class, this::upload, Uploader::failed);
+    services.serve(
+        peers, BackupRequest.Abandon.class, it -> Async.of(cutOf(it.cut())).accept(_ -> endCut()));
+  }
+
+  /** Must be called once if this broker has a backup, from any thread. */
+  public void start() {
+    services.home().schedule(TICK_MS, this::tick);
+    services.home().schedule(TICK_MS, this::uploadFullChunks);
+  }
+
+  private Async<Async.Unit> authorize(BackupRequest.Authorize request) {
+    Bucket bucket = services.own();
+    return services
+        .work(Workers.Lane.CONTROL, () -> Keys.newestClaim(bucket))
+        .accept(newest -> {
+          if (newest.filter(it -> it.token().equals(request.token())).isEmpty()) {
+            throw BackupException.retriable(
+                ("Broker %d does not find the controller's objects in %s. All brokers need the same"
+                        + " backup.url, and a directory must be on a file system that they share.")
+                    .formatted(services.cluster().self().value(), bucket.urlOf("")));
+          }
+          floor = new BackupFloor(request.firstSeries(), 0);
+          renewAuthorization();
+        });
+  }
+
+  private void renewAuthorization() {
+    authorizedUntilMs =
+        services.cluster().nowMs() + 2 * services.settings().intervalMs() + CUT_TIMEOUT_MS;
+  }
+
+  private Async<Async.Unit> pin(BackupRequest.Pin request) {
+    endCut();
+    cut = Optional.of(new LocalCut(services, transactions, request));
+    return cutOf(request.cut()).pin();
+  }
+
+  private LocalCut cutOf(UUID id) {
+    LocalCut current =
+        cut.filter(it -> it.id().equals(id))
+            .orElseThrow(() ->
+                BackupException.retriable(
+                    "Broker %d has abandoned the restore point."
+                        .formatted(services.cluster().self().value())));
+    contactMs = services.cluster().nowMs();
+    return current;
+  }
+
+  private void endCut() {
+    cut.ifPresent(LocalCut::close);
+    cut = Optional.empty();
+    outcome = Optional.empty();
+  }
+
+  private PartitionUpload uploadOf(PartitionId partition) {
+    return uploads.computeIfAbsent(partition, id -> new PartitionUpload(services, id));
+  }
+
+  private Async<BackupRequest.Upload.Response> upload(BackupRequest.Upload request) {
+    LocalCut current = cutOf(request.cut());
+    renewAuthorization();
+    request
+        .floors()
+        .ifPresent(floors ->
+            current
+                .upload(floors, this::uploadOf)
+                .run(
+                    complete ->
+                        finish(
+                            current,
+                            new BackupRequest.Upload.Response(
+                                Optional.empty(), true, 0, 0, complete)),
+                    e -> finish(current, failed(Optional.of(e.text())))));
+    Async<Async.Unit> finishedOrDue =
+        (done, _) -> {
+          List<Async.Unit> once = new ArrayList<>(List.of(Async.Unit.UNIT));
+          Runnable respond =
+              () ->
+                  Optional.of(once)
+                      .filter(it -> !it.isEmpty())
+                      .map(List::removeFirst)
+                      .ifPresent(done);
+          onOutcome = respond;
+          services.home().schedule(outcome.isPresent() ? 0 : POLL_MS, respond);
+        };
+    return finishedOrDue.map(_ -> {
+      LocalCut same = cutOf(request.cut());
+      return outcome.orElseGet(() ->
+          new BackupRequest.Upload.Response(
+              Optional.empty(),
+              false,
+              same.pendingPartitions(),
+              same.pendingBytes(this::uploadOf),
+              Map.of()));
+    });
+  }
+
+  private static BackupRequest.Upload.Response failed(Optional<String> problem) {
+    return new BackupRequest.Upload.Response(problem, false, 0, 0, Map.of());
+  }
+
+  private void finish(LocalCut finished, BackupRequest.Upload.Response response) {
+    if (cut.filter(it -> it.id().equals(finished.id())).isPresent()) {
+      outcome = Optional.of(response);
+      onOutcome.run();
+    }
+  }
+
+  private void tick() {
+    if (services.cluster().nowMs() - contactMs > CUT_TIMEOUT_MS) {
+      endCut();
+    }
+    cut.ifPresent(LocalCut::onTick);
+    services.home().schedule(TICK_MS, this::tick);
+  }
+
+  private boolean isAllowed(PartitionId partition) {
+    return services.cluster().nowMs() < authorizedUntilMs
+        && cut.filter(it -> it.reserves(partition)).isEmpty();
+  }
+
+  /** Uploads at most one chunk of each partition, and repeats this at once if there was any. */
+  private void uploadFullChunks() {
+    refresh();
+    int chunkBytes = services.settings().chunkBytes();
+    boolean[] hasUploaded = {false};
+    List<BackupException> problems = new ArrayList<>();
+    long wallMs = services.cluster().wallMs();
+    services
+        .onLogs(
+            led.stream().filter(this::isAllowed).toList(),
+            (_, log) -> log.sizeBytes() < chunkBytes ? -1 : log.highWatermark())
+        .then(ends ->
+            Async.each(
+                ends.entrySet().stream()
+                    .filter(it ->
+                        it.getValue() >= 0 && uploadOf(it.getKey()).mayHaveFullChunk(it.getValue()))
+                    .toList(),
+                CONCURRENT_UPLOADS,
+                it ->
+                    uploadOf(it.getKey())
+                        .uploadFullChunk(it.getValue(), floor, () -> isAllowed(it.getKey()))
+                        .accept(uploaded -> hasUploaded[0] |= uploaded)
+                        .orElse(Async.Unit.UNIT, problems::add)))
+        .orElse(Async.Unit.UNIT, problems::add)
+        .run(
+            _ -> {
+              if (problems.isEmpty()) {
+                failures.clear();
+              }
+              long delayMs =
+                  problems.isEmpty() ? TICK_MS : failures.add(problems.getFirst(), wallMs);
+              services.home().schedule(hasUploaded[0] ? 0 : delayMs, this::uploadFullChunks);
+            },
+            _ -> {});
+  }
+
+  private void refresh() {
+    if (Identity.same(image, services.cluster().image())) {
+      return;
+    }
+    image = services.cluster().image();
+    Optional<NodeId> self = Optional.of(services.cluster().self());
+    led =
+        services.backedUpTopics(image).stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .filter(it -> it.leader().equals(self))
+            .map(PartitionImage::id)
+            .toList();
+    Set<PartitionId> kept = new HashSet<>(led);
+    uploads
+        .entrySet()
+        .removeIf(
+            it -> !kept.contains(it.getKey()) && !it.getValue().isBusy() && isAllowed(it.getKey()));
+  }
+}
