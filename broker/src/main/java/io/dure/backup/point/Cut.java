@@ -1,0 +1,187 @@
+package io.dure.backup.point;
+
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.request.InternalTopics;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.model.BackupFloor;
+import io.dure.model.BackupStatus;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
+import io.dure.model.PartitionBackup;
+import io.dure.rpc.BackupRequest;
+import io.dure.text.ProgramName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One attempt to fix the offsets of all partitions, and to upload their records. Confined to the
+ * home event loop.
+ *
+ * <ol>
+ *   <li>The leaders note their log start offsets. This precedes the offsets of groups, so no group
+ *       needs a record that was deleted after it had committed a later offset.
+ *   <li>The transaction coordinators hold commits, so each transaction has all commit markers or
+ *       none.
+ *   <li>The leaders note the ends of {@code __consumer_offsets}, and then all others, so no offset
+ *       covers input whose output is missing.
+ *   <li>The coordinators and leaders confirm that none was replaced meanwhile.
+ * </ol>
+ */
+final class Cut {
+  private final BackupServices services;
+  private final UUID id;
+  private final Map<NodeId, List<PartitionId>> byLeader = new TreeMap<>();
+  private final Map<PartitionId, BackupRequest.Range> ranges = new HashMap<>();
+  private final Map<PartitionId, PartitionBackup> stored = new HashMap<>();
+  private final Map<NodeId, BackupRequest.Upload.Response> progress = new HashMap<>();
+  private long holdMs;
+  private boolean isAbandoned;
+
+  Cut(BackupServices services) {
+    this.services = services;
+    this.id = services.newId();
+  }
+
+  long holdMs() {
+    return holdMs;
+  }
+
+  BackupStatus.Attempt progress(long startedMs) {
+    return new BackupStatus.Attempt(
+        startedMs,
+        progress.values().stream().mapToInt(BackupRequest.Upload.Response::pendingPartitions).sum(),
+        progress.values().stream().mapToLong(BackupRequest.Upload.Response::pendingBytes).sum());
+  }
+
+  private List<PartitionImage> partitionsOf(ClusterImage image) {
+    return Stream.concat(
+            services.backedUpTopics(image).stream(),
+            image.topic(InternalTopics.TRANSACTIONS).stream())
+        .flatMap(topic -> topic.partitions().stream())
+        .toList();
+  }
+
+  /** Fixes the offsets of the partitions in the image. */
+  Async<Async.Unit> take(ClusterImage image) {
+    for (PartitionImage partition : partitionsOf(image)) {
+      NodeId leader =
+          partition
+              .leader()
+              .orElseThrow(() ->
+                  BackupException.retriable(
+                      "Partition %s has no leader. See: %s doctor"
+                          .formatted(services.nameOf(partition.id()), ProgramName.DURE)));
+      byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition.id());
+    }
+    return toAll(node -> new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of())))
+        .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
+        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true)))
+        .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, false)))
+        .then(_ -> onAll(this::release));
+  }
+
+  private Async<Async.Unit> toAll(Function<NodeId, BackupRequest<BackupRequest.Step>> request) {
+    return onAll(node -> services.step(node, request.apply(node), BackupServices.PEER_TIMEOUT_MS));
+  }
+
+  /** The first failure ends the hold on all brokers, without waiting for their responses. */
+  private Async<Async.Unit> onAll(Function<NodeId, Async<?>> step) {
+    return Async.each(
+        byLeader.keySet(), Integer.MAX_VALUE, node -> step.apply(node).onFailure(_ -> abandon()));
+  }
+
+  private Async<Async.Unit> release(NodeId node) {
+    return services
+        .request(node, new BackupRequest.Release(id), BackupServices.PEER_TIMEOUT_MS)
+        .accept(response -> {
+          BackupServices.require(response.problem());
+          holdMs = Math.max(holdMs, response.holdMs());
+          ranges.putAll(response.ranges());
+        });
+  }
+
+  /**
+   * Uploads the partitions that have changed since the previous point.
+   *
+   * @param image the metadata from after the cut. A transaction may have written to any of its
+   *     partitions, so the cut must have them all
+   */
+  Async<Map<PartitionId, PartitionBackup>> upload(
+      ClusterImage image, Optional<RestorePoint> previous, ChunkSeries firstSeries) {
+    if (!partitionsOf(image).stream().allMatch(it -> ranges.containsKey(it.id()))) {
+      throw BackupException.retriable("Partitions were added while the restore point was taken.");
+    }
+    Map<PartitionId, PartitionBackup> before =
+        previous.map(RestorePoint::partitions).orElse(Map.of());
+    Function<PartitionId, BackupFloor> floors =
+        previous.map(RestorePoint::floors).orElse(_ -> BackupFloor.NONE);
+    Map<PartitionId, BackupFloor> wanted = new HashMap<>();
+    for (TopicImage topic : services.backedUpTopics(image)) {
+      for (PartitionImage partition : topic.partitions()) {
+        BackupRequest.Range range = Objects.requireNonNull(ranges.get(partition.id()));
+        BackupFloor floor = floors.apply(partition.id()).atLeast(firstSeries);
+        Optional<Chunk> unchanged =
+            Optional.ofNullable(before.get(partition.id()))
+                .flatMap(PartitionBackup::last)
+                .filter(it -> it.end() == range.end() && it.epoch() == range.lastEpoch())
+                .filter(
+                    it -> range.start() < range.end() && floor.admits(it.series(), range.start()));
+        if (range.start() == range.end() || unchanged.isPresent()) {
+          stored.put(partition.id(), new PartitionBackup(range.start(), range.end(), unchanged));
+        } else {
+          wanted.put(partition.id(), floor);
+        }
+      }
+    }
+    return onAll(
+            node -> {
+              Map<PartitionId, BackupFloor> its = new LinkedHashMap<>();
+              for (PartitionId partition : byLeader.getOrDefault(node, List.of())) {
+                Optional.ofNullable(wanted.get(partition))
+                    .ifPresent(floor -> its.put(partition, floor));
+              }
+              return poll(node, Optional.of(its));
+            })
+        .map(_ -> stored);
+  }
+
+  private Async<Async.Unit> poll(NodeId node, Optional<Map<PartitionId, BackupFloor>> floors) {
+    return services
+        .request(node, new BackupRequest.Upload(id, floors), BackupServices.PEER_TIMEOUT_MS)
+        .then(response -> {
+          BackupServices.require(response.problem());
+          progress.put(node, response);
+          stored.putAll(response.partitions());
+          return response.isComplete() ? Async.DONE : poll(node, Optional.empty());
+        });
+  }
+
+  /** Makes the brokers forget the cut, whether or not it is complete. */
+  void abandon() {
+    if (!isAbandoned) {
+      isAbandoned = true;
+      byLeader
+          .keySet()
+          .forEach(node ->
+              services
+                  .step(node, new BackupRequest.Abandon(id), BackupServices.PEER_TIMEOUT_MS)
+                  .run(_ -> {}, _ -> {}));
+    }
+  }
+}

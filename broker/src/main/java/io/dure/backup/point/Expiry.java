@@ -1,0 +1,143 @@
+package io.dure.backup.point;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Content;
+import io.dure.backup.store.Workers;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/**
+ * Deletes the expired restore points, then the chunks below the floors of the remaining ones, and
+ * those of purged topics. Confined to the home event loop.
+ */
+final class Expiry {
+  /** The deletions of one task, which must fit into its deadline. */
+  private static final int DELETIONS_PER_TASK = 20;
+
+  private final BackupServices services;
+  private final Bucket bucket;
+  private final BooleanSupplier mayContinue;
+  private final List<Function<PartitionId, BackupFloor>> floors = new ArrayList<>();
+  private final Set<String> purged = new HashSet<>();
+
+  Expiry(BackupServices services, BooleanSupplier mayContinue) {
+    this.services = services;
+    this.bucket = services.own();
+    this.mayContinue = mayContinue;
+  }
+
+  /** Deletes the points with these times, from the oldest. */
+  Async<Async.Unit> deletePoints(List<Long> expired) {
+    return delete(expired.stream().map(ms -> Keys.POINTS + Keys.pointName(ms)).toList());
+  }
+
+  /** Marks the purged topics in the backup, and deletes their chunks. */
+  Async<Async.Unit> purge(List<TopicId> topics) {
+    return Async.each(
+            topics,
+            1,
+            topic ->
+                work(
+                        () -> {
+                          bucket.put(Keys.ofPurged(topic), Content.EMPTY);
+                          return purged;
+                        })
+                    .then(_ -> sweep(Keys.ofTopic(topic), "", _ -> false)))
+        .then(_ ->
+            topics.isEmpty() ? Async.DONE : services.change(new BackupChange.ForgetPurged(topics)));
+  }
+
+  /**
+   * Deletes the chunks that no point needs.
+   *
+   * @param points the times of the remaining points, as listed before the newest was stored
+   */
+  Async<Async.Unit> sweep(List<Long> points) {
+    return readFloors(points, 0)
+        .then(_ -> work(() -> bucket.listAll(Keys.PURGED)))
+        .accept(markers -> markers.forEach(it -> purged.add(it.key())))
+        .then(_ -> sweep(Keys.LOGS, "", this::isNeeded));
+  }
+
+  /**
+   * A point whose request timed out may have arrived after its successor began, which then has not
+   * respected its floors. All points after the first that has seen the oldest one have.
+   */
+  private Async<Async.Unit> readFloors(List<Long> points, int index) {
+    return work(() -> RestorePoint.read(bucket, points.get(index)))
+        .then(point -> {
+          floors.add(point.floors());
+          boolean isLast = index + 1 == points.size() || point.previousMs() >= points.getFirst();
+          return isLast ? Async.DONE : readFloors(points, index + 1);
+        });
+  }
+
+  private boolean isNeeded(Keys.ChunkKey key) {
+    Chunk chunk = key.chunk();
+    return !purged.contains(Keys.ofPurged(key.partition().topic()))
+        && floors.stream()
+            .anyMatch(it -> it.apply(key.partition()).admits(chunk.series(), chunk.end() - 1));
+  }
+
+  private Async<Async.Unit> sweep(String prefix, String after, Predicate<Keys.ChunkKey> isNeeded) {
+    return work(() -> bucket.list(prefix, after, BucketReader.PAGE))
+        .then(page -> {
+          Async<Async.Unit> deleted =
+              delete(
+                  page.stream()
+                      .map(BucketReader.Entry::key)
+                      .filter(it -> Keys.chunk(it).filter(isNeeded.negate()).isPresent())
+                      .toList());
+          if (page.size() < BucketReader.PAGE) {
+            return deleted;
+          }
+          // The rest of a series is needed if one of its chunks is.
+          String last = page.getLast().key();
+          String next =
+              Keys.chunk(last)
+                  .filter(isNeeded)
+                  .map(it -> Keys.ofSeries(it.partition(), it.chunk().series()) + Keys.LAST)
+                  .orElse(last);
+          return deleted.then(_ -> sweep(prefix, next, isNeeded));
+        });
+  }
+
+  private Async<Async.Unit> delete(List<String> keys) {
+    return Async.each(
+        keys.stream().gather(Gatherers.windowFixed(DELETIONS_PER_TASK)).toList(),
+        2,
+        some ->
+            work(() -> {
+              some.forEach(bucket::delete);
+              return some;
+            }));
+  }
+
+  private <T> Async<T> work(Supplier<T> task) {
+    return Async.defer(() -> {
+      if (!mayContinue.getAsBoolean()) {
+        throw BackupException.retriable(
+            "The deletion was interrupted by a restore or a change of the controller.");
+      }
+      return services.work(Workers.Lane.CONTROL, task);
+    });
+  }
+}

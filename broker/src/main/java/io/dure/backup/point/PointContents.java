@@ -1,0 +1,166 @@
+package io.dure.backup.point;
+
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.format.Secrets;
+import io.dure.backup.host.BackupServices;
+import io.dure.base.PartitionId;
+import io.dure.config.BackupKeys;
+import io.dure.config.BalanceKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.ValueType;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.format.MetadataCodec;
+import io.dure.model.PartitionBackup;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Selects the metadata of a restore point. Blocks while it encrypts the users. */
+final class PointContents {
+  /** These settings name brokers, racks or files that another cluster does not have. */
+  private static final Set<String> LOCAL_SETTINGS =
+      Set.of(
+          BalanceKeys.DRAINED.key(),
+          BalanceKeys.DECOMMISSIONED.key(),
+          BalanceKeys.LEADER_RACKS.key());
+
+  private final BackupServices services;
+  private final ClusterImage image;
+  private final List<String> notices = new ArrayList<>();
+
+  PointContents(BackupServices services, ClusterImage image) {
+    this.services = services;
+    this.image = image;
+  }
+
+  /**
+   * Returns the point.
+   *
+   * @param beforeCut a topic that was being restored at that time may be incomplete in the cut
+   */
+  RestorePoint of(
+      long timeMs,
+      long previousMs,
+      long holdMs,
+      ClusterImage beforeCut,
+      Map<PartitionId, PartitionBackup> partitions) {
+    List<RestorePoint.Topic> topics =
+        services.backedUpTopics(image).stream()
+            .map(it -> topic(it, beforeCut, partitions))
+            .toList();
+    long omitted =
+        image.forClients().topics().stream().filter(it -> !it.internal()).count()
+            - topics.stream().filter(it -> it.kind() == RestorePoint.Kind.USER).count();
+    if (omitted > 0) {
+      notices.add(
+          "%d topic(s) are omitted, because they have backup.enable=false or were being restored."
+              .formatted(omitted));
+    }
+    if (!image.mirrors().all().isEmpty()) {
+      notices.add(
+          "Mirrors and their credentials are omitted. Their topics are restored as ordinary topics.");
+    }
+    List<MetadataRecord> all = image.toRecords();
+    Optional<ByteBuffer> users = users(all);
+    return new RestorePoint(
+        new BackupChange.Source(
+            image.clusterIdText(),
+            image.nextProducerId(),
+            image.mirrors().producerIds().isPresent()),
+        timeMs,
+        previousMs,
+        image.endOffset(),
+        holdMs,
+        topics,
+        topicDefaults(),
+        encoded(all, PointContents::isPortable),
+        users,
+        notices);
+  }
+
+  private RestorePoint.Topic topic(
+      TopicImage topic, ClusterImage beforeCut, Map<PartitionId, PartitionBackup> partitions) {
+    boolean isHidden =
+        topic.isDeleted()
+            || beforeCut.backup().restoring(topic.id()).isPresent()
+            || image.backup().restoring(topic.id()).isPresent();
+    PartitionImage first = topic.partitions().getFirst();
+    return new RestorePoint.Topic(
+        topic.id(),
+        topic.name(),
+        topic.storageName(),
+        isHidden
+            ? RestorePoint.Kind.HIDDEN
+            : topic.internal() ? RestorePoint.Kind.GROUP_OFFSETS : RestorePoint.Kind.USER,
+        topic.usesDefaultReplicationFactor()
+            ? -1
+            : Math.max(first.replicas().size(), first.requestedReplicationFactor()),
+        new TreeMap<>(topic.configs()),
+        topic.partitions().stream()
+            .map(it -> Objects.requireNonNull(partitions.get(it.id())))
+            .toList());
+  }
+
+  private Map<String, String> topicDefaults() {
+    TopicSettings defaults = services.settingsOf(Map.of(), image);
+    Map<String, String> values = new TreeMap<>();
+    for (Setting<?> setting : Settings.of(Scope.TOPIC)) {
+      if (setting.is(Setting.Trait.MIRRORED)) {
+        values.put(setting.key(), defaults.layers(setting).getFirst().value());
+      }
+    }
+    return values;
+  }
+
+  private static boolean isPortable(MetadataRecord record) {
+    return switch (record) {
+      case MetadataRecord.AclCreated _, MetadataRecord.QuotaChanged _ -> true;
+      case MetadataRecord.ConfigChanged r when r.resource().kind() != ConfigResource.Kind.BROKER ->
+          true;
+      case MetadataRecord.ConfigChanged r ->
+          r.resource().equals(ConfigResource.ALL_BROKERS)
+              && !LOCAL_SETTINGS.contains(r.key())
+              && Settings.find(Scope.BROKER, r.key())
+                  .filter(it -> it.type().code() != ValueType.Code.PASSWORD)
+                  .isPresent();
+      default -> false;
+    };
+  }
+
+  private Optional<ByteBuffer> users(List<MetadataRecord> all) {
+    int count = image.credentials().users().size();
+    Optional<String> secret = services.settings().text(BackupKeys.SECRET);
+    if (count > 0 && secret.isEmpty()) {
+      notices.add(
+          "%d user(s) are omitted, because the brokers have no backup.secret to encrypt them."
+              .formatted(count));
+    }
+    return secret
+        .filter(_ -> count > 0)
+        .map(it ->
+            Secrets.encrypt(
+                encoded(all, MetadataRecord.ScramCredentialChanged.class::isInstance), it));
+  }
+
+  private static List<ByteBuffer> encoded(
+      List<MetadataRecord> records, Predicate<MetadataRecord> filter) {
+    return records.stream()
+        .filter(filter)
+        .map(it -> ByteBuffer.wrap(MetadataCodec.encode(it)))
+        .toList();
+  }
+}

@@ -1,0 +1,274 @@
+package io.dure.backup.point;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.host.Failures;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
+import io.dure.base.TopicId;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.backup.BackupClaim;
+import io.dure.model.BackupStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes and expires the restore points during one term of this node as the active controller.
+ * Confined to the home event loop.
+ */
+public final class PointSchedule {
+  private static final Logger LOG = LoggerFactory.getLogger(PointSchedule.class);
+  private static final long MAX_BACKOFF_MS = 60_000;
+
+  /** A sweep lists all chunks, so it runs less often than points are taken. */
+  private static final long MAX_SWEEP_INTERVAL_MS = 3_600_000;
+
+  private final BackupServices services;
+  private final Claims claims;
+  private final Failures failures;
+  private final Failures expiryFailures = new Failures("delete expired objects", 0);
+
+  /** The times of the points in the backup; empty until it has been listed. */
+  private Optional<List<Long>> points = Optional.empty();
+
+  private Optional<RestorePoint> newest = Optional.empty();
+  private Optional<Cut> cut = Optional.empty();
+  private long attemptMs;
+  private long requestedMs;
+  private long dueMs;
+  private long sweepDueMs;
+  private boolean wantsFull;
+  private boolean wantsTakeOver;
+  private boolean isAttempting;
+  private boolean isExpiring;
+  private boolean isClosed;
+
+  private record Listing(
+      Optional<Keys.ClaimKey> claim, List<Long> points, Optional<RestorePoint> newest) {}
+
+  public PointSchedule(BackupServices services) {
+    this.services = services;
+    this.claims = new Claims(services);
+    this.failures =
+        new Failures(
+            "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
+    this.dueMs = services.cluster().nowMs();
+    this.sweepDueMs = dueMs;
+  }
+
+  /** Makes the next point begin now, and returns a time that it will not precede. */
+  public long request(boolean full, boolean takeOver) {
+    wantsFull |= full;
+    wantsTakeOver |= takeOver;
+    requestedMs = Math.max(services.clock().plausibleWallMs(), attemptMs + 1);
+    dueMs = services.cluster().nowMs();
+    services.home().execute(this::onTick);
+    return requestedMs;
+  }
+
+  public void onTick() {
+    boolean hasPurges =
+        services.cluster().image().backup().purged().size() > 0
+            && !isExpiring
+            && mayDelete()
+            && failures.problem().or(expiryFailures::problem).isEmpty();
+    if (isClosed || isAttempting || (services.cluster().nowMs() < dueMs && !hasPurges)) {
+      return;
+    }
+    isAttempting = true;
+    long startedMs = services.cluster().nowMs();
+    attemptMs = Math.max(services.clock().plausibleWallMs(), Math.max(requestedMs, attemptMs + 1));
+    long wallMs = attemptMs;
+    Async.defer(this::attempt)
+        .always(this::endAttempt)
+        .run(
+            _ -> {
+              failures.clear();
+              scheduleAt(startedMs + services.settings().intervalMs(), wallMs);
+              expire();
+            },
+            e -> scheduleAt(services.cluster().nowMs() + failures.add(e, wallMs), wallMs));
+  }
+
+  private void scheduleAt(long nextMs, long lastAttemptMs) {
+    dueMs = requestedMs > lastAttemptMs ? dueMs : nextMs;
+  }
+
+  private void endAttempt() {
+    isAttempting = false;
+    cut.ifPresent(Cut::abandon);
+    cut = Optional.empty();
+  }
+
+  private Async<Async.Unit> attempt() {
+    ClusterImage image = services.cluster().image();
+    Optional<String> unfinalized = FeatureLevel.RELEASE_0_2.rejection(image);
+    if (unfinalized.isPresent()) {
+      throw BackupException.permanent(unfinalized.get());
+    }
+    Bucket bucket = services.own();
+    Optional<RestorePoint> known = newest;
+    boolean full = wantsFull;
+    boolean takeOver = wantsTakeOver;
+    return services
+        .work(Workers.Lane.CONTROL, () -> list(bucket, known))
+        .then(listing -> {
+          points = Optional.of(listing.points());
+          newest = listing.newest();
+          // The objects of a point that has disappeared may have disappeared too.
+          boolean isErased = known.isPresent() && listing.points().isEmpty();
+          BackupClaim claim = claims.next(image, listing.claim(), full || isErased, takeOver);
+          return claims
+              .advance(image, claim)
+              .then(_ -> {
+                wantsFull &= !full;
+                wantsTakeOver &= !takeOver;
+                return take(bucket, claim, listing);
+              });
+        });
+  }
+
+  private static Listing list(Bucket bucket, Optional<RestorePoint> known) {
+    Optional<Keys.ClaimKey> claim = Keys.newestClaim(bucket);
+    List<Long> times = Keys.points(bucket);
+    for (long timeMs : times.reversed()) {
+      try {
+        return new Listing(
+            claim,
+            times,
+            known
+                .filter(it -> it.timeMs() == timeMs)
+                .or(() -> Optional.of(RestorePoint.read(bucket, timeMs))));
+      } catch (BackupException e) {
+        if (!e.isDamage()) {
+          throw e;
+        }
+        LOG.warn("ignoring a restore point: {}", e.text());
+      }
+    }
+    return new Listing(claim, times, Optional.empty());
+  }
+
+  private Async<Async.Unit> take(Bucket bucket, BackupClaim claim, Listing listing) {
+    if (isClosed) {
+      throw BackupException.retriable("The controller has changed.");
+    }
+    var current = new Cut(services);
+    cut = Optional.of(current);
+    ClusterImage before = services.cluster().image();
+    long timeMs =
+        listing.points().isEmpty()
+            ? attemptMs
+            : Math.max(attemptMs, listing.points().getLast() + 1);
+    long previousMs = listing.newest().map(RestorePoint::timeMs).orElse(-1L);
+    return current
+        .take(before)
+        .then(_ -> claims.confirm(claim))
+        .then(_ -> {
+          ClusterImage after = services.cluster().image();
+          return current
+              .upload(after, listing.newest(), claim.firstSeries())
+              .then(partitions -> {
+                long holdMs = current.holdMs();
+                return services.work(
+                    Workers.Lane.CONTROL,
+                    () -> {
+                      RestorePoint point =
+                          new PointContents(services, after)
+                              .of(timeMs, previousMs, holdMs, before, partitions);
+                      point.write(bucket);
+                      return point;
+                    });
+              });
+        })
+        .accept(point -> {
+          newest = Optional.of(point);
+          points =
+              Optional.of(Stream.concat(listing.points().stream(), Stream.of(timeMs)).toList());
+        });
+  }
+
+  /** A running restore may be reading from this backup. */
+  private boolean mayDelete() {
+    return !isClosed
+        && services
+            .cluster()
+            .image()
+            .backup()
+            .runningRestore()
+            .filter(it -> services.ownUrl().equals(Optional.of(it.from().url())))
+            .isEmpty();
+  }
+
+  /** Follows a successful attempt, which has just shown that no other cluster writes here. */
+  private void expire() {
+    if (isExpiring || !mayDelete()) {
+      return;
+    }
+    long wallMs = services.cluster().wallMs();
+    long retentionMs = services.settings().retentionMs();
+    List<Long> all = points.orElseThrow();
+    List<Long> expired =
+        all.subList(0, all.size() - 1).stream()
+            .filter(ms -> services.clock().wallIsPlausible() && wallMs - ms > retentionMs)
+            .toList();
+    List<Long> remaining = all.subList(expired.size(), all.size());
+    List<TopicId> purged =
+        services.cluster().image().backup().purged().values().stream()
+            .limit(BucketReader.PAGE)
+            .toList();
+    var expiry = new Expiry(services, this::mayDelete);
+    long nowMs = services.cluster().nowMs();
+    isExpiring = true;
+    expiry
+        .purge(purged)
+        .then(_ -> expiry.deletePoints(expired))
+        .then(_ -> {
+          points =
+              points.map(times -> times.stream().filter(ms -> ms >= remaining.getFirst()).toList());
+          return nowMs < sweepDueMs
+              ? Async.DONE
+              : expiry
+                  .sweep(remaining)
+                  .accept(
+                      _ -> sweepDueMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, retentionMs / 10));
+        })
+        .always(() -> isExpiring = false)
+        .run(_ -> expiryFailures.clear(), e -> expiryFailures.add(e, wallMs));
+  }
+
+  public void close() {
+    isClosed = true;
+    cut.ifPresent(Cut::abandon);
+  }
+
+  public BackupStatus status(Optional<BackupStatus.Restore> restore) {
+    BackupSettings settings = services.settings();
+    return new BackupStatus(
+        services.cluster().self(),
+        services.clock().plausibleWallMs(),
+        services.ownUrl(),
+        settings.intervalMs(),
+        settings.retentionMs(),
+        points.isPresent(),
+        points.map(List::size).orElse(0),
+        points.flatMap(it -> it.stream().findFirst()),
+        newest.map(it -> new BackupStatus.Point(it.name(), it.timeMs(), it.holdMs(), it.notices())),
+        Optional.of(
+                cut.map(it -> it.progress(attemptMs))
+                    .orElse(new BackupStatus.Attempt(attemptMs, 0, 0)))
+            .filter(_ -> isAttempting),
+        failures.problem(),
+        expiryFailures.problem(),
+        restore);
+  }
+}
