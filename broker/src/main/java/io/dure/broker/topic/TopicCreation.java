@@ -10,6 +10,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.RequestContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.metadata.ClusterImage;
+import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.Set;
@@ -75,6 +76,25 @@ public final class TopicCreation {
           Runnable next = () -> awaitTopics(names, existing(response), deadlineMs, context, once);
           audit.writeThen(context.actor(), entries, () -> context.loop().run(next));
         });
+  }
+
+  /** Attempts to create the offsets topic for the broker itself, unless it exists. */
+  public static void createOffsetsTopic(
+      Cluster cluster, BrokerSettings settings, Rng rng, Loop caller, Runnable done) {
+    if (cluster.image().topic(InternalTopics.OFFSETS).isPresent()) {
+      done.run();
+      return;
+    }
+    var request = new CreateTopicsRequestData().setTimeoutMs(MAX_WAIT_MS);
+    request.topics().add(InternalTopics.creatable(InternalTopics.OFFSETS, settings));
+    new ControllerForwarder(cluster)
+        .forward(
+            new CreateTopicsApi(rng),
+            request,
+            ApiKeys.CREATE_TOPICS.latestVersion(),
+            "",
+            caller,
+            _ -> done.run());
   }
 
   /**

@@ -2,9 +2,8 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.NodeId;
 import io.dure.broker.coordinator.Coordinators;
-import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.request.InternalTopics;
-import io.dure.broker.topic.CreateTopicsApi;
+import io.dure.broker.topic.TopicCreation;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.mirror.source.MirrorServices;
@@ -13,12 +12,9 @@ import io.dure.rpc.PeerRequest;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Reaches the group coordinators of this cluster on behalf of a mirror. */
 final class GroupCoordinators {
-  private static final String CLIENT_ID = "dure-mirror";
 
   private GroupCoordinators() {}
 
@@ -31,21 +27,14 @@ final class GroupCoordinators {
 
   /** Attempts to create the offsets topic if no client has used a group in this cluster yet. */
   static void create(Round round, Runnable done) {
-    if (round.image().topic(InternalTopics.OFFSETS).isPresent()) {
-      done.run();
-      return;
-    }
     MirrorServices services = round.services();
-    var request = new CreateTopicsRequestData().setTimeoutMs(round.timing().requestTimeoutMs());
-    request.topics().add(InternalTopics.creatable(InternalTopics.OFFSETS, services.settings()));
-    new ControllerForwarder(services.cluster())
-        .forward(
-            new CreateTopicsApi(services.rng()),
-            request,
-            ApiKeys.CREATE_TOPICS.latestVersion(),
-            CLIENT_ID,
-            services.home(),
-            round.guard(_ -> done.run()));
+    Consumer<Boolean> guarded = round.guard(_ -> done.run());
+    TopicCreation.createOffsetsTopic(
+        services.cluster(),
+        services.settings(),
+        services.rng(),
+        services.home(),
+        () -> guarded.accept(true));
   }
 
   /**

@@ -1,0 +1,195 @@
+package io.dure.backup.restore;
+
+import io.dure.backup.format.ChunkReader;
+import io.dure.backup.format.Keys;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.log.format.BatchFormat;
+import io.dure.log.format.ControlBatch;
+import io.dure.log.format.EmptyBatch;
+import io.dure.log.format.LogRecord;
+import io.dure.log.format.TxnMarker;
+import io.dure.metadata.PartitionImage;
+import io.dure.model.CopySeal;
+import io.dure.model.PartitionBackup;
+import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.Partitions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Fills one partition from a restore point, in one leader epoch. It continues wherever the log
+ * ends, so it stores no progress. Confined to the home event loop.
+ */
+final class PartitionRestore {
+  /** One append becomes one message to the followers, and its offsets must fit into a segment. */
+  private static final int APPEND_BYTES = 1 << 20;
+
+  private static final long APPEND_OFFSETS = 1L << 30;
+  private static final int MARKERS_PER_APPEND = 1_000;
+  private static final long COMMIT_POLL_MS = 20;
+
+  private final BackupServices services;
+  private final PartitionId id;
+  private final int epoch;
+  private final BucketReader bucket;
+  private final PartitionId sourceId;
+  private final PartitionBackup source;
+  private long end;
+
+  PartitionRestore(
+      BackupServices services,
+      PartitionImage partition,
+      BucketReader bucket,
+      TopicId sourceTopic,
+      PartitionBackup source) {
+    this.services = services;
+    this.id = partition.id();
+    this.epoch = partition.epoch();
+    this.bucket = bucket;
+    this.sourceId = new PartitionId(sourceTopic, id.index());
+    this.source = source;
+  }
+
+  long copiedOffsets() {
+    return Math.clamp(end, source.start(), source.end()) - source.start();
+  }
+
+  /** Completes when all records are committed, no transaction is open, and the start is durable. */
+  Async<Async.Unit> run() {
+    Async<Optional<MirrorLogs.Tail>> described =
+        (done, _) -> services.partitions().mirrorLogs().describe(id, epoch, services.home(), done);
+    return described.then(found -> {
+      MirrorLogs.Tail tail = found.orElseThrow(() -> services.moved(id));
+      end = tail.end();
+      if (end < source.end()) {
+        return copy().then(_ -> run());
+      }
+      if (!tail.open().isEmpty()) {
+        return append(abortMarkers(tail.open())).then(_ -> run());
+      }
+      return tail.committed() < end ? services.pause(COMMIT_POLL_MS).then(_ -> run()) : trim();
+    });
+  }
+
+  private Async<Async.Unit> copy() {
+    if (source.last().isEmpty()) {
+      return fillTo(source.end());
+    }
+    long from = Math.max(end, source.start());
+    int maxBytes = services.readBytes();
+    return services.withMemory(
+        2,
+        services
+            .work(
+                Workers.Lane.READ,
+                () -> ChunkReader.open(bucket, sourceId, source.last().get()).read(from, maxBytes))
+            .then(first -> fillTo(first.from()).then(_ -> copyFrom(first))));
+  }
+
+  /** Reads the next batches while these are committed. */
+  private Async<Async.Unit> copyFrom(ChunkReader.Batches batches) {
+    if (batches.from() != end) {
+      throw BackupException.damaged(
+          bucket.urlOf(Keys.ofChunk(sourceId, batches.reader().chunk())),
+          "no batch starts at offset " + end);
+    }
+    List<ChunkReader.Batches> next = new ArrayList<>(1);
+    int maxBytes = services.readBytes();
+    Async<Async.Unit> read =
+        batches.end() == source.end()
+            ? Async.DONE
+            : services
+                .work(Workers.Lane.READ, () -> batches.reader().read(batches.end(), maxBytes))
+                .accept(next::add);
+    return Async.each(List.of(read, append(batches.bytes())), 2, step -> step)
+        .then(_ -> next.isEmpty() ? Async.DONE : copyFrom(next.getFirst()));
+  }
+
+  /** Covers the offsets before the first record, so that followers need no other protocol. */
+  private Async<Async.Unit> fillTo(long offset) {
+    return end >= offset
+        ? Async.DONE
+        : append(EmptyBatch.of(end, Math.min(offset, end + EmptyBatch.MAX_OFFSETS), -1))
+            .then(_ -> fillTo(offset));
+  }
+
+  private ByteBuffer abortMarkers(List<CopySeal.OpenTransaction> open) {
+    List<ByteBuffer> markers =
+        open.stream()
+            .limit(MARKERS_PER_APPEND)
+            .map(it ->
+                ControlBatch.of(
+                    new TxnMarker(it.producerId(), it.producerEpoch(), 0, false, (short) 0),
+                    services.clock().plausibleWallMs()))
+            .toList();
+    ByteBuffer all = ByteBuffer.allocate(markers.stream().mapToInt(ByteBuffer::remaining).sum());
+    for (int i = 0; i < markers.size(); i++) {
+      int at = all.position();
+      BatchFormat.stamp(all.put(markers.get(i)), at, end + i, -1);
+    }
+    return all.flip();
+  }
+
+  /** Appends batches that start at position 0 and at the log's end, and waits for their commit. */
+  private Async<Async.Unit> append(ByteBuffer batches) {
+    List<ByteBuffer> runs = new ArrayList<>();
+    int first = 0;
+    for (int at = 0; at < batches.limit(); at += (int) BatchFormat.sizeBytes(batches, at)) {
+      if (at > first
+          && (at - first + BatchFormat.sizeBytes(batches, at) > APPEND_BYTES
+              || BatchFormat.endOffset(batches, at) - BatchFormat.baseOffset(batches, first)
+                  > APPEND_OFFSETS)) {
+        runs.add(batches.slice(first, at - first));
+        first = at;
+      }
+    }
+    runs.add(batches.slice(first, batches.limit() - first));
+    long appendedEnd = LogRecord.endOf(batches);
+    return Async.each(runs, Integer.MAX_VALUE, this::appendRun).accept(_ -> end = appendedEnd);
+  }
+
+  private Async<Async.Unit> appendRun(ByteBuffer run) {
+    List<String> rejection = new ArrayList<>(1);
+    Async<Boolean> appended =
+        (done, _) ->
+            services
+                .partitions()
+                .mirrorLogs()
+                .append(
+                    id, epoch, run, 0, services.home(), it -> it.ifPresent(rejection::add), done);
+    return appended.accept(isCommitted -> {
+      if (!isCommitted) {
+        throw BackupException.retriable(
+            "Cannot write to %s: %s."
+                .formatted(
+                    services.nameOf(id),
+                    rejection.isEmpty() ? "the records were not committed" : rejection.getFirst()));
+      }
+    });
+  }
+
+  private Async<Async.Unit> trim() {
+    if (source.start() == 0) {
+      return Async.DONE;
+    }
+    long deadlineMs = services.cluster().nowMs() + BackupServices.PEER_TIMEOUT_MS;
+    Async<Partitions.DeleteOutcome> deleted =
+        (done, _) ->
+            services
+                .partitions()
+                .deleteRecords(id, source.start(), deadlineMs, services.home(), done);
+    return deleted.accept(outcome -> {
+      if (outcome instanceof Partitions.DeleteOutcome.Rejected) {
+        throw services.moved(id);
+      }
+    });
+  }
+}

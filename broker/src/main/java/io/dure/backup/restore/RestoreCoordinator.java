@@ -1,0 +1,231 @@
+package io.dure.backup.restore;
+
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.host.Failures;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Workers;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.topic.TopicCreation;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.BackupStatus;
+import io.dure.model.PartitionBackup;
+import io.dure.rpc.BackupRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Drives a restore while this node is the active controller: it creates the metadata and the
+ * topics, restores the groups, waits for the leaders, and then makes all topics available at once.
+ * Every step can be repeated. Confined to the home event loop.
+ */
+public final class RestoreCoordinator {
+  private static final int RECORDS_PER_REQUEST = 500;
+  private static final int TOPICS_PER_REQUEST = 100;
+  private static final long POLL_MS = 100;
+  private static final long MAX_BACKOFF_MS = 5_000;
+
+  private final BackupServices services;
+  private final RestoreImage restore;
+  private final Failures failures = new Failures("restore the metadata and groups", MAX_BACKOFF_MS);
+  private final Failures copyFailures = new Failures("restore records", 0);
+
+  /** The number of offsets of each partition in the point, and how many of them it has. */
+  private final Map<PartitionId, Long> wanted = new LinkedHashMap<>();
+
+  private final Map<PartitionId, Long> copied = new HashMap<>();
+  private final Set<PartitionId> complete = new HashSet<>();
+  private Optional<Prepared> prepared = Optional.empty();
+  private boolean hasTopics;
+  private boolean hasGroups;
+  private boolean isClosed;
+
+  private record Prepared(RestorePlan plan, GroupRestore groups) {}
+
+  public RestoreCoordinator(BackupServices services, RestoreImage restore) {
+    this.services = services;
+    this.restore = restore;
+  }
+
+  public UUID id() {
+    return restore.id();
+  }
+
+  public void start() {
+    advance();
+    poll();
+  }
+
+  public void close() {
+    isClosed = true;
+  }
+
+  private void advance() {
+    if (isClosed) {
+      return;
+    }
+    long wallMs = services.cluster().wallMs();
+    prepared
+        .map(Async::of)
+        .orElseGet(this::prepare)
+        .then(it ->
+            (hasTopics ? Async.DONE : createTopics(it.plan()))
+                .then(_ -> restoreGroups(it.groups())))
+        .run(
+            _ -> {
+              hasGroups = true;
+              failures.clear();
+            },
+            e -> services.home().schedule(failures.add(e, wallMs), this::advance));
+  }
+
+  private Async<Prepared> prepare() {
+    ClusterImage image = services.cluster().image();
+    return OpenedPoint.open(services, restore.from())
+        .then(opened ->
+            services
+                .work(
+                    Workers.Lane.CONTROL,
+                    () -> RestorePlan.of(services, image, opened, restore.id(), restore.options()))
+                .map(plan -> {
+                  Map<PartitionId, PartitionBackup> sources = opened.point().partitions();
+                  for (BackupChange.TopicCopy topic : plan.topics()) {
+                    for (int i = 0; i < topic.partitions(); i++) {
+                      PartitionBackup source =
+                          Objects.requireNonNull(sources.get(new PartitionId(topic.sourceId(), i)));
+                      wanted.put(new PartitionId(topic.id(), i), source.end() - source.start());
+                    }
+                  }
+                  prepared =
+                      Optional.of(
+                          new Prepared(
+                              plan, new GroupRestore(services, restore.id(), opened, plan)));
+                  return prepared.get();
+                }));
+  }
+
+  /** The ACLs precede the topics that they protect. */
+  private Async<Async.Unit> createTopics(RestorePlan plan) {
+    return Async.each(
+            plan.records().stream().gather(Gatherers.windowFixed(RECORDS_PER_REQUEST)).toList(),
+            1,
+            some -> services.change(new BackupChange.RestoreRecords(restore.id(), some)))
+        .then(_ ->
+            Async.each(
+                plan.topics().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList(),
+                1,
+                some ->
+                    services.change(
+                        new BackupChange.RestoreTopics(restore.id(), some),
+                        image -> image.restoring(some.getLast().id()).isPresent())))
+        .accept(_ -> hasTopics = true);
+  }
+
+  private Async<Async.Unit> restoreGroups(GroupRestore groups) {
+    if (restore.options().topic().isPresent()) {
+      return Async.DONE;
+    }
+    Async<Async.Unit> created =
+        (done, _) ->
+            TopicCreation.createOffsetsTopic(
+                services.cluster(),
+                services.broker(),
+                services.rng(),
+                services.home(),
+                () -> done.accept(Async.Unit.UNIT));
+    return created.then(_ -> groups.run());
+  }
+
+  private void poll() {
+    if (isClosed) {
+      return;
+    }
+    ClusterImage image = services.cluster().image();
+    List<PartitionId> pending = pending(image);
+    List<BackupException> problems = new ArrayList<>();
+    Async<Async.Unit> step =
+        hasGroups && pending.isEmpty()
+            ? services.change(new BackupChange.EndRestore(restore.id(), false))
+            : Async.each(
+                pending.stream()
+                    .flatMap(id -> image.partition(id).flatMap(PartitionImage::leader).stream())
+                    .distinct()
+                    .toList(),
+                Integer.MAX_VALUE,
+                node -> poll(node).orElse(Async.Unit.UNIT, problems::add));
+    step.orElse(Async.Unit.UNIT, problems::add)
+        .run(
+            _ -> {
+              problems.stream()
+                  .max(Comparator.comparing(BackupException::isPermanent))
+                  .ifPresentOrElse(
+                      e -> copyFailures.add(e, services.cluster().wallMs()), copyFailures::clear);
+              services.home().schedule(POLL_MS + wanted.size() / 20, this::poll);
+            },
+            _ -> {});
+  }
+
+  /** A topic that an earlier controller has created counts even if it has been purged since. */
+  private List<PartitionId> pending(ClusterImage image) {
+    Stream<PartitionId> created =
+        image.backup().restoringTopics().stream()
+            .flatMap(it -> image.topic(it.id()).orElseThrow().partitions().stream())
+            .map(PartitionImage::id);
+    return Stream.concat(wanted.keySet().stream(), created)
+        .filter(id -> !complete.contains(id))
+        .toList();
+  }
+
+  private Async<Async.Unit> poll(NodeId node) {
+    return services
+        .request(
+            node, new BackupRequest.DescribeCopies(restore.id()), BackupServices.PEER_TIMEOUT_MS)
+        .accept(response -> {
+          complete.addAll(response.complete());
+          response.copied().forEach((id, offsets) -> copied.merge(id, offsets, Math::max));
+          if (response.problem().isPresent()) {
+            String text = response.problem().get();
+            throw response.isPermanent()
+                ? BackupException.permanent(text)
+                : BackupException.retriable(text);
+          }
+        });
+  }
+
+  public Optional<BackupStatus.Progress> progress() {
+    return prepared.map(it ->
+        new BackupStatus.Progress(
+            it.plan().topics().size(),
+            wanted.size(),
+            complete.size(),
+            wanted.values().stream().mapToLong(Long::longValue).sum(),
+            wanted.entrySet().stream()
+                .mapToLong(each ->
+                    complete.contains(each.getKey())
+                        ? each.getValue()
+                        : copied.getOrDefault(each.getKey(), 0L))
+                .sum(),
+            hasGroups));
+  }
+
+  public Optional<BackupStatus.Problem> problem() {
+    return Stream.of(failures, copyFailures)
+        .flatMap(it -> it.problem().stream())
+        .max(Comparator.comparing(BackupStatus.Problem::isPermanent));
+  }
+}

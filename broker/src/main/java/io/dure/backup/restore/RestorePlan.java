@@ -1,0 +1,168 @@
+package io.dure.backup.restore;
+
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.format.Secrets;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.base.TopicId;
+import io.dure.config.BackupKeys;
+import io.dure.config.Scope;
+import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.NodeRoles;
+import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.model.RestoreOptions;
+import io.dure.text.PrintableText;
+import io.dure.text.ProgramName;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * What a restore creates. It follows from the point and the options, so each controller derives it
+ * again.
+ *
+ * @param records the encoded settings, ACLs, quotas and users
+ */
+public record RestorePlan(
+    List<BackupChange.TopicCopy> topics, List<ByteBuffer> records, List<String> notices) {
+  private static final int LISTED_NAMES = 10;
+
+  /** Derives the plan. Blocks while it decrypts the users. */
+  public static RestorePlan of(
+      BackupServices services,
+      ClusterImage image,
+      OpenedPoint opened,
+      UUID restore,
+      RestoreOptions options) {
+    RestorePoint point = opened.point();
+    List<RestorePoint.Topic> selected =
+        opened.topics(RestorePoint.Kind.USER).stream()
+            .filter(it -> options.topic().map(it.name()::equals).orElse(true))
+            .toList();
+    List<String> notices = new ArrayList<>();
+    List<ByteBuffer> records = new ArrayList<>();
+    if (options.topic().isEmpty()) {
+      notices.addAll(opened.notices());
+      records.addAll(point.records());
+      point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
+    } else if (selected.isEmpty()) {
+      throw BackupException.permanent(
+          "The restore point %s has no topic '%.250s', or it has been purged. Choose an earlier point: %s backup list"
+              .formatted(
+                  point.name(), PrintableText.escape(options.topic().get()), ProgramName.DURE));
+    }
+    Map<String, List<String>> byNotice = new LinkedHashMap<>();
+    List<BackupChange.TopicCopy> topics = new ArrayList<>();
+    for (RestorePoint.Topic topic : selected) {
+      String name = options.newName().orElse(topic.name());
+      Consumer<String> notice =
+          text -> byNotice.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
+      topics.add(
+          copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice));
+    }
+    byNotice.forEach((text, names) -> notices.add(text + ": " + listed(names) + "."));
+    return new RestorePlan(topics, records, notices);
+  }
+
+  private static List<ByteBuffer> users(
+      BackupServices services, ByteBuffer encrypted, RestoreOptions options, List<String> notices) {
+    if (options.withoutUsers()) {
+      notices.add("The users are omitted on request.");
+      return List.of();
+    }
+    return services
+        .settings()
+        .text(BackupKeys.SECRET)
+        .flatMap(secret -> Secrets.decrypt(encrypted, secret))
+        .orElseThrow(() ->
+            BackupException.permanent(
+                ("Broker %d does not have the backup.secret that has encrypted the users of this restore point."
+                        + " Start all brokers with it, or restore with --without-users.")
+                    .formatted(services.cluster().self().value())));
+  }
+
+  private static BackupChange.TopicCopy copyOf(
+      BackupServices services,
+      ClusterImage image,
+      RestorePoint point,
+      RestorePoint.Topic topic,
+      TopicId id,
+      String name,
+      RestoreOptions options,
+      Consumer<String> notice) {
+    // A different default of this cluster might delete or compact records that the source kept.
+    TopicSettings defaults = services.settingsOf(Map.of(), image);
+    Map<String, String> settings = new TreeMap<>(point.topicDefaults());
+    settings
+        .entrySet()
+        .removeIf(it ->
+            Settings.find(Scope.TOPIC, it.getKey())
+                .map(setting ->
+                    setting
+                        .normalize(defaults.layers(setting).getFirst().value())
+                        .equals(setting.normalize(it.getValue())))
+                .orElse(true));
+    settings.putAll(topic.settings());
+    settings
+        .keySet()
+        .removeAll(List.of(TopicKeys.LEADER_THROTTLED.key(), TopicKeys.FOLLOWER_THROTTLED.key()));
+
+    int brokers = NodeRoles.replicaHosts(image).size();
+    int replicas = Math.min(topic.replicationFactor(), brokers);
+    if (replicas < topic.replicationFactor()) {
+      notice.accept("The replication factor is reduced to the number of brokers");
+    }
+    int available = replicas < 0 ? brokers : replicas;
+    if (TopicKeys.MIN_INSYNC_REPLICAS.get(settings) > available) {
+      settings.put(TopicKeys.MIN_INSYNC_REPLICAS.key(), Integer.toString(available));
+      notice.accept("min.insync.replicas is reduced to the number of replicas");
+    }
+    settings.putAll(options.settings());
+    Map<String, Optional<String>> requested = new LinkedHashMap<>();
+    settings.forEach((key, value) -> requested.put(key, Optional.of(value)));
+    Optional<String> rejection = TopicSettings.rejection(requested, available);
+    if (rejection.isPresent()) {
+      throw BackupException.permanent(
+          "Topic '%s' cannot have its settings: %s".formatted(name, rejection.get()));
+    }
+
+    TopicSettings effective = services.settingsOf(settings, image);
+    long retentionMs = effective.get(TopicKeys.RETENTION_MS);
+    long ageMs = services.clock().plausibleWallMs() - point.timeMs();
+    if (effective.get(TopicKeys.CLEANUP_POLICY).contains("delete")
+        && retentionMs >= 0
+        && ageMs > retentionMs / 10) {
+      notice.accept(
+          "Retention will delete %s records as soon as the restore is complete, unless it has --config retention.ms=-1"
+              .formatted(ageMs > retentionMs ? "all" : "the oldest"));
+    }
+    return new BackupChange.TopicCopy(
+        id, topic.id(), name, topic.partitions().size(), replicas, settings);
+  }
+
+  /** The ID is new, so that a running client discards the leader epochs that it knows. */
+  private static TopicId idOf(UUID restore, TopicId source) {
+    var id =
+        new TopicId(
+            UUID.nameUUIDFromBytes((restore + "/" + source).getBytes(StandardCharsets.UTF_8)));
+    // As in Kafka, an ID must not look like a command-line option.
+    return id.toString().startsWith("-") ? idOf(restore, id) : id;
+  }
+
+  static String listed(List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(LISTED_NAMES, names.size())));
+    return names.size() > LISTED_NAMES
+        ? first + " and " + (names.size() - LISTED_NAMES) + " more"
+        : first;
+  }
+}

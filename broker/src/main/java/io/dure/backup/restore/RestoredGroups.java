@@ -1,0 +1,86 @@
+package io.dure.backup.restore;
+
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.base.PartitionId;
+import io.dure.broker.coordinator.CoordinatorReply;
+import io.dure.broker.group.GroupResponses;
+import io.dure.broker.group.GroupShards;
+import io.dure.group.GroupCommand;
+import io.dure.group.GroupResponse;
+import io.dure.group.OffsetKey;
+import io.dure.group.share.ShareCommand;
+import io.dure.group.share.ShareRejection;
+import io.dure.group.share.ShareResponse;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.BackupRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.text.PrintableText;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Stores the positions of a restored group at its coordinator. Runs on the home event loop. */
+public record RestoredGroups(BackupServices services, GroupShards groups) {
+  public void registerWith(RequestHandlers peers) {
+    services.serve(peers, BackupRequest.RestoreGroup.class, this::store);
+  }
+
+  private Async<Async.Unit> store(BackupRequest.RestoreGroup request) {
+    ClusterImage image = services.cluster().image();
+    List<GroupCommand.OffsetToCommit> offsets = new ArrayList<>();
+    Map<PartitionId, Long> starts = new HashMap<>();
+    request
+        .offsets()
+        .forEach((id, it) -> {
+          // A delayed request must not move a group that has resumed.
+          TopicImage topic =
+              image
+                  .backup()
+                  .restoring(id.topic())
+                  .flatMap(_ -> image.topic(id.topic()))
+                  .orElseThrow(() ->
+                      BackupException.retriable("A group coordinator has outdated metadata."));
+          // A consumer that is given a leader epoch of the source would wait for that epoch here.
+          offsets.add(
+              new GroupCommand.OffsetToCommit(
+                  OffsetKey.of(topic, id.index()), it.offset(), -1, it.metadata()));
+          starts.put(id, it.offset());
+        });
+    String group = request.groupId();
+    Async<Optional<String>> problem =
+        request.isShare()
+            ? submit(
+                    group,
+                    new GroupCommand.OfShare<>(new ShareCommand.AlterOffsets(group, starts), image))
+                .map(it ->
+                    it.response() instanceof ShareResponse.Rejected(ShareRejection rejection)
+                        ? Optional.of(rejection.message())
+                        : Optional.empty())
+            : submit(group, new GroupCommand.CopyOffsets(group, 0, offsets, Set.of()))
+                .map(it -> it.message().filter(_ -> it.error() != WireError.NONE));
+    return problem.accept(it ->
+        BackupServices.require(
+            it.map(text ->
+                "Group '%.200s' cannot be restored: %s"
+                    .formatted(PrintableText.escape(group), text))));
+  }
+
+  private <R extends GroupResponse> Async<R> submit(String group, GroupCommand<R> command) {
+    Async<CoordinatorReply<R>> sent =
+        (done, _) -> groups.submit(group, command, services.home(), done);
+    return sent.map(reply ->
+        GroupResponses.either(
+            reply,
+            it -> it,
+            _ -> {
+              throw BackupException.retriable("A group coordinator is not available.");
+            }));
+  }
+}
