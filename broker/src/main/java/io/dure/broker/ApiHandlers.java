@@ -124,6 +124,7 @@ public record ApiHandlers(
     ClientQuotas quotas,
     UserRequests userRequests,
     GroupShards groups,
+    TxnShards transactions,
     Delegation delegation) {
 
   /** Registers the handlers for the typed requests of other nodes. */
@@ -413,6 +414,7 @@ public record ApiHandlers(
         quotas,
         new UserRequests(table, authorization, quotas, broker.home()),
         groups,
+        transactions,
         delegation);
   }
 

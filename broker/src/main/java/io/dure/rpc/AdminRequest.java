@@ -16,7 +16,8 @@ import java.util.function.Predicate;
  * broker. Their IDs are 100 to 199.
  */
 public sealed interface AdminRequest<R> extends TypedRequest<R>
-    permits MirrorAdminRequest,
+    permits BackupAdminRequest,
+        MirrorAdminRequest,
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,
         AdminRequest.ListLagProblems,

@@ -88,6 +88,23 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   @Id(88)
   record Describe() implements BackupRequest<BackupStatus> {}
 
+  /** Passes an operator's request for a restore point to the active controller. */
+  @Id(89)
+  record TakePoint(BackupAdminRequest.CreateRestorePoint request)
+      implements BackupRequest<BackupAdminRequest.CreateRestorePoint.Response> {}
+
+  /** Requests the progress of the restore's partitions that the node leads. */
+  @Id(90)
+  record DescribeCopies(UUID restore) implements BackupRequest<DescribeCopies.Response> {
+    /**
+     * @param copied the number of offsets that each incomplete partition has
+     */
+    public record Response(
+        Set<PartitionId> complete,
+        Map<PartitionId, Long> copied,
+        Optional<String> problem,
+        boolean isPermanent) {}
+  }
 
   /** Requests that a group's coordinator store offsets, or a share group's start offsets. */
   @Id(91)

@@ -362,7 +362,7 @@ final class Server {
             new ListenerStores(listeners.secured(), console::refreshCertificates),
             security.certificateAuthorities(nodes, cluster));
     ApiHandlers apis = ApiHandlers.of(services);
-    Features added = Features.of(services, apis);
+    Features added = Features.of(services, apis, config);
     added.forEach(feature -> feature.register(apis.operations(), fresh.brokerHandlers()));
     features = Optional.of(added);
     handlers = Optional.of(apis);

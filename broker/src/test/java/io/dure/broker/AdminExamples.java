@@ -14,18 +14,30 @@ import static io.dure.security.AclOperation.READ;
 import static io.dure.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.RestorePoint;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.model.BackupStatus;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
 import io.dure.model.LagProblem;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
+import io.dure.model.PartitionBackup;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.rpc.AdminRequest;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupRequest;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
 import io.dure.rpc.MirrorAdminRequest.CancelPromotion;
@@ -65,6 +77,13 @@ final class AdminExamples {
               MirrorOptions.DEFAULT_BYTES_PER_SECOND,
               false,
               false));
+  private static final NodeId CONTROLLER = NodeId.of(2);
+  private static final PointRef POINT = new PointRef("file:///backup", Keys.pointName(0));
+  private static final BackupAdminRequest.RestoreBackup RESTORE =
+      new BackupAdminRequest.RestoreBackup(
+          POINT,
+          new RestoreOptions(Optional.of("saved"), Optional.empty(), Map.of(), false),
+          false);
   private static final SwitchMirror PROMOTE =
       new SwitchMirror("old", List.of(), false, false, List.of());
 
@@ -167,7 +186,95 @@ final class AdminExamples {
             copy),
         of(mirrored(new DeleteMirror("old", true)), alter, onCopy(DELETE)),
         of(mirrored(PROMOTE), alter, onCopy(WRITE)),
-        of(AdminExamples::cancelPromotion, alter));
+        of(AdminExamples::cancelPromotion, alter),
+        of(AdminExamples::describeBackup, describe),
+        of(AdminExamples::createPoint, alter),
+        of(withPoint(new BackupAdminRequest.ListRestorePoints(Optional.empty())), alter),
+        of(withPoint(new BackupAdminRequest.DescribeRestorePoint(POINT)), alter),
+        of(
+            withPoint(
+                new BackupAdminRequest.VerifyRestorePoint(
+                    POINT, new PartitionId(TopicId.METADATA, 0), 0)),
+            alter),
+        of(withPoint(RESTORE), alter),
+        of(AdminExamples::cancelRestore, alter));
+  }
+
+  private static AdminRequest<?> describeBackup(AuthorizationFixture fixture) {
+    var status =
+        new BackupStatus(
+            CONTROLLER,
+            0,
+            Optional.of(POINT.url()),
+            1,
+            1,
+            true,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    fixture
+        .cluster
+        .handlersOf(CONTROLLER)
+        .register(
+            BackupRequest.Describe.class, (_, respond) -> respond.accept(Optional.of(status)));
+    return new BackupAdminRequest.DescribeBackup();
+  }
+
+  private static AdminRequest<?> createPoint(AuthorizationFixture fixture) {
+    describeBackup(fixture);
+    fixture
+        .cluster
+        .handlersOf(CONTROLLER)
+        .register(
+            BackupRequest.TakePoint.class,
+            (request, respond) -> {
+              fixture.remoteChanges.add(request);
+              respond.accept(
+                  Optional.of(new BackupAdminRequest.CreateRestorePoint.Response(SELF, 1)));
+            });
+    return new BackupAdminRequest.CreateRestorePoint(false, false);
+  }
+
+  private static Function<AuthorizationFixture, AdminRequest<?>> withPoint(
+      AdminRequest<?> request) {
+    return fixture -> {
+      var partition =
+          new PartitionBackup(0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100)));
+      var topic =
+          new RestorePoint.Topic(
+              TopicId.METADATA,
+              "saved",
+              "saved",
+              RestorePoint.Kind.USER,
+              -1,
+              Map.of(),
+              List.of(partition));
+      new RestorePoint(
+              new BackupChange.Source("old", 0, false),
+              0,
+              -1,
+              1,
+              0,
+              List.of(topic),
+              Map.of(),
+              List.of(),
+              Optional.empty(),
+              List.of())
+          .write(fixture.buckets.open(POINT.url()));
+      fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
+      RealController.attach(fixture.cluster);
+      return request;
+    };
+  }
+
+  private static AdminRequest<?> cancelRestore(AuthorizationFixture fixture) {
+    fixture.call(withPoint(RESTORE).apply(fixture), Access.ALL);
+    return new BackupAdminRequest.CancelRestore(
+        fixture.cluster.image().backup().runningRestore().orElseThrow().id());
   }
 
   private static ResourcePermission onCopy(AclOperation operation) {

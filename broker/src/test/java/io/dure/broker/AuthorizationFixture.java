@@ -1,5 +1,9 @@
 package io.dure.broker;
 
+import io.dure.backup.BackupFeature;
+import io.dure.backup.MemoryBuckets;
+import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.Workers;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -22,10 +26,12 @@ import io.dure.controller.api.CommandResult;
 import io.dure.group.GroupSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.MetadataRecord;
+import io.dure.mirror.MirrorFeature;
 import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.server.Features;
+import io.dure.share.ShareFeature;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Request;
 import io.dure.wire.WireError;
@@ -79,6 +85,7 @@ final class AuthorizationFixture {
   /** The changes that other brokers have made at this broker's request. */
   final List<Object> remoteChanges = new ArrayList<>();
 
+  final MemoryBuckets buckets = new MemoryBuckets();
   final FakeLoggers loggers = new FakeLoggers();
 
   private final Map<String, FakePartitions.LeadershipListener> listeners = new HashMap<>();
@@ -111,7 +118,16 @@ final class AuthorizationFixture {
     cluster.write(new MetadataRecord.FeatureLevelSet("streams.version", 1));
     BrokerServices services = services(isSecure);
     handlers = ApiHandlers.of(services);
-    Features.of(services, handlers, (_, _) -> new EmptySource())
+    Workers inline =
+        (_, task) -> {
+          task.run();
+          return () -> {};
+        };
+    var backup = BackupSettings.of(Map.of("backup.url", "file:///backup"));
+    new Features(
+            new ShareFeature(services, handlers),
+            new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),
+            new BackupFeature(services, handlers, backup, buckets, inline))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();

@@ -1,0 +1,382 @@
+package io.dure.backup.admin;
+
+import io.dure.backup.format.ChunkReader;
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.host.Async;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.restore.OpenedPoint;
+import io.dure.backup.restore.RestorePlan;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
+import io.dure.base.PartitionId;
+import io.dure.broker.operation.AdminHandler;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.operation.Permission;
+import io.dure.broker.request.Denial;
+import io.dure.config.BackupKeys;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.BackupStatus;
+import io.dure.model.Chunk;
+import io.dure.model.PartitionBackup;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.security.AclOperation;
+import io.dure.text.PrintableText;
+import io.dure.text.ProgramName;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Handles the {@link BackupAdminRequest}s, on the home event loop. */
+public final class BackupAdminRequests {
+  /** Each may occupy a thread that restore points also need. */
+  private static final int MAX_CONCURRENT = 16;
+
+  private static final int MAX_CLUSTERS = 100;
+  private static final int MAX_SETTINGS_CHARS = 10_000;
+
+  /** A part of a verification ends after this time, so that the command can show progress. */
+  private static final long VERIFY_MS = 500;
+
+  private final BackupServices services;
+  private final OpenedPoint.Cache points;
+  private int running;
+
+  public BackupAdminRequests(BackupServices services) {
+    this.services = services;
+    this.points = new OpenedPoint.Cache(services);
+  }
+
+  /** The broker reads with its own credentials, so only an administrator may name a location. */
+  public void addTo(Operations table) {
+    Permission administrator = Permission.ADMINISTRATOR;
+    table
+        .read(
+            BackupAdminRequest.DescribeBackup.class,
+            Permission.cluster(AclOperation.DESCRIBE),
+            handler(_ -> status()))
+        .change(
+            BackupAdminRequest.CreateRestorePoint.class,
+            administrator,
+            (it, _, _) ->
+                Optional.of(
+                    "requested a "
+                        + (it.full() ? "full " : "")
+                        + "restore point"
+                        + (it.takeOver() ? ", taking over the backup" : "")),
+            limited(this::create))
+        .read(BackupAdminRequest.ListRestorePoints.class, administrator, limited(this::list))
+        .read(BackupAdminRequest.DescribeRestorePoint.class, administrator, limited(this::describe))
+        .read(BackupAdminRequest.VerifyRestorePoint.class, administrator, limited(this::verify))
+        .change(
+            BackupAdminRequest.RestoreBackup.class,
+            administrator,
+            (it, _, _) -> Optional.of(auditText(it)).filter(_ -> !it.validateOnly()),
+            limited(this::restore))
+        .change(
+            BackupAdminRequest.CancelRestore.class,
+            administrator,
+            (_, _, _) -> Optional.of("canceled the restore and erased its topics"),
+            handler(this::cancel));
+  }
+
+  /** Lets the console of this broker read the status. */
+  public void registerWith(RequestHandlers peers) {
+    peers.register(
+        BackupAdminRequest.DescribeBackup.class,
+        (_, respond) ->
+            services
+                .home()
+                .execute(() ->
+                    status()
+                        .run(
+                            it -> respond.accept(Optional.of(it)),
+                            _ -> respond.accept(Optional.empty()))));
+  }
+
+  private static String auditText(BackupAdminRequest.RestoreBackup request) {
+    RestoreOptions options = request.options();
+    return "started to restore %.300s%.300s from point %.100s of %.1000s"
+        .formatted(
+            options.topic().map(it -> "topic " + it).orElse("the cluster"),
+            options.newName().map(it -> " as " + it).orElse(""),
+            request.point().name(),
+            request.point().url().replaceFirst("//[^/]*@", "//"));
+  }
+
+  private <Q, R> AdminHandler<Q, R> handler(Function<Q, Async<R>> step) {
+    return (request, _, done, rejected) ->
+        services
+            .home()
+            .execute(() ->
+                Async.defer(() -> step.apply(request))
+                    .run(
+                        done,
+                        e ->
+                            rejected.accept(
+                                new Denial(
+                                    e.isPermanent()
+                                        ? WireError.INVALID_REQUEST
+                                        : WireError.REQUEST_TIMED_OUT,
+                                    e.text()))));
+  }
+
+  private <Q, R> AdminHandler<Q, R> limited(Function<Q, Async<R>> step) {
+    return handler(request -> {
+      if (running >= MAX_CONCURRENT) {
+        throw BackupException.retriable(
+            "Too many requests are waiting for the backup's store. Try again later.");
+      }
+      running++;
+      return Async.defer(() -> step.apply(request)).always(() -> running--);
+    });
+  }
+
+  private <R> Async<R> toController(BackupRequest<R> request) {
+    return Async.defer(() ->
+        services.request(
+            services
+                .cluster()
+                .controller()
+                .orElseThrow(() -> BackupException.retriable("The cluster has no controller.")),
+            request,
+            BackupServices.PEER_TIMEOUT_MS));
+  }
+
+  private Async<BackupStatus> status() {
+    return toController(new BackupRequest.Describe());
+  }
+
+  private Async<BackupAdminRequest.CreateRestorePoint.Response> create(
+      BackupAdminRequest.CreateRestorePoint request) {
+    return status()
+        .then(status -> {
+          if (status.url().isEmpty()) {
+            throw BackupException.permanent(
+                "The cluster has no backup. Start all brokers with the same backup.url.");
+          }
+          return toController(new BackupRequest.TakePoint(request));
+        });
+  }
+
+  private static String valid(String url) {
+    if (url.isBlank() || BackupKeys.URL.rejection(url).isPresent()) {
+      throw BackupException.permanent(
+          "The location of a backup must be s3://BUCKET/PREFIX or file:///DIRECTORY, without credentials.");
+    }
+    return BackupSettings.normalized(url);
+  }
+
+  private static PointRef valid(PointRef ref) {
+    return new PointRef(valid(ref.url()), ref.name());
+  }
+
+  private Async<BackupAdminRequest.ListRestorePoints.Response> list(
+      BackupAdminRequest.ListRestorePoints request) {
+    String url =
+        valid(
+            request
+                .url()
+                .or(services.settings()::url)
+                .orElseThrow(() ->
+                    BackupException.permanent(
+                        "The broker has no backup.url. Specify a location with --from.")));
+    return services.work(
+        Workers.Lane.CONTROL,
+        () ->
+            new BackupAdminRequest.ListRestorePoints.Response(
+                clusterAt(url).map(List::of).orElseGet(() -> clustersBelow(url))));
+  }
+
+  private Optional<BackupAdminRequest.ClusterBackup> clusterAt(String url) {
+    List<BackupAdminRequest.ListedPoint> listed =
+        Keys.points(services.reader(url)).stream()
+            .map(ms -> new BackupAdminRequest.ListedPoint(Keys.pointName(ms), ms))
+            .toList();
+    String id = url.substring(url.lastIndexOf('/') + 1);
+    return Optional.of(
+            new BackupAdminRequest.ClusterBackup(
+                url, id, id.equals(services.cluster().image().clusterIdText()), listed))
+        .filter(_ -> !listed.isEmpty());
+  }
+
+  /** Skips from one directory to the next, because each may have millions of objects. */
+  private List<BackupAdminRequest.ClusterBackup> clustersBelow(String url) {
+    List<BackupAdminRequest.ClusterBackup> clusters = new ArrayList<>();
+    String after = "";
+    for (int i = 0; i < MAX_CLUSTERS; i++) {
+      List<BucketReader.Entry> next = services.reader(url).list("", after, 1);
+      if (next.isEmpty()) {
+        return clusters;
+      }
+      String key = next.getFirst().key();
+      String directory = key.substring(0, key.indexOf('/') + 1);
+      after = directory.isEmpty() ? key : Collections.max(List.of(key, directory + Keys.LAST));
+      if (directory.matches("[\\w-]{22}/") && key.compareTo(after) < 0) {
+        clusterAt(BackupSettings.normalized(url + "/" + directory)).ifPresent(clusters::add);
+      }
+    }
+    throw BackupException.permanent(
+        "%s has more than %d entries. Append the ID of a cluster to it."
+            .formatted(url, MAX_CLUSTERS));
+  }
+
+  private Async<BackupAdminRequest.DescribeRestorePoint.Response> describe(
+      BackupAdminRequest.DescribeRestorePoint request) {
+    return points
+        .load(valid(request.point()))
+        .map(opened ->
+            new BackupAdminRequest.DescribeRestorePoint.Response(
+                opened.point().source().clusterId(),
+                opened.point().timeMs(),
+                Stream.of(RestorePoint.Kind.USER, RestorePoint.Kind.GROUP_OFFSETS)
+                    .flatMap(kind -> opened.topics(kind).stream())
+                    .map(it ->
+                        new BackupAdminRequest.PointTopic(
+                            it.id(),
+                            it.name(),
+                            it.kind() != RestorePoint.Kind.USER,
+                            it.partitions()))
+                    .toList(),
+                opened.notices()));
+  }
+
+  private Async<BackupAdminRequest.VerifyRestorePoint.Response> verify(
+      BackupAdminRequest.VerifyRestorePoint request) {
+    PartitionId id = request.partition();
+    return points
+        .get(valid(request.point()))
+        .then(opened -> {
+          Chunk last =
+              opened.point().topics().stream()
+                  .filter(it -> it.id().equals(id.topic()) && id.index() < it.partitions().size())
+                  .map(it -> it.partitions().get(id.index()))
+                  .filter(it -> it.start() <= request.offset() && request.offset() < it.end())
+                  .findFirst()
+                  .flatMap(PartitionBackup::last)
+                  .orElseThrow(() ->
+                      BackupException.permanent(
+                          "The restore point has no such partition or offset."));
+          return services.withMemory(
+              1,
+              services.work(
+                  Workers.Lane.READ, () -> verify(opened.bucket(), id, last, request.offset())));
+        });
+  }
+
+  private BackupAdminRequest.VerifyRestorePoint.Response verify(
+      BucketReader bucket, PartitionId id, Chunk last, long from) {
+    long deadlineMs = services.cluster().nowMs() + VERIFY_MS;
+    long next = from;
+    long bytes = 0;
+    try {
+      ChunkReader reader = ChunkReader.open(bucket, id, last);
+      do {
+        ChunkReader.Batches batches = reader.read(next, services.readBytes());
+        reader = batches.reader();
+        next = batches.end();
+        bytes += batches.bytes().remaining();
+      } while (next < last.end() && services.cluster().nowMs() < deadlineMs);
+    } catch (BackupException e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      return new BackupAdminRequest.VerifyRestorePoint.Response(next, bytes, Optional.of(e.text()));
+    }
+    return new BackupAdminRequest.VerifyRestorePoint.Response(next, bytes, Optional.empty());
+  }
+
+  private Async<BackupAdminRequest.RestoreBackup.Response> restore(
+      BackupAdminRequest.RestoreBackup request) {
+    ClusterImage image = services.cluster().image();
+    RestoreOptions options = request.options();
+    Optional<String> rejection = rejection(image, options);
+    if (rejection.isPresent()) {
+      throw BackupException.permanent(rejection.get());
+    }
+    UUID id = services.newId();
+    return points
+        .load(valid(request.point()))
+        .then(opened ->
+            services
+                .work(
+                    Workers.Lane.CONTROL,
+                    () -> RestorePlan.of(services, image, opened, id, options))
+                .then(plan -> {
+                  List<String> names =
+                      plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
+                  var begin =
+                      new BackupChange.BeginRestore(
+                          id,
+                          image.backup().restore().map(RestoreImage::id),
+                          opened.ref(),
+                          options,
+                          opened.point().source(),
+                          plan.notices());
+                  return request.validateOnly()
+                      ? Async.of(
+                          new BackupAdminRequest.RestoreBackup.Response(
+                              Optional.empty(), names, plan.notices()))
+                      : services
+                          .change(begin)
+                          .map(_ ->
+                              new BackupAdminRequest.RestoreBackup.Response(
+                                  Optional.of(id), names, plan.notices()));
+                }));
+  }
+
+  private static Optional<String> rejection(ClusterImage image, RestoreOptions options) {
+    Optional<String> name = options.newName().or(options::topic);
+    if (image.backup().runningRestore().isPresent()) {
+      return Optional.of("Another restore is running. See: " + ProgramName.DURE + " backup status");
+    }
+    if (options.newName().isPresent() && options.topic().isEmpty()) {
+      return Optional.of("A new name requires a topic.");
+    }
+    if (options.settings().toString().length() > MAX_SETTINGS_CHARS) {
+      return Optional.of("The settings are too long.");
+    }
+    if (name.isEmpty() && !image.forClients().topics().stream().allMatch(TopicImage::internal)) {
+      return Optional.of(
+          "The cluster already has topics. Restore into a new cluster, or restore one topic with --topic and --as.");
+    }
+    return FeatureLevel.RELEASE_0_2
+        .rejection(image)
+        .or(() ->
+            name.flatMap(TopicNames::validationError)
+                .map(why -> "The topic name is invalid: " + PrintableText.escape(why) + "."))
+        .or(() ->
+            name.filter(TopicNames::isInternal)
+                .map(it -> "'" + it + "' is the name of an internal topic."))
+        .or(() ->
+            name.flatMap(image::topic)
+                .map(it ->
+                    "Topic '%s' exists. Restore it under another name with --as, or delete it first."
+                        .formatted(it.name())));
+  }
+
+  private Async<BackupAdminRequest.CancelRestore.Response> cancel(
+      BackupAdminRequest.CancelRestore request) {
+    return services
+        .change(
+            new BackupChange.EndRestore(request.id(), true),
+            it -> it.runningRestore().filter(other -> other.id().equals(request.id())).isEmpty())
+        .map(_ -> new BackupAdminRequest.CancelRestore.Response());
+  }
+}

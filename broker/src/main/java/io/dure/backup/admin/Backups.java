@@ -1,0 +1,155 @@
+package io.dure.backup.admin;
+
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.point.PointSchedule;
+import io.dure.backup.restore.RestoreCoordinator;
+import io.dure.backup.restore.RestoreCopies;
+import io.dure.backup.restore.RestoredGroups;
+import io.dure.backup.upload.Uploader;
+import io.dure.broker.group.GroupShards;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.txn.TxnShards;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.BackupStatus;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupRequest;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The components of the backup on one broker. They do nothing unless it has a {@code backup.url},
+ * or a restore is running. Confined to the home event loop, except where stated.
+ */
+public final class Backups {
+  private static final long TICK_MS = 100;
+
+  private final BackupServices services;
+  private final Uploader uploader;
+  private final RestoredGroups groups;
+  private Optional<PointSchedule> schedule = Optional.empty();
+  private Optional<RestoreCoordinator> coordinator = Optional.empty();
+  private Optional<RestoreCopies> copies = Optional.empty();
+  private boolean isTicking;
+
+  public Backups(BackupServices services, GroupShards groups, TxnShards transactions) {
+    this.services = services;
+    this.uploader = new Uploader(services, transactions);
+    this.groups = new RestoredGroups(services, groups);
+  }
+
+  /** Registers the handlers for the requests of other nodes. */
+  public void registerWith(RequestHandlers peers) {
+    uploader.registerWith(peers);
+    groups.registerWith(peers);
+    respond(
+        peers, BackupRequest.Describe.class, _ -> schedule.map(it -> it.status(restoreStatus())));
+    respond(
+        peers,
+        BackupRequest.TakePoint.class,
+        it ->
+            schedule.map(points ->
+                new BackupAdminRequest.CreateRestorePoint.Response(
+                    services.cluster().self(),
+                    points.request(it.request().full(), it.request().takeOver()))));
+    respond(
+        peers,
+        BackupRequest.DescribeCopies.class,
+        it ->
+            Optional.of(
+                copies
+                    .filter(own -> own.id().equals(it.restore()))
+                    .map(RestoreCopies::progress)
+                    .orElse(
+                        new BackupRequest.DescribeCopies.Response(
+                            Set.of(), Map.of(), Optional.empty(), false))));
+  }
+
+  private <R, Q extends TypedRequest<R>> void respond(
+      RequestHandlers peers, Class<Q> type, Function<Q, Optional<R>> handler) {
+    peers.register(
+        type,
+        (request, respond) ->
+            services
+                .home()
+                .execute(() -> {
+                  refresh();
+                  respond.accept(handler.apply(request));
+                }));
+  }
+
+  /** Callable from any thread. */
+  public void start() {
+    if (services.settings().url().isPresent()) {
+      uploader.start();
+      services.home().execute(this::startTicking);
+    }
+    onImage();
+  }
+
+  /** Must be called after each change of the metadata, from any thread. */
+  public void onImage() {
+    if (services.cluster().image().backup().runningRestore().isPresent()) {
+      services.home().execute(this::startTicking);
+    }
+  }
+
+  private void startTicking() {
+    if (!isTicking) {
+      tick();
+    }
+  }
+
+  private void tick() {
+    refresh();
+    copies.ifPresent(RestoreCopies::onTick);
+    boolean isEnabled = services.settings().url().isPresent();
+    schedule.filter(_ -> isEnabled).ifPresent(PointSchedule::onTick);
+    isTicking = isEnabled || copies.isPresent();
+    if (isTicking) {
+      services.home().schedule(TICK_MS, this::tick);
+    }
+  }
+
+  /** A node can become the controller, or stop being it, without a new image. */
+  private void refresh() {
+    Cluster cluster = services.cluster();
+    boolean isController =
+        cluster.controller().equals(Optional.of(cluster.self()))
+            && cluster.image().isLive(cluster.self());
+    if (isController != schedule.isPresent()) {
+      schedule.ifPresent(PointSchedule::close);
+      schedule = isController ? Optional.of(new PointSchedule(services)) : Optional.empty();
+    }
+    Optional<RestoreImage> restore = cluster.image().backup().runningRestore();
+    if (!copies.map(RestoreCopies::id).equals(restore.map(RestoreImage::id))) {
+      copies = restore.map(it -> new RestoreCopies(services, it));
+    }
+    Optional<RestoreImage> coordinated = restore.filter(_ -> isController);
+    if (!coordinator.map(RestoreCoordinator::id).equals(coordinated.map(RestoreImage::id))) {
+      coordinator.ifPresent(RestoreCoordinator::close);
+      coordinator = coordinated.map(it -> new RestoreCoordinator(services, it));
+      coordinator.ifPresent(RestoreCoordinator::start);
+    }
+  }
+
+  private Optional<BackupStatus.Restore> restoreStatus() {
+    return services
+        .cluster()
+        .image()
+        .backup()
+        .restore()
+        .map(it ->
+            new BackupStatus.Restore(
+                it.id(),
+                it.from(),
+                it.options(),
+                it.phase(),
+                it.notices(),
+                coordinator.flatMap(RestoreCoordinator::progress),
+                coordinator.flatMap(RestoreCoordinator::problem)));
+  }
+}

@@ -1,0 +1,97 @@
+package io.dure.rpc;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.codec.Id;
+import io.dure.model.BackupStatus;
+import io.dure.model.PartitionBackup;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The admin requests for backups and restores. Their IDs are 170 to 179. */
+public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
+  @Id(170)
+  record DescribeBackup() implements BackupAdminRequest<BackupStatus> {}
+
+  /**
+   * Makes the controller take a point that is not older than {@code requestedMs}. A change of the
+   * controller loses the request.
+   *
+   * @param full whether all records are uploaded again, for example to replace damaged objects
+   * @param takeOver whether this cluster claims a backup that another with the same ID has written
+   */
+  @Id(171)
+  record CreateRestorePoint(boolean full, boolean takeOver)
+      implements BackupAdminRequest<CreateRestorePoint.Response> {
+    public record Response(NodeId controller, long requestedMs) {}
+  }
+
+  /**
+   * Lists the points at a location.
+   *
+   * @param url a {@code backup.url}, optionally followed by a cluster's ID; empty for the broker's
+   */
+  @Id(172)
+  record ListRestorePoints(Optional<String> url)
+      implements BackupAdminRequest<ListRestorePoints.Response> {
+    public record Response(List<ClusterBackup> clusters) {}
+  }
+
+  /**
+   * The backup of one cluster.
+   *
+   * @param isOwn whether it is the responding cluster's
+   * @param points the oldest first; never empty
+   */
+  record ClusterBackup(String url, String clusterId, boolean isOwn, List<ListedPoint> points) {}
+
+  record ListedPoint(String name, long timeMs) {}
+
+  @Id(173)
+  record DescribeRestorePoint(PointRef point)
+      implements BackupAdminRequest<DescribeRestorePoint.Response> {
+    /**
+     * @param topics the topics that can be restored, and the one with the offsets of groups
+     * @param notices what the point omits
+     */
+    public record Response(
+        String clusterId, long timeMs, List<PointTopic> topics, List<String> notices) {}
+  }
+
+  record PointTopic(
+      TopicId id, String name, boolean isInternal, List<PartitionBackup> partitions) {}
+
+  /**
+   * Reads and checks the next part of a partition's objects.
+   *
+   * @param offset the partition's start, or the result of the previous request
+   */
+  @Id(174)
+  record VerifyRestorePoint(PointRef point, PartitionId partition, long offset)
+      implements BackupAdminRequest<VerifyRestorePoint.Response> {
+    /**
+     * @param damage names an object that is missing or damaged. Other failures reject the request
+     */
+    public record Response(long nextOffset, long bytes, Optional<String> damage) {}
+  }
+
+  /** Starts a restore, which the cluster completes without further requests. */
+  @Id(175)
+  record RestoreBackup(PointRef point, RestoreOptions options, boolean validateOnly)
+      implements BackupAdminRequest<RestoreBackup.Response> {
+    /**
+     * @param id empty if the request was only validated
+     */
+    public record Response(Optional<UUID> id, List<String> topics, List<String> notices) {}
+  }
+
+  /** Ends the running restore, and erases its topics. */
+  @Id(176)
+  record CancelRestore(UUID id) implements BackupAdminRequest<CancelRestore.Response> {
+    public record Response() {}
+  }
+}
