@@ -1,16 +1,19 @@
 package io.dure.backup.admin;
 
+import static io.dure.backup.store.BackupException.permanent;
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.restore.OpenedPoint;
+import io.dure.backup.restore.OpenedPoint.Cache;
 import io.dure.backup.restore.RestorePlan;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.BucketReader;
-import io.dure.backup.store.Workers;
+import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.AdminHandler;
 import io.dure.broker.operation.Operations;
@@ -29,6 +32,14 @@ import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupAdminRequest.CancelRestore;
+import io.dure.rpc.BackupAdminRequest.ClusterBackup;
+import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
+import io.dure.rpc.BackupAdminRequest.DescribeBackup;
+import io.dure.rpc.BackupAdminRequest.DescribeRestorePoint;
+import io.dure.rpc.BackupAdminRequest.ListRestorePoints;
+import io.dure.rpc.BackupAdminRequest.RestoreBackup;
+import io.dure.rpc.BackupAdminRequest.VerifyRestorePoint;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
@@ -55,12 +66,12 @@ public final class BackupAdminRequests {
   private static final long VERIFY_MS = 500;
 
   private final BackupServices services;
-  private final OpenedPoint.Cache points;
+  private final Cache points;
   private int running;
 
   public BackupAdminRequests(BackupServices services) {
     this.services = services;
-    this.points = new OpenedPoint.Cache(services);
+    this.points = new Cache(services);
   }
 
   /** The broker reads with its own credentials, so only an administrator may name a location. */
@@ -68,11 +79,9 @@ public final class BackupAdminRequests {
     Permission administrator = Permission.ADMINISTRATOR;
     table
         .read(
-            BackupAdminRequest.DescribeBackup.class,
-            Permission.cluster(AclOperation.DESCRIBE),
-            handler(_ -> status()))
+            DescribeBackup.class, Permission.cluster(AclOperation.DESCRIBE), handler(_ -> status()))
         .change(
-            BackupAdminRequest.CreateRestorePoint.class,
+            CreateRestorePoint.class,
             administrator,
             (it, _, _) ->
                 Optional.of(
@@ -81,16 +90,16 @@ public final class BackupAdminRequests {
                         + "restore point"
                         + (it.takeOver() ? ", taking over the backup" : "")),
             limited(this::create))
-        .read(BackupAdminRequest.ListRestorePoints.class, administrator, limited(this::list))
-        .read(BackupAdminRequest.DescribeRestorePoint.class, administrator, limited(this::describe))
-        .read(BackupAdminRequest.VerifyRestorePoint.class, administrator, limited(this::verify))
+        .read(ListRestorePoints.class, administrator, limited(this::list))
+        .read(DescribeRestorePoint.class, administrator, limited(this::describe))
+        .read(VerifyRestorePoint.class, administrator, limited(this::verify))
         .change(
-            BackupAdminRequest.RestoreBackup.class,
+            RestoreBackup.class,
             administrator,
             (it, _, _) -> Optional.of(auditText(it)).filter(_ -> !it.validateOnly()),
             limited(this::restore))
         .change(
-            BackupAdminRequest.CancelRestore.class,
+            CancelRestore.class,
             administrator,
             (_, _, _) -> Optional.of("canceled the restore and erased its topics"),
             handler(this::cancel));
@@ -99,7 +108,7 @@ public final class BackupAdminRequests {
   /** Lets the console of this broker read the status. */
   public void registerWith(RequestHandlers peers) {
     peers.register(
-        BackupAdminRequest.DescribeBackup.class,
+        DescribeBackup.class,
         (_, respond) ->
             services
                 .home()
@@ -110,7 +119,7 @@ public final class BackupAdminRequests {
                             _ -> respond.accept(Optional.empty()))));
   }
 
-  private static String auditText(BackupAdminRequest.RestoreBackup request) {
+  private static String auditText(RestoreBackup request) {
     RestoreOptions options = request.options();
     return "started to restore %.300s%.300s from point %.100s of %.1000s"
         .formatted(
@@ -140,8 +149,7 @@ public final class BackupAdminRequests {
   private <Q, R> AdminHandler<Q, R> limited(Function<Q, Async<R>> step) {
     return handler(request -> {
       if (running >= MAX_CONCURRENT) {
-        throw BackupException.retriable(
-            "Too many requests are waiting for the backup's store. Try again later.");
+        throw retriable("Too many requests are waiting for the backup's store. Try again later.");
       }
       running++;
       return Async.defer(() -> step.apply(request)).always(() -> running--);
@@ -154,7 +162,7 @@ public final class BackupAdminRequests {
             services
                 .cluster()
                 .controller()
-                .orElseThrow(() -> BackupException.retriable("The cluster has no controller.")),
+                .orElseThrow(() -> retriable("The cluster has no controller.")),
             request,
             BackupServices.PEER_TIMEOUT_MS));
   }
@@ -163,12 +171,11 @@ public final class BackupAdminRequests {
     return toController(new BackupRequest.Describe());
   }
 
-  private Async<BackupAdminRequest.CreateRestorePoint.Response> create(
-      BackupAdminRequest.CreateRestorePoint request) {
+  private Async<CreateRestorePoint.Response> create(CreateRestorePoint request) {
     return status()
         .then(status -> {
           if (status.url().isEmpty()) {
-            throw BackupException.permanent(
+            throw permanent(
                 "The cluster has no backup. Start all brokers with the same backup.url.");
           }
           return toController(new BackupRequest.TakePoint(request));
@@ -177,7 +184,7 @@ public final class BackupAdminRequests {
 
   private static String valid(String url) {
     if (url.isBlank() || BackupKeys.URL.rejection(url).isPresent()) {
-      throw BackupException.permanent(
+      throw permanent(
           "The location of a backup must be s3://BUCKET/PREFIX or file:///DIRECTORY, without credentials.");
     }
     return BackupSettings.normalized(url);
@@ -187,38 +194,35 @@ public final class BackupAdminRequests {
     return new PointRef(valid(ref.url()), ref.name());
   }
 
-  private Async<BackupAdminRequest.ListRestorePoints.Response> list(
-      BackupAdminRequest.ListRestorePoints request) {
+  private Async<ListRestorePoints.Response> list(ListRestorePoints request) {
     String url =
         valid(
             request
                 .url()
                 .or(services.settings()::url)
                 .orElseThrow(() ->
-                    BackupException.permanent(
-                        "The broker has no backup.url. Specify a location with --from.")));
+                    permanent("The broker has no backup.url. Specify a location with --from.")));
     return services.work(
-        Workers.Lane.CONTROL,
+        Lane.CONTROL,
         () ->
-            new BackupAdminRequest.ListRestorePoints.Response(
+            new ListRestorePoints.Response(
                 clusterAt(url).map(List::of).orElseGet(() -> clustersBelow(url))));
   }
 
-  private Optional<BackupAdminRequest.ClusterBackup> clusterAt(String url) {
+  private Optional<ClusterBackup> clusterAt(String url) {
     List<BackupAdminRequest.ListedPoint> listed =
         Keys.points(services.reader(url)).stream()
             .map(ms -> new BackupAdminRequest.ListedPoint(Keys.pointName(ms), ms))
             .toList();
     String id = url.substring(url.lastIndexOf('/') + 1);
     return Optional.of(
-            new BackupAdminRequest.ClusterBackup(
-                url, id, id.equals(services.cluster().image().clusterIdText()), listed))
+            new ClusterBackup(url, id, id.equals(services.image().clusterIdText()), listed))
         .filter(_ -> !listed.isEmpty());
   }
 
   /** Skips from one directory to the next, because each may have millions of objects. */
-  private List<BackupAdminRequest.ClusterBackup> clustersBelow(String url) {
-    List<BackupAdminRequest.ClusterBackup> clusters = new ArrayList<>();
+  private List<ClusterBackup> clustersBelow(String url) {
+    List<ClusterBackup> clusters = new ArrayList<>();
     String after = "";
     for (int i = 0; i < MAX_CLUSTERS; i++) {
       List<BucketReader.Entry> next = services.reader(url).list("", after, 1);
@@ -232,17 +236,16 @@ public final class BackupAdminRequests {
         clusterAt(BackupSettings.normalized(url + "/" + directory)).ifPresent(clusters::add);
       }
     }
-    throw BackupException.permanent(
+    throw permanent(
         "%s has more than %d entries. Append the ID of a cluster to it."
             .formatted(url, MAX_CLUSTERS));
   }
 
-  private Async<BackupAdminRequest.DescribeRestorePoint.Response> describe(
-      BackupAdminRequest.DescribeRestorePoint request) {
+  private Async<DescribeRestorePoint.Response> describe(DescribeRestorePoint request) {
     return points
         .load(valid(request.point()))
         .map(opened ->
-            new BackupAdminRequest.DescribeRestorePoint.Response(
+            new DescribeRestorePoint.Response(
                 opened.point().source().clusterId(),
                 opened.point().timeMs(),
                 Stream.of(RestorePoint.Kind.USER, RestorePoint.Kind.GROUP_OFFSETS)
@@ -257,8 +260,7 @@ public final class BackupAdminRequests {
                 opened.notices()));
   }
 
-  private Async<BackupAdminRequest.VerifyRestorePoint.Response> verify(
-      BackupAdminRequest.VerifyRestorePoint request) {
+  private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {
     PartitionId id = request.partition();
     return points
         .get(valid(request.point()))
@@ -270,19 +272,17 @@ public final class BackupAdminRequests {
                   .filter(it -> it.start() <= request.offset() && request.offset() < it.end())
                   .findFirst()
                   .flatMap(PartitionBackup::last)
-                  .orElseThrow(() ->
-                      BackupException.permanent(
-                          "The restore point has no such partition or offset."));
+                  .orElseThrow(
+                      () -> permanent("The restore point has no such partition or offset."));
           return services.withMemory(
               1,
-              services.work(
-                  Workers.Lane.READ, () -> verify(opened.bucket(), id, last, request.offset())));
+              services.work(Lane.READ, () -> verify(opened.bucket(), id, last, request.offset())));
         });
   }
 
-  private BackupAdminRequest.VerifyRestorePoint.Response verify(
+  private VerifyRestorePoint.Response verify(
       BucketReader bucket, PartitionId id, Chunk last, long from) {
-    long deadlineMs = services.cluster().nowMs() + VERIFY_MS;
+    long deadlineMs = services.nowMs() + VERIFY_MS;
     long next = from;
     long bytes = 0;
     try {
@@ -292,32 +292,29 @@ public final class BackupAdminRequests {
         reader = batches.reader();
         next = batches.end();
         bytes += batches.bytes().remaining();
-      } while (next < last.end() && services.cluster().nowMs() < deadlineMs);
+      } while (next < last.end() && services.nowMs() < deadlineMs);
     } catch (BackupException e) {
       if (!e.isDamage()) {
         throw e;
       }
-      return new BackupAdminRequest.VerifyRestorePoint.Response(next, bytes, Optional.of(e.text()));
+      return new VerifyRestorePoint.Response(next, bytes, Optional.of(e.text()));
     }
-    return new BackupAdminRequest.VerifyRestorePoint.Response(next, bytes, Optional.empty());
+    return new VerifyRestorePoint.Response(next, bytes, Optional.empty());
   }
 
-  private Async<BackupAdminRequest.RestoreBackup.Response> restore(
-      BackupAdminRequest.RestoreBackup request) {
-    ClusterImage image = services.cluster().image();
+  private Async<RestoreBackup.Response> restore(RestoreBackup request) {
+    ClusterImage image = services.image();
     RestoreOptions options = request.options();
     Optional<String> rejection = rejection(image, options);
     if (rejection.isPresent()) {
-      throw BackupException.permanent(rejection.get());
+      throw permanent(rejection.get());
     }
     UUID id = services.newId();
     return points
         .load(valid(request.point()))
         .then(opened ->
             services
-                .work(
-                    Workers.Lane.CONTROL,
-                    () -> RestorePlan.of(services, image, opened, id, options))
+                .work(Lane.CONTROL, () -> RestorePlan.of(services, image, opened, id, options))
                 .then(plan -> {
                   List<String> names =
                       plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
@@ -331,13 +328,11 @@ public final class BackupAdminRequests {
                           plan.notices());
                   return request.validateOnly()
                       ? Async.of(
-                          new BackupAdminRequest.RestoreBackup.Response(
-                              Optional.empty(), names, plan.notices()))
+                          new RestoreBackup.Response(Optional.empty(), names, plan.notices()))
                       : services
                           .change(begin)
                           .map(_ ->
-                              new BackupAdminRequest.RestoreBackup.Response(
-                                  Optional.of(id), names, plan.notices()));
+                              new RestoreBackup.Response(Optional.of(id), names, plan.notices()));
                 }));
   }
 
@@ -371,12 +366,11 @@ public final class BackupAdminRequests {
                         .formatted(it.name())));
   }
 
-  private Async<BackupAdminRequest.CancelRestore.Response> cancel(
-      BackupAdminRequest.CancelRestore request) {
+  private Async<CancelRestore.Response> cancel(CancelRestore request) {
     return services
         .change(
             new BackupChange.EndRestore(request.id(), true),
             it -> it.runningRestore().filter(other -> other.id().equals(request.id())).isEmpty())
-        .map(_ -> new BackupAdminRequest.CancelRestore.Response());
+        .map(_ -> new CancelRestore.Response());
   }
 }

@@ -10,9 +10,10 @@ import io.dure.broker.group.GroupShards;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.txn.TxnShards;
 import io.dure.metadata.backup.RestoreImage;
-import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Restore;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.BackupRequest.DescribeCopies;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.Map;
@@ -53,19 +54,18 @@ public final class Backups {
         it ->
             schedule.map(points ->
                 new BackupAdminRequest.CreateRestorePoint.Response(
-                    services.cluster().self(),
+                    services.self(),
                     points.request(it.request().full(), it.request().takeOver()))));
     respond(
         peers,
-        BackupRequest.DescribeCopies.class,
+        DescribeCopies.class,
         it ->
             Optional.of(
                 copies
                     .filter(own -> own.id().equals(it.restore()))
                     .map(RestoreCopies::progress)
                     .orElse(
-                        new BackupRequest.DescribeCopies.Response(
-                            Set.of(), Map.of(), Optional.empty(), false))));
+                        new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false))));
   }
 
   private <R, Q extends TypedRequest<R>> void respond(
@@ -92,7 +92,7 @@ public final class Backups {
 
   /** Must be called after each change of the metadata, from any thread. */
   public void onImage() {
-    if (services.cluster().image().backup().runningRestore().isPresent()) {
+    if (services.image().backup().runningRestore().isPresent()) {
       services.home().execute(this::startTicking);
     }
   }
@@ -136,14 +136,13 @@ public final class Backups {
     }
   }
 
-  private Optional<BackupStatus.Restore> restoreStatus() {
+  private Optional<Restore> restoreStatus() {
     return services
-        .cluster()
         .image()
         .backup()
         .restore()
         .map(it ->
-            new BackupStatus.Restore(
+            new Restore(
                 it.id(),
                 it.from(),
                 it.options(),

@@ -79,6 +79,16 @@ public interface Async<T> {
         });
   }
 
+  /** Runs a step whose outcome does not matter. */
+  default void start() {
+    run(_ -> {}, _ -> {});
+  }
+
+  /** Like {@link #each}, for all items at once. */
+  static <T> Async<Unit> all(Collection<T> items, Function<T, Async<?>> step) {
+    return each(items, Integer.MAX_VALUE, step);
+  }
+
   /**
    * Runs a step for each item, at most {@code limit} at a time. After a failure, starts no more,
    * and fails once the others have completed.

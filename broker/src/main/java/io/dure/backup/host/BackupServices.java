@@ -1,5 +1,8 @@
 package io.dure.backup.host;
 
+import static io.dure.backup.store.BackupException.retriable;
+
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
@@ -23,7 +26,8 @@ import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.rpc.BackupRequest;
-import io.dure.rpc.PeerRequest;
+import io.dure.rpc.BackupRequest.Step;
+import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.BackupLog;
@@ -71,6 +75,23 @@ public record BackupServices(
   private static final int REQUESTS_PER_TASK = 3;
 
   private static final long POLL_MS = 10;
+
+  public ClusterImage image() {
+    return cluster.image();
+  }
+
+  public NodeId self() {
+    return cluster.self();
+  }
+
+  public long nowMs() {
+    return cluster.nowMs();
+  }
+
+  /** Returns the time that most brokers agree on. */
+  public long wallMs() {
+    return clock.plausibleWallMs();
+  }
 
   /** Returns the URL of this cluster's backup, once the cluster has formed. */
   public Optional<String> ownUrl() {
@@ -132,9 +153,7 @@ public record BackupServices(
           };
       long timeoutMs = (long) REQUESTS_PER_TASK * settings.requestTimeoutMs();
       String late = "The backup's store has not responded within %d ms.".formatted(timeoutMs);
-      cleanup.add(
-          home.scheduleTimeout(
-              timeoutMs, () -> complete.accept(failure(BackupException.retriable(late)))));
+      cleanup.add(home.scheduleTimeout(timeoutMs, () -> complete.accept(failure(retriable(late)))));
       cleanup.add(
           workers.submit(
               lane,
@@ -152,11 +171,10 @@ public record BackupServices(
     } catch (BackupException e) {
       return failure(e);
     } catch (DiskException e) {
-      return failure(BackupException.retriable("Cannot read the log: " + e.getMessage() + "."));
+      return failure(retriable("Cannot read the log: " + e.getMessage() + "."));
     } catch (RuntimeException e) {
       LOG.error("a task of the backup failed unexpectedly", e);
-      return failure(
-          BackupException.retriable("Unexpected failure: " + e + ". See the broker's log."));
+      return failure(retriable("Unexpected failure: " + e + ". See the broker's log."));
     }
   }
 
@@ -175,9 +193,8 @@ public record BackupServices(
       ids.forEach(
           id -> byLoop.computeIfAbsent(partitions.loopOf(id), _ -> new ArrayList<>()).add(id));
       Map<PartitionId, T> all = new LinkedHashMap<>();
-      return Async.each(
+      return Async.all(
               byLoop.entrySet(),
-              Integer.MAX_VALUE,
               it -> onLoop(it.getKey(), () -> visit(it.getValue(), function)).accept(all::putAll))
           .map(_ -> all);
     });
@@ -207,7 +224,7 @@ public record BackupServices(
   }
 
   public BackupException moved(PartitionId id) {
-    return BackupException.retriable("The leader of %s has changed.".formatted(nameOf(id)));
+    return retriable("The leader of %s has changed.".formatted(nameOf(id)));
   }
 
   public String nameOf(PartitionId id) {
@@ -232,30 +249,24 @@ public record BackupServices(
                         done,
                         () ->
                             failed.accept(
-                                BackupException.retriable(
-                                    "Broker %d does not respond.".formatted(to.value())))));
+                                retriable("Broker %d does not respond.".formatted(to.value())))));
   }
 
   /** Sends a request whose response only reports a problem. */
-  public Async<Async.Unit> step(
-      NodeId to, TypedRequest<BackupRequest.Step> request, long timeoutMs) {
+  public Async<Unit> step(NodeId to, TypedRequest<Step> request, long timeoutMs) {
     return request(to, request, timeoutMs).accept(it -> require(it.problem()));
   }
 
   public static void require(Optional<String> problem) {
     if (problem.isPresent()) {
-      throw BackupException.retriable(problem.get());
+      throw retriable(problem.get());
     }
   }
 
   /** Registers a handler that runs on the home event loop. */
-  public <Q extends TypedRequest<BackupRequest.Step>> void serve(
+  public <Q extends TypedRequest<Step>> void serve(
       RequestHandlers peers, Class<Q> type, Function<Q, Async<?>> handler) {
-    serve(
-        peers,
-        type,
-        it -> handler.apply(it).map(_ -> BackupRequest.Step.DONE),
-        BackupRequest.Step::new);
+    serve(peers, type, it -> handler.apply(it).map(_ -> Step.DONE), Step::new);
   }
 
   public <R, Q extends TypedRequest<R>> void serve(
@@ -274,8 +285,8 @@ public record BackupServices(
   }
 
   /** Has the controller commit a change. */
-  public Async<Async.Unit> change(BackupChange change) {
-    Async<Optional<PeerRequest.Outcome>> sent =
+  public Async<Unit> change(BackupChange change) {
+    Async<Optional<Outcome>> sent =
         (done, _) ->
             cluster
                 .requests()
@@ -285,39 +296,38 @@ public record BackupServices(
                     home,
                     done);
     return sent.accept(response -> {
-      PeerRequest.Outcome outcome =
-          response.orElseThrow(() -> BackupException.retriable("The controller does not respond."));
+      Outcome outcome = response.orElseThrow(() -> retriable("The controller does not respond."));
       if (outcome.errorCode() != WireError.NONE.code()) {
         String message = outcome.message().orElse("The controller has rejected the request.");
         boolean isStale =
             outcome.errorCode() == WireError.INVALID_UPDATE_VERSION.code()
                 || outcome.errorCode() == WireError.NOT_CONTROLLER.code();
-        throw isStale ? BackupException.retriable(message) : BackupException.permanent(message);
+        throw isStale ? retriable(message) : BackupException.permanent(message);
       }
     });
   }
 
   /** Like {@link #change(BackupChange)}, and waits until this broker's image shows it. */
-  public Async<Async.Unit> change(BackupChange change, Predicate<BackupImage> isApplied) {
+  public Async<Unit> change(BackupChange change, Predicate<BackupImage> isApplied) {
     return change(change)
         .then(_ -> until(() -> isApplied.test(cluster.image().backup()), "the metadata"));
   }
 
-  public Async<Async.Unit> pause(long ms) {
-    return (done, _) -> home.schedule(ms, () -> done.accept(Async.Unit.UNIT));
+  public Async<Unit> pause(long ms) {
+    return (done, _) -> home.schedule(ms, () -> done.accept(Unit.UNIT));
   }
 
   /** Waits for a condition that is expected to hold soon. */
-  public Async<Async.Unit> until(BooleanSupplier condition, String awaited) {
+  public Async<Unit> until(BooleanSupplier condition, String awaited) {
     return Async.defer(() -> until(condition, awaited, cluster.nowMs() + PEER_TIMEOUT_MS));
   }
 
-  private Async<Async.Unit> until(BooleanSupplier condition, String awaited, long deadlineMs) {
+  private Async<Unit> until(BooleanSupplier condition, String awaited, long deadlineMs) {
     if (condition.getAsBoolean()) {
       return Async.DONE;
     }
     if (cluster.nowMs() >= deadlineMs) {
-      throw BackupException.retriable("Timed out waiting for " + awaited + ".");
+      throw retriable("Timed out waiting for " + awaited + ".");
     }
     return pause(POLL_MS).then(_ -> until(condition, awaited, deadlineMs));
   }

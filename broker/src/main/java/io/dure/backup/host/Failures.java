@@ -1,7 +1,7 @@
 package io.dure.backup.host;
 
 import io.dure.backup.store.BackupException;
-import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Problem;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +16,7 @@ public final class Failures {
 
   private final String task;
   private final long maxBackoffMs;
-  private Optional<BackupStatus.Problem> problem = Optional.empty();
+  private Optional<Problem> problem = Optional.empty();
   private int count;
 
   /**
@@ -29,8 +29,8 @@ public final class Failures {
 
   /** Records the failure of the attempt that began at {@code wallMs}, and returns the backoff. */
   public long add(BackupException e, long wallMs) {
-    long sinceMs = problem.map(BackupStatus.Problem::sinceMs).orElse(wallMs);
-    problem = Optional.of(new BackupStatus.Problem(e.text(), e.isPermanent(), sinceMs, wallMs));
+    long sinceMs = problem.map(Problem::sinceMs).orElse(wallMs);
+    problem = Optional.of(new Problem(e.text(), e.isPermanent(), sinceMs, wallMs));
     count++;
     if (count > SILENT_FAILURES && (Integer.bitCount(count) == 1 || count % 64 == 0)) {
       LOG.warn("failed to {} ({} attempts): {}", task, count, e.text());
@@ -43,7 +43,7 @@ public final class Failures {
     count = 0;
   }
 
-  public Optional<BackupStatus.Problem> problem() {
+  public Optional<Problem> problem() {
     return problem;
   }
 }

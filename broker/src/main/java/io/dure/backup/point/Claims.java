@@ -2,6 +2,7 @@ package io.dure.backup.point;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
@@ -50,12 +51,12 @@ final class Claims {
     Optional<BackupClaim> own = image.backup().claim();
     Set<String> addresses = new TreeSet<>();
     image.brokers().forEach(it -> addresses.add(it.endpoint().toString()));
-    long wallMs = services.clock().plausibleWallMs();
+    long wallMs = services.wallMs();
     boolean isForeign =
         newest.filter(it -> own.filter(claim -> claim.knows(it.token())).isEmpty()).isPresent();
     if (isForeign && !takesOver) {
       throw new BackupException(
-          services.cluster().image().backup().claim().equals(own)
+          services.image().backup().claim().equals(own)
               ? BackupException.Kind.PERMANENT
               : BackupException.Kind.TRANSIENT,
           "Another cluster with the same ID has written to "
@@ -94,14 +95,13 @@ final class Claims {
   }
 
   /** Commits a claim, stores it in the backup, and lets the brokers upload. */
-  Async<Async.Unit> advance(ClusterImage image, BackupClaim claim) {
+  Async<Unit> advance(ClusterImage image, BackupClaim claim) {
     Bucket bucket = services.own();
     return commit(image.backup().claim().map(BackupClaim::token), claim)
         .then(_ -> services.work(Workers.Lane.CONTROL, () -> store(bucket, claim)))
         .then(_ ->
-            Async.each(
+            Async.all(
                 NodeRoles.replicaHosts(image).stream().filter(image::isLive).toList(),
-                Integer.MAX_VALUE,
                 node ->
                     services.step(
                         node,
@@ -109,21 +109,21 @@ final class Claims {
                         services.settings().requestTimeoutMs() + BackupServices.PEER_TIMEOUT_MS)));
   }
 
-  private static Async.Unit store(Bucket bucket, BackupClaim claim) {
+  private static Unit store(Bucket bucket, BackupClaim claim) {
     bucket.put(Keys.ofClaim(claim.sequence(), claim.token()), Content.EMPTY);
     for (BucketReader.Entry entry : bucket.listAll(Keys.CLAIMS)) {
       if (Keys.claim(entry.key()).filter(it -> it.sequence() < claim.sequence()).isPresent()) {
         bucket.delete(entry.key());
       }
     }
-    return Async.Unit.UNIT;
+    return Unit.UNIT;
   }
 
   /**
    * Commits the claim again. This broker's image then has everything that was committed before the
    * call, and no other controller has begun a point.
    */
-  Async<Async.Unit> confirm(BackupClaim claim) {
+  Async<Unit> confirm(BackupClaim claim) {
     return commit(
         Optional.of(claim.token()),
         new BackupClaim(
@@ -135,7 +135,7 @@ final class Claims {
             claim.wallMs() + 1));
   }
 
-  private Async<Async.Unit> commit(Optional<UUID> expected, BackupClaim claim) {
+  private Async<Unit> commit(Optional<UUID> expected, BackupClaim claim) {
     return services.change(
         new BackupChange.Claim(expected, claim), it -> it.claim().equals(Optional.of(claim)));
   }

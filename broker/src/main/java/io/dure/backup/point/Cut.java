@@ -2,6 +2,7 @@ package io.dure.backup.point;
 
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.base.NodeId;
@@ -11,7 +12,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupFloor;
-import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Attempt;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
@@ -62,8 +63,8 @@ final class Cut {
     return holdMs;
   }
 
-  BackupStatus.Attempt progress(long startedMs) {
-    return new BackupStatus.Attempt(
+  Attempt progress(long startedMs) {
+    return new Attempt(
         startedMs,
         progress.values().stream().mapToInt(BackupRequest.Upload.Response::pendingPartitions).sum(),
         progress.values().stream().mapToLong(BackupRequest.Upload.Response::pendingBytes).sum());
@@ -78,7 +79,7 @@ final class Cut {
   }
 
   /** Fixes the offsets of the partitions in the image. */
-  Async<Async.Unit> take(ClusterImage image) {
+  Async<Unit> take(ClusterImage image) {
     for (PartitionImage partition : partitionsOf(image)) {
       NodeId leader =
           partition
@@ -96,17 +97,16 @@ final class Cut {
         .then(_ -> onAll(this::release));
   }
 
-  private Async<Async.Unit> toAll(Function<NodeId, BackupRequest<BackupRequest.Step>> request) {
+  private Async<Unit> toAll(Function<NodeId, BackupRequest<BackupRequest.Step>> request) {
     return onAll(node -> services.step(node, request.apply(node), BackupServices.PEER_TIMEOUT_MS));
   }
 
   /** The first failure ends the hold on all brokers, without waiting for their responses. */
-  private Async<Async.Unit> onAll(Function<NodeId, Async<?>> step) {
-    return Async.each(
-        byLeader.keySet(), Integer.MAX_VALUE, node -> step.apply(node).onFailure(_ -> abandon()));
+  private Async<Unit> onAll(Function<NodeId, Async<?>> step) {
+    return Async.all(byLeader.keySet(), node -> step.apply(node).onFailure(_ -> abandon()));
   }
 
-  private Async<Async.Unit> release(NodeId node) {
+  private Async<Unit> release(NodeId node) {
     return services
         .request(node, new BackupRequest.Release(id), BackupServices.PEER_TIMEOUT_MS)
         .accept(response -> {
@@ -161,7 +161,7 @@ final class Cut {
         .map(_ -> stored);
   }
 
-  private Async<Async.Unit> poll(NodeId node, Optional<Map<PartitionId, BackupFloor>> floors) {
+  private Async<Unit> poll(NodeId node, Optional<Map<PartitionId, BackupFloor>> floors) {
     return services
         .request(node, new BackupRequest.Upload(id, floors), BackupServices.PEER_TIMEOUT_MS)
         .then(response -> {
@@ -181,7 +181,7 @@ final class Cut {
           .forEach(node ->
               services
                   .step(node, new BackupRequest.Abandon(id), BackupServices.PEER_TIMEOUT_MS)
-                  .run(_ -> {}, _ -> {}));
+                  .start());
     }
   }
 }

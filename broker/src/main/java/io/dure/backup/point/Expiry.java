@@ -3,6 +3,7 @@ package io.dure.backup.point;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
@@ -45,12 +46,12 @@ final class Expiry {
   }
 
   /** Deletes the points with these times, from the oldest. */
-  Async<Async.Unit> deletePoints(List<Long> expired) {
+  Async<Unit> deletePoints(List<Long> expired) {
     return delete(expired.stream().map(ms -> Keys.POINTS + Keys.pointName(ms)).toList());
   }
 
   /** Marks the purged topics in the backup, and deletes their chunks. */
-  Async<Async.Unit> purge(List<TopicId> topics) {
+  Async<Unit> purge(List<TopicId> topics) {
     return Async.each(
             topics,
             1,
@@ -70,7 +71,7 @@ final class Expiry {
    *
    * @param points the times of the remaining points, as listed before the newest was stored
    */
-  Async<Async.Unit> sweep(List<Long> points) {
+  Async<Unit> sweep(List<Long> points) {
     return readFloors(points, 0)
         .then(_ -> work(() -> bucket.listAll(Keys.PURGED)))
         .accept(markers -> markers.forEach(it -> purged.add(it.key())))
@@ -81,7 +82,7 @@ final class Expiry {
    * A point whose request timed out may have arrived after its successor began, which then has not
    * respected its floors. All points after the first that has seen the oldest one have.
    */
-  private Async<Async.Unit> readFloors(List<Long> points, int index) {
+  private Async<Unit> readFloors(List<Long> points, int index) {
     return work(() -> RestorePoint.read(bucket, points.get(index)))
         .then(point -> {
           floors.add(point.floors());
@@ -97,10 +98,10 @@ final class Expiry {
             .anyMatch(it -> it.apply(key.partition()).admits(chunk.series(), chunk.end() - 1));
   }
 
-  private Async<Async.Unit> sweep(String prefix, String after, Predicate<Keys.ChunkKey> isNeeded) {
+  private Async<Unit> sweep(String prefix, String after, Predicate<Keys.ChunkKey> isNeeded) {
     return work(() -> bucket.list(prefix, after, BucketReader.PAGE))
         .then(page -> {
-          Async<Async.Unit> deleted =
+          Async<Unit> deleted =
               delete(
                   page.stream()
                       .map(BucketReader.Entry::key)
@@ -120,7 +121,7 @@ final class Expiry {
         });
   }
 
-  private Async<Async.Unit> delete(List<String> keys) {
+  private Async<Unit> delete(List<String> keys) {
     return Async.each(
         keys.stream().gather(Gatherers.windowFixed(DELETIONS_PER_TASK)).toList(),
         2,

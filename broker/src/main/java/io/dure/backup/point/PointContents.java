@@ -13,6 +13,7 @@ import io.dure.config.ValueType;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.ConfigChanged;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -129,9 +130,8 @@ final class PointContents {
   private static boolean isPortable(MetadataRecord record) {
     return switch (record) {
       case MetadataRecord.AclCreated _, MetadataRecord.QuotaChanged _ -> true;
-      case MetadataRecord.ConfigChanged r when r.resource().kind() != ConfigResource.Kind.BROKER ->
-          true;
-      case MetadataRecord.ConfigChanged r ->
+      case ConfigChanged r when r.resource().kind() != ConfigResource.Kind.BROKER -> true;
+      case ConfigChanged r ->
           r.resource().equals(ConfigResource.ALL_BROKERS)
               && !LOCAL_SETTINGS.contains(r.key())
               && Settings.find(Scope.BROKER, r.key())

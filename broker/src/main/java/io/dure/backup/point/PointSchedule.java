@@ -3,13 +3,14 @@ package io.dure.backup.point;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
-import io.dure.backup.store.Workers;
+import io.dure.backup.store.Workers.Lane;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
@@ -61,7 +62,7 @@ public final class PointSchedule {
     this.failures =
         new Failures(
             "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
-    this.dueMs = services.cluster().nowMs();
+    this.dueMs = services.nowMs();
     this.sweepDueMs = dueMs;
   }
 
@@ -69,24 +70,24 @@ public final class PointSchedule {
   public long request(boolean full, boolean takeOver) {
     wantsFull |= full;
     wantsTakeOver |= takeOver;
-    requestedMs = Math.max(services.clock().plausibleWallMs(), attemptMs + 1);
-    dueMs = services.cluster().nowMs();
+    requestedMs = Math.max(services.wallMs(), attemptMs + 1);
+    dueMs = services.nowMs();
     services.home().execute(this::onTick);
     return requestedMs;
   }
 
   public void onTick() {
     boolean hasPurges =
-        services.cluster().image().backup().purged().size() > 0
+        services.image().backup().purged().size() > 0
             && !isExpiring
             && mayDelete()
             && failures.problem().or(expiryFailures::problem).isEmpty();
-    if (isClosed || isAttempting || (services.cluster().nowMs() < dueMs && !hasPurges)) {
+    if (isClosed || isAttempting || (services.nowMs() < dueMs && !hasPurges)) {
       return;
     }
     isAttempting = true;
-    long startedMs = services.cluster().nowMs();
-    attemptMs = Math.max(services.clock().plausibleWallMs(), Math.max(requestedMs, attemptMs + 1));
+    long startedMs = services.nowMs();
+    attemptMs = Math.max(services.wallMs(), Math.max(requestedMs, attemptMs + 1));
     long wallMs = attemptMs;
     Async.defer(this::attempt)
         .always(this::endAttempt)
@@ -96,7 +97,7 @@ public final class PointSchedule {
               scheduleAt(startedMs + services.settings().intervalMs(), wallMs);
               expire();
             },
-            e -> scheduleAt(services.cluster().nowMs() + failures.add(e, wallMs), wallMs));
+            e -> scheduleAt(services.nowMs() + failures.add(e, wallMs), wallMs));
   }
 
   private void scheduleAt(long nextMs, long lastAttemptMs) {
@@ -109,8 +110,8 @@ public final class PointSchedule {
     cut = Optional.empty();
   }
 
-  private Async<Async.Unit> attempt() {
-    ClusterImage image = services.cluster().image();
+  private Async<Unit> attempt() {
+    ClusterImage image = services.image();
     Optional<String> unfinalized = FeatureLevel.RELEASE_0_2.rejection(image);
     if (unfinalized.isPresent()) {
       throw BackupException.permanent(unfinalized.get());
@@ -120,7 +121,7 @@ public final class PointSchedule {
     boolean full = wantsFull;
     boolean takeOver = wantsTakeOver;
     return services
-        .work(Workers.Lane.CONTROL, () -> list(bucket, known))
+        .work(Lane.CONTROL, () -> list(bucket, known))
         .then(listing -> {
           points = Optional.of(listing.points());
           newest = listing.newest();
@@ -158,13 +159,13 @@ public final class PointSchedule {
     return new Listing(claim, times, Optional.empty());
   }
 
-  private Async<Async.Unit> take(Bucket bucket, BackupClaim claim, Listing listing) {
+  private Async<Unit> take(Bucket bucket, BackupClaim claim, Listing listing) {
     if (isClosed) {
       throw BackupException.retriable("The controller has changed.");
     }
     var current = new Cut(services);
     cut = Optional.of(current);
-    ClusterImage before = services.cluster().image();
+    ClusterImage before = services.image();
     long timeMs =
         listing.points().isEmpty()
             ? attemptMs
@@ -174,13 +175,13 @@ public final class PointSchedule {
         .take(before)
         .then(_ -> claims.confirm(claim))
         .then(_ -> {
-          ClusterImage after = services.cluster().image();
+          ClusterImage after = services.image();
           return current
               .upload(after, listing.newest(), claim.firstSeries())
               .then(partitions -> {
                 long holdMs = current.holdMs();
                 return services.work(
-                    Workers.Lane.CONTROL,
+                    Lane.CONTROL,
                     () -> {
                       RestorePoint point =
                           new PointContents(services, after)
@@ -201,7 +202,6 @@ public final class PointSchedule {
   private boolean mayDelete() {
     return !isClosed
         && services
-            .cluster()
             .image()
             .backup()
             .runningRestore()
@@ -214,7 +214,7 @@ public final class PointSchedule {
     if (isExpiring || !mayDelete()) {
       return;
     }
-    long wallMs = services.cluster().wallMs();
+    long wallMs = services.wallMs();
     long retentionMs = services.settings().retentionMs();
     List<Long> all = points.orElseThrow();
     List<Long> expired =
@@ -223,11 +223,9 @@ public final class PointSchedule {
             .toList();
     List<Long> remaining = all.subList(expired.size(), all.size());
     List<TopicId> purged =
-        services.cluster().image().backup().purged().values().stream()
-            .limit(BucketReader.PAGE)
-            .toList();
+        services.image().backup().purged().values().stream().limit(BucketReader.PAGE).toList();
     var expiry = new Expiry(services, this::mayDelete);
-    long nowMs = services.cluster().nowMs();
+    long nowMs = services.nowMs();
     isExpiring = true;
     expiry
         .purge(purged)
@@ -254,8 +252,8 @@ public final class PointSchedule {
   public BackupStatus status(Optional<BackupStatus.Restore> restore) {
     BackupSettings settings = services.settings();
     return new BackupStatus(
-        services.cluster().self(),
-        services.clock().plausibleWallMs(),
+        services.self(),
+        services.wallMs(),
         services.ownUrl(),
         settings.intervalMs(),
         settings.retentionMs(),

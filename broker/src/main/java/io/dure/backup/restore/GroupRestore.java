@@ -1,11 +1,13 @@
 package io.dure.backup.restore;
 
 import io.dure.backup.format.ChunkReader;
+import io.dure.backup.format.ChunkReader.Batches;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.Workers;
+import io.dure.backup.store.Workers.Lane;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -18,10 +20,10 @@ import io.dure.log.format.RecordWalk;
 import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
-import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.model.PartitionBackup;
-import io.dure.rpc.BackupRequest;
-import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.BackupRequest.RestoreGroup;
+import io.dure.rpc.MirrorRequest.CopiedOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,8 +47,8 @@ final class GroupRestore {
   private final BackupServices services;
   private final UUID restore;
   private final OpenedPoint opened;
-  private final Map<TopicId, BackupChange.TopicCopy> bySourceId = new HashMap<>();
-  private final Map<String, BackupChange.TopicCopy> byStorageName = new HashMap<>();
+  private final Map<TopicId, TopicCopy> bySourceId = new HashMap<>();
+  private final Map<String, TopicCopy> byStorageName = new HashMap<>();
   private final Set<PartitionId> complete = new HashSet<>();
 
   GroupRestore(BackupServices services, UUID restore, OpenedPoint opened, RestorePlan plan) {
@@ -61,7 +63,7 @@ final class GroupRestore {
   }
 
   /** Can be repeated after a failure. */
-  Async<Async.Unit> run() {
+  Async<Unit> run() {
     Map<PartitionId, PartitionBackup> shards = new LinkedHashMap<>();
     for (RestorePoint.Topic topic : opened.topics(RestorePoint.Kind.GROUP_OFFSETS)) {
       for (int i = 0; i < topic.partitions().size(); i++) {
@@ -80,19 +82,18 @@ final class GroupRestore {
                 .accept(_ -> complete.add(shard.getKey())));
   }
 
-  private Async<List<BackupRequest.RestoreGroup>> replay(PartitionId id, PartitionBackup shard) {
+  private Async<List<RestoreGroup>> replay(PartitionId id, PartitionBackup shard) {
     var positions = new GroupPositions();
     return services.withMemory(
         1,
         services
             .work(
-                Workers.Lane.READ,
-                () -> ChunkReader.open(opened.bucket(), id, shard.last().orElseThrow()))
+                Lane.READ, () -> ChunkReader.open(opened.bucket(), id, shard.last().orElseThrow()))
             .then(reader -> replay(reader, shard.start(), positions))
-            .then(_ -> services.work(Workers.Lane.READ, () -> requests(positions))));
+            .then(_ -> services.work(Lane.READ, () -> requests(positions))));
   }
 
-  private Async<Async.Unit> replay(ChunkReader reader, long offset, GroupPositions positions) {
+  private Async<Unit> replay(ChunkReader reader, long offset, GroupPositions positions) {
     if (positions.heapBytes() > services.memory().of(Budget.GROUPS).limitBytes()) {
       throw BackupException.permanent(
           "The groups of the restore point do not fit into the heap. " + Budget.GROUPS.advice());
@@ -101,13 +102,12 @@ final class GroupRestore {
     return offset == reader.last().end()
         ? Async.DONE
         : services
-            .work(Workers.Lane.READ, () -> apply(reader.read(offset, maxBytes), offset, positions))
+            .work(Lane.READ, () -> apply(reader.read(offset, maxBytes), offset, positions))
             .then(read -> replay(read.reader(), read.end(), positions));
   }
 
   /** Skips what the source's coordinator has skipped. */
-  private static ChunkReader.Batches apply(
-      ChunkReader.Batches batches, long from, GroupPositions positions) {
+  private static Batches apply(Batches batches, long from, GroupPositions positions) {
     RecordWalk.replay(
         batches.bytes(),
         from,
@@ -130,10 +130,10 @@ final class GroupRestore {
     return batches;
   }
 
-  private List<BackupRequest.RestoreGroup> requests(GroupPositions positions) {
-    Map<String, Map<PartitionId, MirrorRequest.CopiedOffset>> groups = new LinkedHashMap<>();
+  private List<RestoreGroup> requests(GroupPositions positions) {
+    Map<String, Map<PartitionId, CopiedOffset>> groups = new LinkedHashMap<>();
     positions.forEachOffset((group, storageName, partition, offset) -> {
-      BackupChange.TopicCopy topic = byStorageName.get(storageName);
+      TopicCopy topic = byStorageName.get(storageName);
       if (topic != null
           && offset.matchesTopic(topic.sourceId())
           && partition < topic.partitions()) {
@@ -141,43 +141,41 @@ final class GroupRestore {
             .computeIfAbsent(group, _ -> new LinkedHashMap<>())
             .put(
                 new PartitionId(topic.id(), partition),
-                new MirrorRequest.CopiedOffset(offset.offset(), offset.metadata()));
+                new CopiedOffset(offset.offset(), offset.metadata()));
       }
     });
-    List<BackupRequest.RestoreGroup> requests = new ArrayList<>();
+    List<RestoreGroup> requests = new ArrayList<>();
     groups.forEach((group, offsets) -> add(requests, group, false, offsets));
     positions
-        .startOffsets(id ->
-            Optional.ofNullable(bySourceId.get(id))
-                .map(BackupChange.TopicCopy::partitions)
-                .orElse(0))
+        .startOffsets(
+            id -> Optional.ofNullable(bySourceId.get(id)).map(TopicCopy::partitions).orElse(0))
         .forEach((group, starts) -> {
-          Map<PartitionId, MirrorRequest.CopiedOffset> offsets = new LinkedHashMap<>();
+          Map<PartitionId, CopiedOffset> offsets = new LinkedHashMap<>();
           starts.forEach((id, start) ->
               offsets.put(
                   new PartitionId(
                       Objects.requireNonNull(bySourceId.get(id.topic())).id(), id.index()),
-                  new MirrorRequest.CopiedOffset(start, "")));
+                  new CopiedOffset(start, "")));
           add(requests, group, true, offsets);
         });
     return requests;
   }
 
   private void add(
-      List<BackupRequest.RestoreGroup> requests,
+      List<RestoreGroup> requests,
       String group,
       boolean isShare,
-      Map<PartitionId, MirrorRequest.CopiedOffset> offsets) {
+      Map<PartitionId, CopiedOffset> offsets) {
     for (var some :
         offsets.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_PER_REQUEST)).toList()) {
-      Map<PartitionId, MirrorRequest.CopiedOffset> part = new LinkedHashMap<>();
+      Map<PartitionId, CopiedOffset> part = new LinkedHashMap<>();
       some.forEach(it -> part.put(it.getKey(), it.getValue()));
-      requests.add(new BackupRequest.RestoreGroup(restore, group, isShare, part));
+      requests.add(new RestoreGroup(restore, group, isShare, part));
     }
   }
 
-  private Async<Async.Unit> send(BackupRequest.RestoreGroup request) {
-    ClusterImage image = services.cluster().image();
+  private Async<Unit> send(RestoreGroup request) {
+    ClusterImage image = services.image();
     NodeId coordinator =
         Coordinators.partitionFor(image, InternalTopics.OFFSETS, request.groupId())
             .flatMap(image::partition)

@@ -3,10 +3,11 @@ package io.dure.backup.restore;
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
-import io.dure.backup.store.Workers;
+import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.format.BatchFormat;
@@ -17,8 +18,8 @@ import io.dure.log.format.TxnMarker;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.CopySeal;
 import io.dure.model.PartitionBackup;
-import io.dure.runtime.partition.api.MirrorLogs;
-import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.MirrorLogs.Tail;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,11 +64,11 @@ final class PartitionRestore {
   }
 
   /** Completes when all records are committed, no transaction is open, and the start is durable. */
-  Async<Async.Unit> run() {
-    Async<Optional<MirrorLogs.Tail>> described =
+  Async<Unit> run() {
+    Async<Optional<Tail>> described =
         (done, _) -> services.partitions().mirrorLogs().describe(id, epoch, services.home(), done);
     return described.then(found -> {
-      MirrorLogs.Tail tail = found.orElseThrow(() -> services.moved(id));
+      Tail tail = found.orElseThrow(() -> services.moved(id));
       end = tail.end();
       if (end < source.end()) {
         return copy().then(_ -> run());
@@ -79,7 +80,7 @@ final class PartitionRestore {
     });
   }
 
-  private Async<Async.Unit> copy() {
+  private Async<Unit> copy() {
     if (source.last().isEmpty()) {
       return fillTo(source.end());
     }
@@ -89,13 +90,13 @@ final class PartitionRestore {
         2,
         services
             .work(
-                Workers.Lane.READ,
+                Lane.READ,
                 () -> ChunkReader.open(bucket, sourceId, source.last().get()).read(from, maxBytes))
             .then(first -> fillTo(first.from()).then(_ -> copyFrom(first))));
   }
 
   /** Reads the next batches while these are committed. */
-  private Async<Async.Unit> copyFrom(ChunkReader.Batches batches) {
+  private Async<Unit> copyFrom(ChunkReader.Batches batches) {
     if (batches.from() != end) {
       throw BackupException.damaged(
           bucket.urlOf(Keys.ofChunk(sourceId, batches.reader().chunk())),
@@ -103,18 +104,18 @@ final class PartitionRestore {
     }
     List<ChunkReader.Batches> next = new ArrayList<>(1);
     int maxBytes = services.readBytes();
-    Async<Async.Unit> read =
+    Async<Unit> read =
         batches.end() == source.end()
             ? Async.DONE
             : services
-                .work(Workers.Lane.READ, () -> batches.reader().read(batches.end(), maxBytes))
+                .work(Lane.READ, () -> batches.reader().read(batches.end(), maxBytes))
                 .accept(next::add);
     return Async.each(List.of(read, append(batches.bytes())), 2, step -> step)
         .then(_ -> next.isEmpty() ? Async.DONE : copyFrom(next.getFirst()));
   }
 
   /** Covers the offsets before the first record, so that followers need no other protocol. */
-  private Async<Async.Unit> fillTo(long offset) {
+  private Async<Unit> fillTo(long offset) {
     return end >= offset
         ? Async.DONE
         : append(EmptyBatch.of(end, Math.min(offset, end + EmptyBatch.MAX_OFFSETS), -1))
@@ -128,7 +129,7 @@ final class PartitionRestore {
             .map(it ->
                 ControlBatch.of(
                     new TxnMarker(it.producerId(), it.producerEpoch(), 0, false, (short) 0),
-                    services.clock().plausibleWallMs()))
+                    services.wallMs()))
             .toList();
     ByteBuffer all = ByteBuffer.allocate(markers.stream().mapToInt(ByteBuffer::remaining).sum());
     for (int i = 0; i < markers.size(); i++) {
@@ -139,7 +140,7 @@ final class PartitionRestore {
   }
 
   /** Appends batches that start at position 0 and at the log's end, and waits for their commit. */
-  private Async<Async.Unit> append(ByteBuffer batches) {
+  private Async<Unit> append(ByteBuffer batches) {
     List<ByteBuffer> runs = new ArrayList<>();
     int first = 0;
     for (int at = 0; at < batches.limit(); at += (int) BatchFormat.sizeBytes(batches, at)) {
@@ -153,10 +154,10 @@ final class PartitionRestore {
     }
     runs.add(batches.slice(first, batches.limit() - first));
     long appendedEnd = LogRecord.endOf(batches);
-    return Async.each(runs, Integer.MAX_VALUE, this::appendRun).accept(_ -> end = appendedEnd);
+    return Async.all(runs, this::appendRun).accept(_ -> end = appendedEnd);
   }
 
-  private Async<Async.Unit> appendRun(ByteBuffer run) {
+  private Async<Unit> appendRun(ByteBuffer run) {
     List<String> rejection = new ArrayList<>(1);
     Async<Boolean> appended =
         (done, _) ->
@@ -176,18 +177,18 @@ final class PartitionRestore {
     });
   }
 
-  private Async<Async.Unit> trim() {
+  private Async<Unit> trim() {
     if (source.start() == 0) {
       return Async.DONE;
     }
-    long deadlineMs = services.cluster().nowMs() + BackupServices.PEER_TIMEOUT_MS;
-    Async<Partitions.DeleteOutcome> deleted =
+    long deadlineMs = services.nowMs() + BackupServices.PEER_TIMEOUT_MS;
+    Async<DeleteOutcome> deleted =
         (done, _) ->
             services
                 .partitions()
                 .deleteRecords(id, source.start(), deadlineMs, services.home(), done);
     return deleted.accept(outcome -> {
-      if (outcome instanceof Partitions.DeleteOutcome.Rejected) {
+      if (outcome instanceof DeleteOutcome.Rejected) {
         throw services.moved(id);
       }
     });

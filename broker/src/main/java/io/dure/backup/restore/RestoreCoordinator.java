@@ -1,6 +1,7 @@
 package io.dure.backup.restore;
 
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
@@ -12,7 +13,8 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
-import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Problem;
+import io.dure.model.BackupStatus.Progress;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
 import java.util.ArrayList;
@@ -79,7 +81,7 @@ public final class RestoreCoordinator {
     if (isClosed) {
       return;
     }
-    long wallMs = services.cluster().wallMs();
+    long wallMs = services.wallMs();
     prepared
         .map(Async::of)
         .orElseGet(this::prepare)
@@ -95,7 +97,7 @@ public final class RestoreCoordinator {
   }
 
   private Async<Prepared> prepare() {
-    ClusterImage image = services.cluster().image();
+    ClusterImage image = services.image();
     return OpenedPoint.open(services, restore.from())
         .then(opened ->
             services
@@ -120,7 +122,7 @@ public final class RestoreCoordinator {
   }
 
   /** The ACLs precede the topics that they protect. */
-  private Async<Async.Unit> createTopics(RestorePlan plan) {
+  private Async<Unit> createTopics(RestorePlan plan) {
     return Async.each(
             plan.records().stream().gather(Gatherers.windowFixed(RECORDS_PER_REQUEST)).toList(),
             1,
@@ -136,18 +138,18 @@ public final class RestoreCoordinator {
         .accept(_ -> hasTopics = true);
   }
 
-  private Async<Async.Unit> restoreGroups(GroupRestore groups) {
+  private Async<Unit> restoreGroups(GroupRestore groups) {
     if (restore.options().topic().isPresent()) {
       return Async.DONE;
     }
-    Async<Async.Unit> created =
+    Async<Unit> created =
         (done, _) ->
             TopicCreation.createOffsetsTopic(
                 services.cluster(),
                 services.broker(),
                 services.rng(),
                 services.home(),
-                () -> done.accept(Async.Unit.UNIT));
+                () -> done.accept(Unit.UNIT));
     return created.then(_ -> groups.run());
   }
 
@@ -155,26 +157,25 @@ public final class RestoreCoordinator {
     if (isClosed) {
       return;
     }
-    ClusterImage image = services.cluster().image();
+    ClusterImage image = services.image();
     List<PartitionId> pending = pending(image);
     List<BackupException> problems = new ArrayList<>();
-    Async<Async.Unit> step =
+    Async<Unit> step =
         hasGroups && pending.isEmpty()
             ? services.change(new BackupChange.EndRestore(restore.id(), false))
-            : Async.each(
+            : Async.all(
                 pending.stream()
                     .flatMap(id -> image.partition(id).flatMap(PartitionImage::leader).stream())
                     .distinct()
                     .toList(),
-                Integer.MAX_VALUE,
-                node -> poll(node).orElse(Async.Unit.UNIT, problems::add));
-    step.orElse(Async.Unit.UNIT, problems::add)
+                node -> poll(node).orElse(Unit.UNIT, problems::add));
+    step.orElse(Unit.UNIT, problems::add)
         .run(
             _ -> {
               problems.stream()
                   .max(Comparator.comparing(BackupException::isPermanent))
                   .ifPresentOrElse(
-                      e -> copyFailures.add(e, services.cluster().wallMs()), copyFailures::clear);
+                      e -> copyFailures.add(e, services.wallMs()), copyFailures::clear);
               services.home().schedule(POLL_MS + wanted.size() / 20, this::poll);
             },
             _ -> {});
@@ -191,7 +192,7 @@ public final class RestoreCoordinator {
         .toList();
   }
 
-  private Async<Async.Unit> poll(NodeId node) {
+  private Async<Unit> poll(NodeId node) {
     return services
         .request(
             node, new BackupRequest.DescribeCopies(restore.id()), BackupServices.PEER_TIMEOUT_MS)
@@ -207,9 +208,9 @@ public final class RestoreCoordinator {
         });
   }
 
-  public Optional<BackupStatus.Progress> progress() {
+  public Optional<Progress> progress() {
     return prepared.map(it ->
-        new BackupStatus.Progress(
+        new Progress(
             it.plan().topics().size(),
             wanted.size(),
             complete.size(),
@@ -223,9 +224,9 @@ public final class RestoreCoordinator {
             hasGroups));
   }
 
-  public Optional<BackupStatus.Problem> problem() {
+  public Optional<Problem> problem() {
     return Stream.of(failures, copyFailures)
         .flatMap(it -> it.problem().stream())
-        .max(Comparator.comparing(BackupStatus.Problem::isPermanent));
+        .max(Comparator.comparing(Problem::isPermanent));
   }
 }

@@ -9,9 +9,9 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
-import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Problem;
 import io.dure.model.PartitionBackup;
-import io.dure.rpc.BackupRequest;
+import io.dure.rpc.BackupRequest.DescribeCopies;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,13 +53,13 @@ public final class RestoreCopies {
   }
 
   public void onTick() {
-    long nowMs = services.cluster().nowMs();
+    long nowMs = services.nowMs();
     if (source.isEmpty() && nowMs >= openMs) {
       open();
     }
     problems.keySet().removeIf(id -> led(id).isEmpty());
     if (source.isPresent() && waiting.isEmpty()) {
-      ClusterImage image = services.cluster().image();
+      ClusterImage image = services.image();
       image.backup().restoringTopics().stream()
           .flatMap(it -> image.topic(it.id()).orElseThrow().partitions().stream())
           .map(PartitionImage::id)
@@ -79,13 +79,11 @@ public final class RestoreCopies {
               failures.clear();
               onTick();
             },
-            e ->
-                openMs = services.cluster().nowMs() + failures.add(e, services.cluster().wallMs()));
+            e -> openMs = services.nowMs() + failures.add(e, services.wallMs()));
   }
 
   private Optional<RestoredTopic> topicOf(PartitionId id) {
     return services
-        .cluster()
         .image()
         .backup()
         .restoring(id.topic())
@@ -94,10 +92,9 @@ public final class RestoreCopies {
 
   private Optional<PartitionImage> led(PartitionId id) {
     return services
-        .cluster()
         .image()
         .partition(id)
-        .filter(it -> it.leader().equals(Optional.of(services.cluster().self())));
+        .filter(it -> it.leader().equals(Optional.of(services.self())));
   }
 
   private void startCopies() {
@@ -132,23 +129,21 @@ public final class RestoreCopies {
             },
             e -> {
               boolean isRepeated = problems.put(id, e) != null;
-              retryMs.put(id, services.cluster().nowMs() + (isRepeated ? MAX_BACKOFF_MS / 5 : 0));
+              retryMs.put(id, services.nowMs() + (isRepeated ? MAX_BACKOFF_MS / 5 : 0));
               startCopies();
             });
   }
 
-  public BackupRequest.DescribeCopies.Response progress() {
+  public DescribeCopies.Response progress() {
     Map<PartitionId, Long> copied = new LinkedHashMap<>();
     copies.forEach((id, copy) -> copied.put(id, copy.copiedOffsets()));
     Optional<BackupException> worst =
         problems.values().stream().max(Comparator.comparing(BackupException::isPermanent));
-    return new BackupRequest.DescribeCopies.Response(
+    return new DescribeCopies.Response(
         new LinkedHashSet<>(complete),
         copied,
-        worst
-            .map(BackupException::text)
-            .or(() -> failures.problem().map(BackupStatus.Problem::text)),
+        worst.map(BackupException::text).or(() -> failures.problem().map(Problem::text)),
         worst.filter(BackupException::isPermanent).isPresent()
-            || failures.problem().filter(BackupStatus.Problem::isPermanent).isPresent());
+            || failures.problem().filter(Problem::isPermanent).isPresent());
   }
 }

@@ -1,9 +1,10 @@
 package io.dure.backup.restore;
 
+import static io.dure.backup.store.BackupException.permanent;
+
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.Secrets;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupException;
 import io.dure.base.TopicId;
 import io.dure.config.BackupKeys;
 import io.dure.config.Scope;
@@ -12,7 +13,7 @@ import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
-import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
@@ -33,8 +34,7 @@ import java.util.function.Consumer;
  *
  * @param records the encoded settings, ACLs, quotas and users
  */
-public record RestorePlan(
-    List<BackupChange.TopicCopy> topics, List<ByteBuffer> records, List<String> notices) {
+public record RestorePlan(List<TopicCopy> topics, List<ByteBuffer> records, List<String> notices) {
   private static final int LISTED_NAMES = 10;
 
   /** Derives the plan. Blocks while it decrypts the users. */
@@ -56,13 +56,13 @@ public record RestorePlan(
       records.addAll(point.records());
       point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
     } else if (selected.isEmpty()) {
-      throw BackupException.permanent(
+      throw permanent(
           "The restore point %s has no topic '%.250s', or it has been purged. Choose an earlier point: %s backup list"
               .formatted(
                   point.name(), PrintableText.escape(options.topic().get()), ProgramName.DURE));
     }
     Map<String, List<String>> byNotice = new LinkedHashMap<>();
-    List<BackupChange.TopicCopy> topics = new ArrayList<>();
+    List<TopicCopy> topics = new ArrayList<>();
     for (RestorePoint.Topic topic : selected) {
       String name = options.newName().orElse(topic.name());
       Consumer<String> notice =
@@ -85,13 +85,13 @@ public record RestorePlan(
         .text(BackupKeys.SECRET)
         .flatMap(secret -> Secrets.decrypt(encrypted, secret))
         .orElseThrow(() ->
-            BackupException.permanent(
+            permanent(
                 ("Broker %d does not have the backup.secret that has encrypted the users of this restore point."
                         + " Start all brokers with it, or restore with --without-users.")
-                    .formatted(services.cluster().self().value())));
+                    .formatted(services.self().value())));
   }
 
-  private static BackupChange.TopicCopy copyOf(
+  private static TopicCopy copyOf(
       BackupServices services,
       ClusterImage image,
       RestorePoint point,
@@ -132,13 +132,12 @@ public record RestorePlan(
     settings.forEach((key, value) -> requested.put(key, Optional.of(value)));
     Optional<String> rejection = TopicSettings.rejection(requested, available);
     if (rejection.isPresent()) {
-      throw BackupException.permanent(
-          "Topic '%s' cannot have its settings: %s".formatted(name, rejection.get()));
+      throw permanent("Topic '%s' cannot have its settings: %s".formatted(name, rejection.get()));
     }
 
     TopicSettings effective = services.settingsOf(settings, image);
     long retentionMs = effective.get(TopicKeys.RETENTION_MS);
-    long ageMs = services.clock().plausibleWallMs() - point.timeMs();
+    long ageMs = services.wallMs() - point.timeMs();
     if (effective.get(TopicKeys.CLEANUP_POLICY).contains("delete")
         && retentionMs >= 0
         && ageMs > retentionMs / 10) {
@@ -146,8 +145,7 @@ public record RestorePlan(
           "Retention will delete %s records as soon as the restore is complete, unless it has --config retention.ms=-1"
               .formatted(ageMs > retentionMs ? "all" : "the oldest"));
     }
-    return new BackupChange.TopicCopy(
-        id, topic.id(), name, topic.partitions().size(), replicas, settings);
+    return new TopicCopy(id, topic.id(), name, topic.partitions().size(), replicas, settings);
   }
 
   /** The ID is new, so that a running client discards the leader epochs that it knows. */

@@ -1,13 +1,15 @@
 package io.dure.backup.restore;
 
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.group.GroupResponses;
 import io.dure.broker.group.GroupShards;
 import io.dure.group.GroupCommand;
+import io.dure.group.GroupCommand.OffsetToCommit;
 import io.dure.group.GroupResponse;
 import io.dure.group.OffsetKey;
 import io.dure.group.share.ShareCommand;
@@ -15,7 +17,7 @@ import io.dure.group.share.ShareRejection;
 import io.dure.group.share.ShareResponse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.rpc.BackupRequest;
+import io.dure.rpc.BackupRequest.RestoreGroup;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
@@ -29,12 +31,12 @@ import java.util.Set;
 /** Stores the positions of a restored group at its coordinator. Runs on the home event loop. */
 public record RestoredGroups(BackupServices services, GroupShards groups) {
   public void registerWith(RequestHandlers peers) {
-    services.serve(peers, BackupRequest.RestoreGroup.class, this::store);
+    services.serve(peers, RestoreGroup.class, this::store);
   }
 
-  private Async<Async.Unit> store(BackupRequest.RestoreGroup request) {
-    ClusterImage image = services.cluster().image();
-    List<GroupCommand.OffsetToCommit> offsets = new ArrayList<>();
+  private Async<Async.Unit> store(RestoreGroup request) {
+    ClusterImage image = services.image();
+    List<OffsetToCommit> offsets = new ArrayList<>();
     Map<PartitionId, Long> starts = new HashMap<>();
     request
         .offsets()
@@ -45,12 +47,10 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
                   .backup()
                   .restoring(id.topic())
                   .flatMap(_ -> image.topic(id.topic()))
-                  .orElseThrow(() ->
-                      BackupException.retriable("A group coordinator has outdated metadata."));
+                  .orElseThrow(() -> retriable("A group coordinator has outdated metadata."));
           // A consumer that is given a leader epoch of the source would wait for that epoch here.
           offsets.add(
-              new GroupCommand.OffsetToCommit(
-                  OffsetKey.of(topic, id.index()), it.offset(), -1, it.metadata()));
+              new OffsetToCommit(OffsetKey.of(topic, id.index()), it.offset(), -1, it.metadata()));
           starts.put(id, it.offset());
         });
     String group = request.groupId();
@@ -80,7 +80,7 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
             reply,
             it -> it,
             _ -> {
-              throw BackupException.retriable("A group coordinator is not available.");
+              throw retriable("A group coordinator is not available.");
             }));
   }
 }

@@ -1,9 +1,10 @@
 package io.dure.backup.upload;
 
-import io.dure.backup.format.ChunkFooter;
+import io.dure.backup.format.ChunkFooter.SeriesState;
 import io.dure.backup.format.ChunkScan;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
+import io.dure.backup.upload.UploadedEnd.Tip;
 import io.dure.base.PartitionId;
 import io.dure.log.LogView;
 import io.dure.log.format.EpochHistory;
@@ -24,7 +25,7 @@ import java.util.Optional;
 record ChunkPlan(
     PartitionId partition,
     ChunkSeries series,
-    ChunkFooter.SeriesState before,
+    SeriesState before,
     long logStart,
     long from,
     List<LogView.Extent> extents,
@@ -53,7 +54,7 @@ record ChunkPlan(
       boolean usesIndex) {
     LogView view = target.view();
     EpochHistory local = view.history(log.epoch(), target.end());
-    Optional<UploadedEnd.Tip> tip =
+    Optional<Tip> tip =
         uploaded
             .tip()
             .filter(it -> canContinue(it, local, target, log.epoch()))
@@ -69,13 +70,13 @@ record ChunkPlan(
         Math.max(
             metadataOffset,
             Math.max(uploaded.highest().number(), target.floor().series().number()) + 1);
-    ChunkFooter.SeriesState before =
+    SeriesState before =
         tip.map(it ->
-                new ChunkFooter.SeriesState(
+                new SeriesState(
                     extended(it.state().history(), local),
                     it.state().purgedEnd(),
                     it.state().bytes()))
-            .orElse(new ChunkFooter.SeriesState(local, view.purgedEnd(), 0));
+            .orElse(new SeriesState(local, view.purgedEnd(), 0));
     List<LogView.Extent> extents = view.extents(from, target.end(), chunkBytes, usesIndex);
     if (extents.isEmpty()) {
       throw BackupException.retriable("Records have been removed before they were uploaded.");
@@ -93,8 +94,7 @@ record ChunkPlan(
   }
 
   /** Returns whether the series and the view together form the log, as a restore would need it. */
-  private static boolean canContinue(
-      UploadedEnd.Tip tip, EpochHistory local, Target target, int epoch) {
+  private static boolean canContinue(Tip tip, EpochHistory local, Target target, int epoch) {
     Chunk chunk = tip.chunk();
     LogView view = target.view();
     // This fails as well if retention has left a gap.
@@ -126,16 +126,15 @@ record ChunkPlan(
   }
 
   /** Verifies and stores the chunk. Blocks. */
-  UploadedEnd.Tip write(Bucket bucket, int chunkBytes) {
+  Tip write(Bucket bucket, int chunkBytes) {
     var scan = new ChunkScan(extents, from, before.history(), chunkBytes);
     var state =
-        new ChunkFooter.SeriesState(
+        new SeriesState(
             before.history().truncateTo(scan.end()).startAt(logStart),
             before.purgedEnd(),
             before.bytes() + scan.batchBytes());
     List<AbortedTxn> inChunk =
         aborted.stream().filter(it -> it.firstOffset() < scan.end()).toList();
-    return new UploadedEnd.Tip(
-        scan.upload(bucket, partition, series, state, lastStable, inChunk), state);
+    return new Tip(scan.upload(bucket, partition, series, state, lastStable, inChunk), state);
   }
 }

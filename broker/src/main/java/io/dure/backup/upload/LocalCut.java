@@ -1,13 +1,16 @@
 package io.dure.backup.upload;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.txn.TxnShards;
-import io.dure.log.LogView;
+import io.dure.metadata.TopicImage;
 import io.dure.model.BackupFloor;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
@@ -20,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -45,7 +47,6 @@ final class LocalCut {
 
   private final Map<PartitionId, Pin> pins = new LinkedHashMap<>();
   private final Map<PartitionId, Long> ends = new HashMap<>();
-  private final Map<PartitionId, Double> bytesPerOffset = new HashMap<>();
   private final Map<PartitionId, PartitionBackup> complete = new LinkedHashMap<>();
   private List<PartitionId> shards = List.of();
   private boolean isClosed;
@@ -65,7 +66,7 @@ final class LocalCut {
     return reserved.contains(partition);
   }
 
-  Async<Async.Unit> pin() {
+  Async<Unit> pin() {
     List<PartitionId> wanted = List.copyOf(reserved);
     return services
         .onLogs(wanted, (_, log) -> Pin.of(log))
@@ -77,15 +78,6 @@ final class LocalCut {
           requireAll(wanted, found);
           shards = wanted.stream().filter(it -> isOf(InternalTopics.TRANSACTIONS, it)).toList();
         });
-  }
-
-  private boolean isOf(String topic, PartitionId partition) {
-    return services
-        .cluster()
-        .image()
-        .topic(topic)
-        .filter(it -> it.id().equals(partition.topic()))
-        .isPresent();
   }
 
   private void requireAll(Collection<PartitionId> wanted, Map<PartitionId, ?> found) {
@@ -104,9 +96,8 @@ final class LocalCut {
   /** Returns the longest time for which a shard has held commits. */
   private Async<Long> toShards(TxnCommand command, String problem) {
     long[] longestMs = {0};
-    return Async.each(
+    return Async.all(
             shards,
-            Integer.MAX_VALUE,
             shard -> {
               Async<CoordinatorReply<TxnResponse>> sent =
                   (done, _) -> transactions.submit(shard.index(), command, services.home(), done);
@@ -124,7 +115,7 @@ final class LocalCut {
         .map(_ -> longestMs[0]);
   }
 
-  Async<Async.Unit> readEnds(boolean ofGroups) {
+  Async<Unit> readEnds(boolean ofGroups) {
     List<PartitionId> wanted =
         pins.keySet().stream().filter(it -> isOf(InternalTopics.OFFSETS, it) == ofGroups).toList();
     return services
@@ -135,76 +126,48 @@ final class LocalCut {
         });
   }
 
+  private boolean isOf(String topic, PartitionId partition) {
+    return services.image().topic(topic).map(TopicImage::id).equals(Optional.of(partition.topic()));
+  }
+
+  private Pin pinOf(PartitionId partition) {
+    return requireNonNull(pins.get(partition));
+  }
+
   /**
    * An epoch that is still the newest after the hold was also the newest during it, so the
    * confirmation need not delay commits.
    */
   Async<BackupRequest.Release.Response> release() {
-    return toShards(
-            new TxnCommand.Release(id),
-            "The brokers have not read their end offsets within a second.")
-        .then(holdMs -> {
-          requireAll(pins.keySet(), ends);
-          Map<PartitionId, Pin> pinned = Map.copyOf(pins);
-          Map<PartitionId, Long> read = Map.copyOf(ends);
-          return confirm(List.copyOf(pins.keySet()))
-              .then(_ ->
-                  services.onLogs(
-                      pins.keySet(),
-                      (it, log) ->
-                          measure(
-                              log,
-                              Objects.requireNonNull(pinned.get(it)),
-                              Objects.requireNonNull(read.get(it)))))
-              .map(measured -> {
-                requireAll(pins.keySet(), measured);
-                Map<PartitionId, BackupRequest.Range> ranges = new LinkedHashMap<>();
-                measured.forEach((partition, it) -> {
-                  ranges.put(partition, it.range());
-                  bytesPerOffset.put(partition, it.bytesPerOffset());
-                });
-                return new BackupRequest.Release.Response(Optional.empty(), holdMs, ranges);
-              });
-        });
+    requireAll(pins.keySet(), ends);
+    Map<PartitionId, BackupRequest.Range> ranges = new LinkedHashMap<>();
+    ends.forEach((partition, end) -> ranges.put(partition, pinOf(partition).rangeTo(end)));
+    String problem = "The brokers have not read their end offsets within a second.";
+    return toShards(new TxnCommand.Release(id), problem)
+        .then(holdMs ->
+            Async.all(pins.keySet(), this::confirm)
+                .map(_ -> new BackupRequest.Release.Response(Optional.empty(), holdMs, ranges)));
   }
 
-  private record Measured(BackupRequest.Range range, double bytesPerOffset) {}
-
-  private static Measured measure(BackupLog log, Pin pin, long end) {
-    long start = pin.view().start();
-    int lastEpoch = pin.view().history(pin.epoch(), end).epochAt(end - 1);
-    return new Measured(
-        new BackupRequest.Range(start, end, lastEpoch),
-        (double) log.sizeBytes() / Math.max(1, end - start));
-  }
-
-  /** Confirms that these partitions have had no other leader since they were pinned. */
-  private Async<Async.Unit> confirm(List<PartitionId> partitions) {
-    return Async.each(
-        partitions,
-        Integer.MAX_VALUE,
-        partition -> {
-          int epoch = Objects.requireNonNull(pins.get(partition)).epoch();
-          Async<Boolean> checked =
-              (done, _) -> {
-                Consumer<Boolean> reply = it -> services.home().execute(() -> done.accept(it));
-                services
-                    .partitions()
-                    .loopOf(partition)
-                    .execute(() ->
-                        services
-                            .partitions()
-                            .backupLog(partition)
-                            .filter(log -> log.epoch() == epoch)
-                            .ifPresentOrElse(
-                                log -> log.checkLeadership(reply), () -> reply.accept(false)));
+  /** Confirms that the partition has had no other leader since it was pinned. */
+  private Async<Unit> confirm(PartitionId partition) {
+    int epoch = pinOf(partition).epoch();
+    Async<Boolean> checked =
+        (done, failed) -> {
+          Consumer<Boolean> reply = it -> services.home().execute(() -> done.accept(it));
+          Function<BackupLog, Boolean> check =
+              log -> {
+                boolean isSame = log.epoch() == epoch;
+                log.checkLeadership(isLeader -> reply.accept(isLeader && isSame));
+                return true;
               };
-          return checked.accept(isLeader -> {
-            if (!isLeader) {
-              throw services.moved(partition);
-            }
-          });
-        });
+          services.onLog(partition, check).run(_ -> {}, failed);
+        };
+    return checked.accept(isLeader -> {
+      if (!isLeader) {
+        throw services.moved(partition);
+      }
+    });
   }
 
   /**
@@ -219,15 +182,15 @@ final class LocalCut {
             floors.entrySet(),
             CONCURRENT_UPLOADS,
             it -> upload(it.getKey(), it.getValue(), uploads.apply(it.getKey()), UPLOAD_ATTEMPTS))
-        .then(_ -> confirm(List.copyOf(floors.keySet())))
+        .then(_ -> Async.all(floors.keySet(), this::confirm))
         .map(_ -> complete);
   }
 
-  private Async<Async.Unit> upload(
+  private Async<Unit> upload(
       PartitionId partition, BackupFloor floor, PartitionUpload upload, int attempts) {
-    Pin pin = Objects.requireNonNull(pins.get(partition));
-    long end = Objects.requireNonNull(ends.get(partition));
-    Async<Async.Unit> attempt =
+    Pin pin = pinOf(partition);
+    long end = requireNonNull(ends.get(partition));
+    Async<Unit> attempt =
         upload
             .uploadPinned(pin, end, floor)
             .accept(last -> {
@@ -255,33 +218,16 @@ final class LocalCut {
   }
 
   long pendingBytes(Function<PartitionId, PartitionUpload> uploads) {
-    double bytes = 0;
-    for (PartitionId partition : reserved) {
-      long from =
-          Math.max(
-              Objects.requireNonNull(pins.get(partition)).view().start(),
-              uploads.apply(partition).uploadedEnd());
-      bytes +=
-          Math.max(0, ends.getOrDefault(partition, 0L) - from)
-              * bytesPerOffset.getOrDefault(partition, 0.0);
-    }
-    return (long) bytes;
+    return reserved.stream()
+        .mapToLong(it ->
+            pinOf(it).bytesBetween(uploads.apply(it).uploadedEnd(), ends.getOrDefault(it, 0L)))
+        .sum();
   }
 
-  /** Gives up the files of deleted records if the disk needs their space. */
   void onTick() {
     Map<PartitionId, Pin> pinned = Map.copyOf(pins);
-    services
-        .onLogs(
-            reserved.stream().filter(pinned::containsKey).toList(),
-            (partition, log) -> {
-              LogView view = Objects.requireNonNull(pinned.get(partition)).view();
-              if (log.isNearlyFull() && view.keepsFiles()) {
-                view.unpin();
-              }
-              return Async.Unit.UNIT;
-            })
-        .run(_ -> {}, _ -> {});
+    List<PartitionId> pending = reserved.stream().filter(pinned::containsKey).toList();
+    services.onLogs(pending, (it, log) -> requireNonNull(pinned.get(it)).yieldDisk(log)).start();
   }
 
   private void unpin(Collection<PartitionId> partitions) {
@@ -295,7 +241,7 @@ final class LocalCut {
   /** Ends the hold and the pins, and thereby the uploads. */
   void close() {
     isClosed = true;
-    toShards(new TxnCommand.Release(id), "").run(_ -> {}, _ -> {});
+    toShards(new TxnCommand.Release(id), "").start();
     unpin(List.copyOf(reserved));
   }
 }

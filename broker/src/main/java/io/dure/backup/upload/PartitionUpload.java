@@ -4,7 +4,8 @@ import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
-import io.dure.backup.store.Workers;
+import io.dure.backup.store.Workers.Lane;
+import io.dure.backup.upload.ChunkPlan.Target;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.log.LogView;
@@ -63,9 +64,7 @@ final class PartitionUpload {
         load(BackupLog::view)
             .then(known ->
                 isAllowed.getAsBoolean()
-                    ? plan(
-                        known,
-                        log -> new ChunkPlan.Target(log.view(), log.highWatermark(), floor, true))
+                    ? plan(known, log -> new Target(log.view(), log.highWatermark(), floor, true))
                     : Async.of(Optional.<ChunkPlan>empty()))
             .then(plan -> {
               if (plan.filter(it -> it.sizeBytes() >= services.settings().chunkBytes()).isEmpty()) {
@@ -86,14 +85,14 @@ final class PartitionUpload {
     return log.epoch() == pin.epoch() && log.isNearlyFull()
         ? BackupException.retriable(
             "The disk of broker %d is too full to keep deleted records until they are uploaded."
-                .formatted(services.cluster().self().value()))
+                .formatted(services.self().value()))
         : services.moved(id);
   }
 
   private Async<Chunk> continuePinned(
       Function<BackupLog, LogView> view, long end, BackupFloor floor, boolean isFirst) {
     UploadedEnd known = uploaded.orElseThrow();
-    return plan(known, log -> new ChunkPlan.Target(view.apply(log), end, floor, isFirst))
+    return plan(known, log -> new Target(view.apply(log), end, floor, isFirst))
         .then(plan ->
             plan.isEmpty()
                 ? Async.of(known.tip().orElseThrow().chunk())
@@ -127,7 +126,7 @@ final class PartitionUpload {
           }
           Bucket bucket = services.own();
           return services.work(
-              Workers.Lane.UPLOAD, () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart()));
+              Lane.UPLOAD, () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart()));
         })
         .map(found -> {
           uploaded = Optional.of(found);
@@ -135,10 +134,9 @@ final class PartitionUpload {
         });
   }
 
-  private Async<Optional<ChunkPlan>> plan(
-      UploadedEnd known, Function<BackupLog, ChunkPlan.Target> target) {
+  private Async<Optional<ChunkPlan>> plan(UploadedEnd known, Function<BackupLog, Target> target) {
     boolean indexed = usesIndex;
-    long metadataOffset = services.cluster().image().endOffset();
+    long metadataOffset = services.image().endOffset();
     return services.onLog(
         id,
         log -> {
@@ -163,7 +161,7 @@ final class PartitionUpload {
     uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, known.tip()));
     Bucket bucket = services.own();
     return services
-        .work(Workers.Lane.UPLOAD, () -> writeOrRepair(plan, bucket))
+        .work(Lane.UPLOAD, () -> writeOrRepair(plan, bucket))
         .accept(tip -> {
           uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, Optional.of(tip)));
           usesIndex = true;

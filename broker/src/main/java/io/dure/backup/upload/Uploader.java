@@ -2,6 +2,7 @@ package io.dure.backup.upload;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
+import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
@@ -15,6 +16,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.BackupFloor;
 import io.dure.rpc.BackupRequest;
+import io.dure.rpc.BackupRequest.Upload;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +46,7 @@ public final class Uploader {
   private final Map<PartitionId, PartitionUpload> uploads = new HashMap<>();
   private final Failures failures = new Failures("upload records", 30_000);
   private Optional<LocalCut> cut = Optional.empty();
-  private Optional<BackupRequest.Upload.Response> outcome = Optional.empty();
+  private Optional<Upload.Response> outcome = Optional.empty();
   private Runnable onOutcome = () -> {};
   private long contactMs;
   private long authorizedUntilMs = Long.MIN_VALUE;
@@ -68,7 +70,7 @@ public final class Uploader {
         BackupRequest.Release.class,
         it -> cutOf(it.cut()).release(),
         problem -> new BackupRequest.Release.Response(problem, 0, Map.of()));
-    services.serve(peers, BackupRequest.Upload.class, this::upload, Uploader::failed);
+    services.serve(peers, Upload.class, this::upload, Uploader::failed);
     services.serve(
         peers, BackupRequest.Abandon.class, it -> Async.of(cutOf(it.cut())).accept(_ -> endCut()));
   }
@@ -79,7 +81,7 @@ public final class Uploader {
     services.home().schedule(TICK_MS, this::uploadFullChunks);
   }
 
-  private Async<Async.Unit> authorize(BackupRequest.Authorize request) {
+  private Async<Unit> authorize(BackupRequest.Authorize request) {
     Bucket bucket = services.own();
     return services
         .work(Workers.Lane.CONTROL, () -> Keys.newestClaim(bucket))
@@ -88,7 +90,7 @@ public final class Uploader {
             throw BackupException.retriable(
                 ("Broker %d does not find the controller's objects in %s. All brokers need the same"
                         + " backup.url, and a directory must be on a file system that they share.")
-                    .formatted(services.cluster().self().value(), bucket.urlOf("")));
+                    .formatted(services.self().value(), bucket.urlOf("")));
           }
           floor = new BackupFloor(request.firstSeries(), 0);
           renewAuthorization();
@@ -96,11 +98,10 @@ public final class Uploader {
   }
 
   private void renewAuthorization() {
-    authorizedUntilMs =
-        services.cluster().nowMs() + 2 * services.settings().intervalMs() + CUT_TIMEOUT_MS;
+    authorizedUntilMs = services.nowMs() + 2 * services.settings().intervalMs() + CUT_TIMEOUT_MS;
   }
 
-  private Async<Async.Unit> pin(BackupRequest.Pin request) {
+  private Async<Unit> pin(BackupRequest.Pin request) {
     endCut();
     cut = Optional.of(new LocalCut(services, transactions, request));
     return cutOf(request.cut()).pin();
@@ -112,8 +113,8 @@ public final class Uploader {
             .orElseThrow(() ->
                 BackupException.retriable(
                     "Broker %d has abandoned the restore point."
-                        .formatted(services.cluster().self().value())));
-    contactMs = services.cluster().nowMs();
+                        .formatted(services.self().value())));
+    contactMs = services.nowMs();
     return current;
   }
 
@@ -127,7 +128,7 @@ public final class Uploader {
     return uploads.computeIfAbsent(partition, id -> new PartitionUpload(services, id));
   }
 
-  private Async<BackupRequest.Upload.Response> upload(BackupRequest.Upload request) {
+  private Async<Upload.Response> upload(Upload request) {
     LocalCut current = cutOf(request.cut());
     renewAuthorization();
     request
@@ -138,13 +139,11 @@ public final class Uploader {
                 .run(
                     complete ->
                         finish(
-                            current,
-                            new BackupRequest.Upload.Response(
-                                Optional.empty(), true, 0, 0, complete)),
+                            current, new Upload.Response(Optional.empty(), true, 0, 0, complete)),
                     e -> finish(current, failed(Optional.of(e.text())))));
-    Async<Async.Unit> finishedOrDue =
+    Async<Unit> finishedOrDue =
         (done, _) -> {
-          List<Async.Unit> once = new ArrayList<>(List.of(Async.Unit.UNIT));
+          List<Unit> once = new ArrayList<>(List.of(Unit.UNIT));
           Runnable respond =
               () ->
                   Optional.of(once)
@@ -157,7 +156,7 @@ public final class Uploader {
     return finishedOrDue.map(_ -> {
       LocalCut same = cutOf(request.cut());
       return outcome.orElseGet(() ->
-          new BackupRequest.Upload.Response(
+          new Upload.Response(
               Optional.empty(),
               false,
               same.pendingPartitions(),
@@ -166,11 +165,11 @@ public final class Uploader {
     });
   }
 
-  private static BackupRequest.Upload.Response failed(Optional<String> problem) {
-    return new BackupRequest.Upload.Response(problem, false, 0, 0, Map.of());
+  private static Upload.Response failed(Optional<String> problem) {
+    return new Upload.Response(problem, false, 0, 0, Map.of());
   }
 
-  private void finish(LocalCut finished, BackupRequest.Upload.Response response) {
+  private void finish(LocalCut finished, Upload.Response response) {
     if (cut.filter(it -> it.id().equals(finished.id())).isPresent()) {
       outcome = Optional.of(response);
       onOutcome.run();
@@ -178,7 +177,7 @@ public final class Uploader {
   }
 
   private void tick() {
-    if (services.cluster().nowMs() - contactMs > CUT_TIMEOUT_MS) {
+    if (services.nowMs() - contactMs > CUT_TIMEOUT_MS) {
       endCut();
     }
     cut.ifPresent(LocalCut::onTick);
@@ -186,7 +185,7 @@ public final class Uploader {
   }
 
   private boolean isAllowed(PartitionId partition) {
-    return services.cluster().nowMs() < authorizedUntilMs
+    return services.nowMs() < authorizedUntilMs
         && cut.filter(it -> it.reserves(partition)).isEmpty();
   }
 
@@ -196,7 +195,7 @@ public final class Uploader {
     int chunkBytes = services.settings().chunkBytes();
     boolean[] hasUploaded = {false};
     List<BackupException> problems = new ArrayList<>();
-    long wallMs = services.cluster().wallMs();
+    long wallMs = services.wallMs();
     services
         .onLogs(
             led.stream().filter(this::isAllowed).toList(),
@@ -212,8 +211,8 @@ public final class Uploader {
                     uploadOf(it.getKey())
                         .uploadFullChunk(it.getValue(), floor, () -> isAllowed(it.getKey()))
                         .accept(uploaded -> hasUploaded[0] |= uploaded)
-                        .orElse(Async.Unit.UNIT, problems::add)))
-        .orElse(Async.Unit.UNIT, problems::add)
+                        .orElse(Unit.UNIT, problems::add)))
+        .orElse(Unit.UNIT, problems::add)
         .run(
             _ -> {
               if (problems.isEmpty()) {
@@ -227,11 +226,11 @@ public final class Uploader {
   }
 
   private void refresh() {
-    if (Identity.same(image, services.cluster().image())) {
+    if (Identity.same(image, services.image())) {
       return;
     }
-    image = services.cluster().image();
-    Optional<NodeId> self = Optional.of(services.cluster().self());
+    image = services.image();
+    Optional<NodeId> self = Optional.of(services.self());
     led =
         services.backedUpTopics(image).stream()
             .flatMap(topic -> topic.partitions().stream())
