@@ -1,6 +1,7 @@
 package io.dure.cli.mirror;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;

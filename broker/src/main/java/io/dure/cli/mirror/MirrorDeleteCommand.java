@@ -2,6 +2,7 @@ package io.dure.cli.mirror;
 
 import static io.dure.cli.terminal.StandardStreams.isInteractive;
 
+import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;

@@ -2,6 +2,7 @@ package io.dure.cli.mirror;
 
 import static io.dure.text.Json.object;
 
+import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.Confirmation;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.model.MirrorPhase;

@@ -1,5 +1,6 @@
 package io.dure.cli.mirror;
 
+import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;

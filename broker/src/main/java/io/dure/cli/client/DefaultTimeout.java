@@ -1,4 +1,4 @@
-package io.dure.cli.mirror;
+package io.dure.cli.client;
 
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -8,23 +8,23 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * The defaults of {@code --timeout} for commands that take longer than others, also in the help.
  */
-abstract class DefaultTimeout implements IDefaultValueProvider {
+public abstract class DefaultTimeout implements IDefaultValueProvider {
   private final String value;
 
   private DefaultTimeout(String value) {
     this.value = value;
   }
 
-  /** Covers the broker's requests to the source and to the controller. */
-  static final class OfRequest extends DefaultTimeout {
-    OfRequest() {
+  /** Covers the broker's requests to the controller, and to a mirror's source or a backup. */
+  public static final class OfRequest extends DefaultTimeout {
+    public OfRequest() {
       super("90s");
     }
   }
 
   /** Covers the whole wait for a promotion or failover. */
-  static final class OfSwitch extends DefaultTimeout {
-    OfSwitch() {
+  public static final class OfSwitch extends DefaultTimeout {
+    public OfSwitch() {
       super("10m");
     }
   }
