@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.cli.backup.BackupCommand;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.cluster.BrokerCommand;
@@ -59,6 +60,7 @@ public final class DureCommand {
     COMMANDS.put("transaction", TransactionCommand.class);
     COMMANDS.put("queue", QueueCommand.class);
     COMMANDS.put("mirror", MirrorCommand.class);
+    COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("user", UserCommand.class);
     COMMANDS.put("acl", AclCommand.class);
     COMMANDS.put("ca", CaCommand.class);

@@ -1,0 +1,68 @@
+package io.dure.cli.backup;
+
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.ProgressLines;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.model.BackupStatus;
+import io.dure.rpc.BackupAdminRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.RetriableException;
+import picocli.CommandLine.Mixin;
+
+/** The base of the backup commands, which sends their requests and waits for the cluster. */
+abstract class BackupClient implements Callable<Integer> {
+  private static final long POLL_MS = 250;
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  <R> R send(BackupAdminRequest<R> request) throws ExecutionException, InterruptedException {
+    try {
+      return cluster.dureAdmin().call(request);
+    } catch (InvalidRequestException e) {
+      throw new InvalidRequestException(cluster.addressCommands(FailureText.message(e)), e);
+    }
+  }
+
+  /** Waits briefly, so that a frozen broker does not use up the timeout of an {@link #await}. */
+  BackupStatus status() throws ExecutionException, InterruptedException {
+    var request = new BackupAdminRequest.DescribeBackup();
+    return cluster.dureAdmin().call(request, Math.min(cluster.timeoutMs, 15_000));
+  }
+
+  /** Repeats a step until it has a result, or until it has failed for {@code --timeout}. */
+  <T> T await(ProgressLines progress, Callable<Optional<T>> step) throws Exception {
+    for (long successNs = System.nanoTime(); ; Thread.sleep(POLL_MS)) {
+      try {
+        Optional<T> result = step.call();
+        if (result.isPresent()) {
+          return result.get();
+        }
+        successNs = System.nanoTime();
+      } catch (RetriableException e) {
+        if (System.nanoTime() - successNs >= cluster.timeoutMs * 1_000_000L) {
+          throw e;
+        }
+        progress.print(List.of("retrying: " + FailureText.message(e)));
+      }
+    }
+  }
+
+  /** Returns the stream for explanations and progress, which must not mix with JSON. */
+  TerminalOutput messages() {
+    return cluster.json() ? TerminalOutput.standardError() : TerminalOutput.standard();
+  }
+
+  void show(String label, List<String> texts) {
+    texts.forEach(it -> messages().line(label + ": " + cluster.addressCommands(it)));
+  }
+
+  CommandException failure(String text) {
+    return new CommandException(cluster.addressCommands(text));
+  }
+}

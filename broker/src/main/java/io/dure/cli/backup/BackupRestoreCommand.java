@@ -1,0 +1,171 @@
+package io.dure.cli.backup;
+
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
+
+import io.dure.cli.client.FailureText;
+import io.dure.cli.terminal.Confirmation;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.ProgressLines;
+import io.dure.cli.terminal.SettingText;
+import io.dure.model.BackupStatus;
+import io.dure.model.BackupStatus.Phase;
+import io.dure.model.BackupStatus.Restore;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupAdminRequest.RestoreBackup;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dure backup restore}: starts a restore, which the cluster completes, and follows it. */
+@Command(
+    name = "restore",
+    description = "Fill an empty cluster, or restore one topic. Run it again to resume watching.")
+final class BackupRestoreCommand extends BackupClient {
+  private static final String CONTINUES =
+      "the cluster keeps retrying the restore. To cancel it: " + DURE + " backup restore --cancel";
+
+  @Mixin PointOptions source = new PointOptions();
+
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic.")
+  Optional<String> topic = Optional.empty();
+
+  @Option(names = "--as", paramLabel = "NEW", description = "New name for that topic.")
+  Optional<String> newName = Optional.empty();
+
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "KEY=VALUE",
+      description = "Topic setting.")
+  Map<String, String> settings = new TreeMap<>();
+
+  @Option(names = "--without-users", description = "Omit the users, which need backup.secret.")
+  boolean withoutUsers;
+
+  @Option(names = "--dry-run", description = "Only show what would be restored.")
+  boolean dryRun;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation if there are notices.")
+  boolean yes;
+
+  @Option(names = "--cancel", description = "End the running restore, and erase its topics.")
+  boolean cancel;
+
+  @Override
+  public Integer call() throws Exception {
+    settings.replaceAll(SettingText::parse);
+    var options = new RestoreOptions(topic, newName, settings, withoutUsers);
+    Optional<Restore> last = status().restore();
+    Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
+    cluster.announceFallback();
+    if (cancel) {
+      if (dryRun
+          || !options.equals(RestoreOptions.CLUSTER)
+          || source.from.or(() -> source.name).isPresent()) {
+        throw failure("--cancel cannot be combined with the options of a restore");
+      }
+      UUID id = running.orElseThrow(() -> failure("no restore is running")).id();
+      send(new BackupAdminRequest.CancelRestore(id));
+      cluster.print(
+          object("id", id, "phase", Phase.CANCELED), "canceled the restore and erased its topics");
+      return 0;
+    }
+    var backup = source.backup(this, topic.isPresent());
+    PointRef point = source.point(this, backup);
+    // The newest point may have changed since the restore was started.
+    Optional<UUID> id =
+        running
+            .filter(it ->
+                !dryRun && it.options().equals(options) && it.from().url().equals(point.url()))
+            .filter(it -> source.name.isEmpty() || it.from().equals(point))
+            .map(Restore::id);
+    if (id.isEmpty()) {
+      var plan = send(new RestoreBackup(point, options, true));
+      show("point", List.of(point.name() + " of " + point.url()));
+      messages()
+          .line(plan.topics().isEmpty() ? "no topics" : Plural.shortList("topic", plan.topics()));
+      show("notice", plan.notices());
+      if (dryRun) {
+        cluster.print(
+            object("point", point, "topics", plan.topics(), "notices", plan.notices()),
+            "no changes were made");
+        return 0;
+      }
+      if (!yes && !plan.notices().isEmpty()) {
+        Confirmation.require("Restore?");
+      }
+      id = start(new RestoreBackup(point, options, false), last.map(Restore::id));
+    }
+    follow(id.orElseThrow());
+    return 0;
+  }
+
+  private Optional<UUID> start(RestoreBackup request, Optional<UUID> previous) throws Exception {
+    try {
+      return send(request).id();
+    } catch (ApiException e) {
+      // An attempt whose response was lost may have started the restore.
+      return Optional.of(
+          status()
+              .restore()
+              .filter(
+                  it -> it.from().equals(request.point()) && it.options().equals(request.options()))
+              .map(Restore::id)
+              .filter(it -> !previous.equals(Optional.of(it)))
+              .orElseThrow(() -> e));
+    }
+  }
+
+  private void follow(UUID id) throws Exception {
+    try (var progress = new ProgressLines(messages(), cluster.addressCommands(CONTINUES))) {
+      Restore ended = await(progress, () -> poll(id, progress));
+      if (ended.phase() != Phase.FINISHED) {
+        throw failure("the restore was canceled, and its topics were erased");
+      }
+      cluster.print(ended, "restored point " + ended.from().name());
+    } catch (RetriableException e) {
+      throw failure(
+          FailureText.message(e) + "\nThe result is unknown; see " + DURE + " backup status");
+    }
+  }
+
+  private Optional<Restore> poll(UUID id, ProgressLines progress) throws Exception {
+    Restore restore =
+        status()
+            .restore()
+            .filter(it -> it.id().equals(id))
+            .orElseThrow(
+                () -> new TimeoutException("The controller does not report this restore."));
+    if (restore.phase() != Phase.RUNNING) {
+      return Optional.of(restore);
+    }
+    Optional<BackupStatus.Problem> problem = restore.problem();
+    if (problem.filter(BackupStatus.Problem::isPermanent).isPresent()) {
+      throw failure(problem.get().text() + "\nUntil this is corrected, " + CONTINUES);
+    }
+    progress.print(
+        List.of(text(restore) + problem.map(it -> "; retrying: " + it.text()).orElse("")));
+    return Optional.empty();
+  }
+
+  static String text(Restore restore) {
+    return restore
+        .progress()
+        .map(it ->
+            "running; %d of %d partitions and %d of %d offsets are restored"
+                .formatted(
+                    it.completePartitions(), it.partitions(), it.copiedOffsets(), it.offsets()))
+        .orElse(restore.phase().name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,90 @@
+package io.dure.cli.backup;
+
+import static io.dure.text.Json.object;
+
+import io.dure.base.PartitionId;
+import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.ProgressLines;
+import io.dure.model.PartitionBackup;
+import io.dure.model.PointRef;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.text.ProgramName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code dure backup verify}: has a broker read all objects of a restore point. */
+@Command(name = "verify", description = "Read a whole point. Fails if it has damaged objects.")
+final class BackupVerifyCommand extends BackupClient {
+  private static final int CONCURRENT_PARTITIONS = 4;
+
+  @Mixin PointOptions source = new PointOptions();
+
+  private final Set<String> damage = new ConcurrentSkipListSet<>();
+  private final AtomicLong bytes = new AtomicLong();
+
+  @Override
+  public Integer call() throws Exception {
+    PointRef ref = source.point(this, source.backup(this, true));
+    var point = send(new BackupAdminRequest.DescribeRestorePoint(ref));
+    List<Future<?>> reads = new ArrayList<>();
+    var threads = Executors.newFixedThreadPool(CONCURRENT_PARTITIONS);
+    try (var progress = new ProgressLines(messages(), "the point is not verified")) {
+      int count = point.topics().stream().mapToInt(it -> it.partitions().size()).sum();
+      for (var topic : point.topics()) {
+        for (int i = 0; i < topic.partitions().size(); i++) {
+          var id = new PartitionId(topic.id(), i);
+          String label = "reading partition %d of %d".formatted(reads.size() + 1, count);
+          reads.add(
+              threads.submit(
+                  () -> read(ref, id, topic.partitions().get(id.index()), label, progress)));
+        }
+      }
+      for (Future<?> each : reads) {
+        each.get();
+      }
+    } finally {
+      threads.shutdownNow();
+      show("damaged", List.copyOf(damage));
+    }
+    show("notice", point.notices());
+    cluster.print(
+        object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
+        "point %s is %s; read %s"
+            .formatted(
+                ref.name(), damage.isEmpty() ? "intact" : "damaged", Bytes.text(bytes.get())));
+    if (!damage.isEmpty()) {
+      throw failure(
+          "%s; if this is the cluster's own backup, upload all records again: %s backup create --full"
+              .formatted(
+                  Plural.count(damage.size(), "damaged or missing object"), ProgramName.DURE));
+    }
+    return 0;
+  }
+
+  /** Returns the offset that was reached, which is the end unless damage hides the rest. */
+  private long read(
+      PointRef ref, PartitionId id, PartitionBackup partition, String label, ProgressLines progress)
+      throws Exception {
+    long offset = partition.start();
+    while (offset < partition.end()) {
+      var request = new BackupAdminRequest.VerifyRestorePoint(ref, id, offset);
+      var response = await(progress, () -> Optional.of(send(request)));
+      progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
+      response.damage().ifPresent(damage::add);
+      if (response.damage().isPresent() && response.nextOffset() <= offset) {
+        break;
+      }
+      offset = response.nextOffset();
+    }
+    return offset;
+  }
+}
