@@ -37,6 +37,7 @@
     <picocli.version>4.7.7</picocli.version>
     <cel.version>0.15.0</cel.version>
     <re2j.version>1.8</re2j.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <avro.version>1.12.2</avro.version>
     <protobuf.version>4.36.2</protobuf.version>
     <wire.version>7.2.2</wire.version>

@@ -45,5 +45,7 @@ final class LogSetup {
         .setLevel(Level.toLevel(System.getProperty("dure.log", "info"), Level.INFO));
     // Kafka's logger for denied requests, which operators use to find a missing permission.
     context.getLogger(AccessLog.LOGGER).setLevel(Level.INFO);
+    // The backup reports the failures of its store itself, at a limited rate.
+    context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
   }
 }

@@ -21,6 +21,7 @@ final class Launcher {
         1,
         List.of(
             "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
+    S3Server.PROPERTIES.forEach((key, value) -> command.add(1, "-D" + key + "=" + value));
     command.addAll(BrokerLoops.arguments());
     return command;
   }

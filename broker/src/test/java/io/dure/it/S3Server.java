@@ -1,0 +1,180 @@
+package io.dure.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.Content;
+import io.dure.backup.store.Stores;
+import io.dure.test.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/**
+ * SeaweedFS on the loopback interface, with one bucket. Brokers that {@link Launcher} starts have
+ * its keys, and other processes need {@link #ENVIRONMENT}.
+ */
+public final class S3Server implements AutoCloseable {
+  public static final String BUCKET = "backups";
+  public static final String ACCESS_KEY = "test-key";
+  public static final String SECRET_KEY = "test-secret-1";
+
+  /** Gives the AWS SDK the server's keys, and keeps it from looking for others. */
+  public static final Map<String, String> ENVIRONMENT =
+      Map.of(
+          "AWS_ACCESS_KEY_ID", ACCESS_KEY,
+          "AWS_SECRET_ACCESS_KEY", SECRET_KEY,
+          "AWS_REGION", "us-east-1",
+          "AWS_EC2_METADATA_DISABLED", "true",
+          "AWS_CONFIG_FILE", "/dev/null",
+          "AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+
+  /** The same as system properties, which take precedence. */
+  public static final Map<String, String> PROPERTIES =
+      Map.of(
+          "aws.accessKeyId", ACCESS_KEY,
+          "aws.secretAccessKey", SECRET_KEY,
+          "aws.region", "us-east-1",
+          "aws.disableEc2Metadata", "true",
+          "aws.configFile", "/dev/null",
+          "aws.sharedCredentialsFile", "/dev/null");
+
+  private static final String IDENTITIES =
+      "{\"identities\":[{\"name\":\"test\",\"actions\":[\"Admin\"],\"credentials\":[{\"accessKey\":\""
+          + ACCESS_KEY
+          + "\",\"secretKey\":\""
+          + SECRET_KEY
+          + "\"}]}]}";
+
+  private final int port = FreePorts.next();
+  private final Process process;
+
+  private S3Server(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Files.writeString(directory.resolve("s3.json"), IDENTITIES);
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program(),
+                "server",
+                "-dir=.",
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.peers=none",
+                "-master.volumeSizeLimitMB=256",
+                "-volume.max=50",
+                "-volume.minFreeSpace=0",
+                "-s3",
+                "-s3.config=s3.json",
+                "-s3.port.iceberg=0",
+                "-s3.port=" + port,
+                "-s3.port.grpc=" + FreePorts.next()));
+    for (String part : List.of("master", "volume", "filer")) {
+      command.add("-" + part + ".port=" + FreePorts.next());
+      command.add("-" + part + ".port.grpc=" + FreePorts.next());
+    }
+    process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("weed.log").toFile())
+            .start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+  }
+
+  /** Starts the server with its files in {@code directory}, and waits until it stores objects. */
+  public static S3Server start(Path directory) {
+    PROPERTIES.forEach(System::setProperty);
+    S3Server server;
+    try {
+      server = new S3Server(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    try (S3Client client = server.client()) {
+      server.retry(directory, () -> client.createBucket(it -> it.bucket(BUCKET)));
+      Bucket bucket = server.open("");
+      server.retry(directory, () -> bucket.put("ready", Content.of(ByteBuffer.allocate(1))));
+      bucket.delete("ready");
+    } catch (RuntimeException | AssertionError e) {
+      server.close();
+      throw e;
+    }
+    return server;
+  }
+
+  private void retry(Path directory, Runnable request) {
+    await("SeaweedFS")
+        .atMost(Duration.ofMinutes(2))
+        .failFast(() -> {
+          if (!process.isAlive()) {
+            throw new AssertionError(Files.readString(directory.resolve("weed.log")));
+          }
+        })
+        .ignoreExceptions()
+        .untilAsserted(request::run);
+  }
+
+  private static String program() throws IOException {
+    Process script = new ProcessBuilder("../scripts/seaweedfs").redirectErrorStream(true).start();
+    String output = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
+    if (script.onExit().join().exitValue() != 0) {
+      throw new AssertionError(output);
+    }
+    return output.lines().toList().getLast();
+  }
+
+  public int port() {
+    return port;
+  }
+
+  public String endpoint() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  public static String url(String prefix) {
+    return BackupSettings.normalized("s3://" + BUCKET + "/" + prefix);
+  }
+
+  /** Returns the settings, as key=value, with which a broker can restore from this server. */
+  public String[] settings() {
+    return new String[] {"backup.s3.endpoint.url=" + endpoint()};
+  }
+
+  /** Returns the settings with which a broker also writes its backup below {@code prefix}. */
+  public String[] settings(String prefix) {
+    return new String[] {"backup.s3.endpoint.url=" + endpoint(), "backup.url=" + url(prefix)};
+  }
+
+  /** Opens the objects below {@code prefix} in this process. */
+  public Bucket open(String prefix) {
+    return new Stores(BackupSettings.of(Map.of("backup.s3.endpoint.url", endpoint())))
+        .open(url(prefix));
+  }
+
+  /** Returns a new client of the AWS SDK. */
+  public S3Client client() {
+    return S3Client.builder()
+        .endpointOverride(URI.create(endpoint()))
+        .region(Region.US_EAST_1)
+        .forcePathStyle(true)
+        .build();
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
