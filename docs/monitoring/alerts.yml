@@ -110,3 +110,17 @@ groups:
         annotations:
           summary: "the source of mirror {{ $labels.mirror }} has {{ $value }} offsets that are missing from topics that were switched"
           what_to_do: "A producer still writes to the source, or the records were not copied before a failover. ./dure mirror status {{ $labels.mirror }} lists the partitions."
+      - alert: DureBackupOld
+        expr: max(dure_backup_interval_seconds) unless max(dure_backup_point_age_seconds) <= 3 * max(dure_backup_interval_seconds)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the backup has no recent restore point"
+          what_to_do: "This is expected during the first upload; otherwise, ./dure backup status shows the cause."
+      - alert: DureBackupFailing
+        expr: max(dure_backup_failing) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "restore points cannot be taken or expired"
+          what_to_do: "./dure backup status shows the cause."

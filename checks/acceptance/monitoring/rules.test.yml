@@ -389,3 +389,34 @@ tests:
           - {labels: '{alertname="DureMirrorWaiting", mirror="cut"}', value: 1}
           - {labels: '{alertname="DureMirrorBehind", mirror="behind"}', value: 1}
           - {labels: '{alertname="DureMirrorSourceAhead", mirror="overtaken"}', value: 1}
+  - name: a backup is recent
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x20'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '200x20'}
+      - {series: 'dure_backup_failing{instance="a"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 17m
+        exp_samples: []
+  - name: a backup is old
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x20'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '600+60x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="DureBackupOld"}', value: 1}
+  - name: a backup has never succeeded
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x20'}
+      - {series: 'dure_backup_failing{instance="a"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="DureBackupOld"}', value: 1}
+          - {labels: '{alertname="DureBackupFailing"}', value: 1}

@@ -224,7 +224,9 @@ async function diagnose() {
   const image = state.pulse?.image;
   const everyMs = document.hidden ? 60_000 : image === diagnosed.image ? 5_000 : 2_100;
   if (state.pulse?.may.cluster && Date.now() - diagnosed.at > everyMs) {
-    state.findings = (await get('findings').catch(() => null))?.findings ?? null;
+    const checkup = await get('findings').catch(() => null);
+    state.findings = checkup?.findings ?? null;
+    state.backup = checkup ? checkup.backup : state.backup && {};
     diagnosed = {at: Date.now(), image};
   }
   setTimeout(diagnose, state.pulse ? PULSE_MS : 50);

@@ -7,12 +7,13 @@ import {brokerLink, brokerTable, diskOf, loadBrokers} from './brokers.js';
 import {chartGrid} from './charts.js';
 import {feed} from './events.js';
 import {findingOf, problemsOf, summary} from './health.js';
-import {diagnosisOf, lagOf} from './lag.js';
+import {age, diagnosisOf, lagOf} from './lag.js';
 import {reloading} from './listing.js';
 
 addWords({
   en: {
     ov_size: 'Topics: {topics} · Partitions: {partitions}',
+    ov_backup: ' · Age of the last restore point: {age}',
     ov_problems: 'Problems',
     ov_findings: 'All findings ({n})',
     ov_remedy: 'What to do',
@@ -21,6 +22,7 @@ addWords({
   },
   ko: {
     ov_size: '토픽 {topics}개 · 파티션 {partitions}개',
+    ov_backup: ' · 최신 복원 지점 이후 경과: {age}',
     ov_problems: '문제',
     ov_findings: '모든 점검 결과({n})',
     ov_remedy: '권장 조치',
@@ -128,6 +130,9 @@ export function open(main, {state}) {
     async beat(_, changed) {
       if (!state.pulse.may.cluster) return location.replace('#/map');
       size.textContent = t('ov_size', {topics: count(state.pulse.topics), partitions: count(state.pulse.partitions)});
+      const ageMs = state.backup?.ageMs;
+      if (state.backup)
+        size.append(t('ov_backup', {age: ageMs === undefined ? t('unknown') : age(Math.max(1, ageMs) / 1000)}));
       drawProblems();
       // A part that waits for a failing broker must not delay the next poll, and with it the other parts.
       for (const part of parts.filter(it => !busy.has(it))) {

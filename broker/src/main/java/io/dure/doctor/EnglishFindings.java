@@ -6,6 +6,8 @@ import io.dure.doctor.Finding.Code;
 
 /** The English texts of findings. */
 final class EnglishFindings {
+  private static final String SEE_BACKUP = "For details, run: " + DURE + " backup status";
+
   private EnglishFindings() {}
 
   static FindingText of(Code code) {
@@ -319,6 +321,19 @@ final class EnglishFindings {
               "Resume it before the source deletes records that have not been copied: "
                   + DURE
                   + " mirror resume {mirror}");
+      case RESTORE_STUCK ->
+          new FindingText(
+              "A restore is failing.",
+              "{detail} To cancel it: " + DURE + " backup restore --cancel");
+      case RESTORE_RUNNING ->
+          new FindingText("Topics are unavailable until their restore ends.", SEE_BACKUP);
+      case BACKUP_FAILING -> new FindingText("The backup is failing.", "{detail}");
+      case BACKUP_NO_POINT -> new FindingText("No restore point is known yet.", SEE_BACKUP);
+      case BACKUP_OLD -> new FindingText("The newest restore point is {time} old.", SEE_BACKUP);
+      case BACKUP_EXPIRY_FAILING ->
+          new FindingText("Expired or purged data remains in the backup.", "{detail}");
+      case BACKUP_WITHOUT_USERS ->
+          new FindingText("The backup omits the users.", "Set backup.secret on all brokers.");
       case GROUP_STUCK ->
           new FindingText(
               "Group {group} has been stuck on partition {partition} for {time}.",

@@ -79,7 +79,14 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     MIRROR_BEHIND,
     MIRROR_PROMOTION_BLOCKED,
     MIRROR_NOT_COPIED,
-    MIRROR_PAUSED
+    MIRROR_PAUSED,
+    RESTORE_STUCK,
+    RESTORE_RUNNING,
+    BACKUP_FAILING,
+    BACKUP_NO_POINT,
+    BACKUP_OLD,
+    BACKUP_EXPIRY_FAILING,
+    BACKUP_WITHOUT_USERS
   }
 
   public Finding {

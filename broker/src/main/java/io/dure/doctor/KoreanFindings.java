@@ -6,6 +6,8 @@ import io.dure.doctor.Finding.Code;
 
 /** The Korean texts of findings. */
 final class KoreanFindings {
+  private static final String SEE_BACKUP = "자세한 내용을 확인하세요: " + DURE + " backup status";
+
   private KoreanFindings() {}
 
   static FindingText of(Code code) {
@@ -278,6 +280,16 @@ final class KoreanFindings {
           new FindingText(
               "{mirror} 미러가 일시 중지되어 있습니다.",
               "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
+      case RESTORE_STUCK ->
+          new FindingText(
+              "복원이 실패하고 있습니다.", "{detail} 취소하려면 실행하세요: " + DURE + " backup restore --cancel");
+      case RESTORE_RUNNING -> new FindingText("복원 중입니다. 끝날 때까지 해당 토픽을 사용할 수 없습니다.", SEE_BACKUP);
+      case BACKUP_FAILING -> new FindingText("백업이 실패하고 있습니다.", "{detail}");
+      case BACKUP_NO_POINT -> new FindingText("아직 확인된 복원 지점이 없습니다.", SEE_BACKUP);
+      case BACKUP_OLD -> new FindingText("최신 복원 지점이 {time} 전의 것입니다.", SEE_BACKUP);
+      case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");
+      case BACKUP_WITHOUT_USERS ->
+          new FindingText("백업에 사용자가 포함되지 않습니다.", "모든 브로커에 backup.secret을 설정하세요.");
       case GROUP_STUCK ->
           new FindingText(
               "{group} 그룹이 {partition} 파티션에서 {time} 동안 멈춰 있습니다.",

@@ -13,9 +13,11 @@ import io.dure.console.node.GroupReader;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.doctor.MoveTexts;
+import io.dure.doctor.SampleBackup;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
+import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -306,6 +308,7 @@ class ConsolePagesTest {
     var queue = new GroupReader.Group("workers", "share", "Empty", "share", node.self());
     node.groups = List.of(node.groups.getFirst(), queue);
     node.mirror("orders", MirrorPhase.FOLLOWING);
+    node.backup = new SampleBackup().withPoint(1_000).reported();
     String page = get("/metrics").body();
 
     for (String file : List.of("grafana.json", "alerts.yml")) {
@@ -320,6 +323,47 @@ class ConsolePagesTest {
       assertThat(asked)
           .allSatisfy(name -> assertThat(page).containsPattern("(?m)^" + name + "(_bucket)?[ {]"));
     }
+  }
+
+  private List<String> backupSeries(SampleBackup backup) throws Exception {
+    node.backup = backup.reported();
+    return get("/metrics")
+        .body()
+        .lines()
+        .filter(it -> it.matches("dure_(backup|restore)_.*"))
+        .toList();
+  }
+
+  @Test
+  void backupMetricsDescribeNewestPointAndRunningRestore() throws Exception {
+    node.brokers(1);
+    var backup =
+        new SampleBackup().withPoint(1_500).restoring(BackupStatus.Phase.RUNNING, Optional.empty());
+
+    assertThat(backupSeries(backup))
+        .containsExactly(
+            "dure_backup_failing 0.0",
+            "dure_backup_hold_seconds 0.02",
+            "dure_backup_interval_seconds 60.0",
+            "dure_backup_point_age_seconds 1.5",
+            "dure_backup_point_timestamp_seconds 998.5",
+            "dure_restore_copied_offsets 40.0",
+            "dure_restore_offsets 100.0");
+    backup.expiryProblem = SampleBackup.problem(false, 0);
+    assertThat(backupSeries(backup)).contains("dure_backup_failing 1.0");
+  }
+
+  @Test
+  void backupWithoutKnownPointHasNoHealthySeries() throws Exception {
+    node.brokers(1);
+    var backup = new SampleBackup();
+
+    assertThat(get("/metrics").body()).doesNotContain("dure_backup");
+    assertThat(backupSeries(SampleBackup.disabled())).isEmpty();
+    assertThat(backupSeries(backup)).containsExactly("dure_backup_interval_seconds 60.0");
+    backup.problem = SampleBackup.problem(false, 0);
+    assertThat(backupSeries(backup))
+        .containsExactly("dure_backup_failing 1.0", "dure_backup_interval_seconds 60.0");
   }
 
   @Test

@@ -32,10 +32,12 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
@@ -95,6 +97,10 @@ public final class FakeNode
   public volatile MirrorReport mirror =
       SampleMirrors.mirror(
           SampleMirrors.HEALTHY, SampleMirrors.orders(SampleMirrors.lagging(0, 5, 100)));
+
+  /** The response to {@code DescribeBackup}; a broker of the previous release has none. */
+  public volatile Optional<BackupStatus> backup = Optional.empty();
+
   public volatile int plannedMoves = 1;
   public volatile List<Denial> denials = List.of();
 
@@ -335,6 +341,9 @@ public final class FakeNode
       var producer = new TopicProducer("app", "User:ann", "10.0.0.7", 9, 1.5, 300, wallMs);
       return Optional.of(
           (R) new AdminRequest.ListTopicProducers.Response(List.of(producer), false));
+    }
+    if (request instanceof BackupAdminRequest.DescribeBackup) {
+      return backup.map(it -> (R) it);
     }
     if (request instanceof DescribeNode) {
       return Optional.of((R) status());

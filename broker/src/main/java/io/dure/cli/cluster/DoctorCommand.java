@@ -11,6 +11,7 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
@@ -20,6 +21,7 @@ import io.dure.doctor.LagCheck;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.rpc.AdminRequest.ListLagProblems;
+import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -226,6 +228,7 @@ public final class DoctorCommand implements Callable<Integer> {
                   + Plural.count(seen.partitions().size(), "partition")));
       if (controlled) {
         checkGroups();
+        reports.call(new DescribeBackup()).map(BackupCheck::of).ifPresent(findings::addAll);
       }
       probe.ifPresent(this::probe);
     } catch (TimeoutException | ExecutionException e) {

@@ -76,7 +76,7 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
         .toList();
   }
 
-  private <R> Optional<R> call(AdminRequest<R> request) {
+  <R> Optional<R> call(AdminRequest<R> request) {
     try {
       return Optional.of(admin.call(request, timeoutMs));
     } catch (KafkaException | ExecutionException e) {

@@ -24,10 +24,15 @@ public record RecordAccess(NodeView nodeView, UserPermissions permissions) {
     };
   }
 
-  /** Rejects a read that is denied or follows one that exceeded the quota. */
+  /** Rejects a read that is denied, meets a restore, or follows one that exceeded the quota. */
   public void requireRead(String topic) {
     requireVisible(topic);
     permissions.require(AclOperation.READ, ResourceType.TOPIC, topic);
+    var image = nodeView.image();
+    var restoring = image.topic(topic).flatMap(it -> image.backup().readOnlyReason(it.id()));
+    if (restoring.isPresent()) {
+      throw new Rejected(restoring.get());
+    }
     long waitMs = count(0);
     if (waitMs > 0) {
       throw Rejected.throttled(permissions.user(), "consumer_byte_rate", waitMs);

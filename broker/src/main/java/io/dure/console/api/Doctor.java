@@ -11,6 +11,7 @@ import io.dure.console.node.GroupLag;
 import io.dure.console.node.MirrorLookup;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
@@ -22,7 +23,9 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.BackupStatus;
 import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import io.dure.security.AclOperation;
@@ -51,6 +54,7 @@ final class Doctor {
   private final GroupLag lag;
   private final UserPermissions permissions;
   private List<Finding> found = List.of();
+  private Optional<BackupStatus> backup = Optional.empty();
   private long foundAtMs;
 
   Doctor(NodeView nodeView, Events events, GroupLag lag, UserPermissions permissions) {
@@ -60,8 +64,15 @@ final class Doctor {
     this.permissions = permissions;
   }
 
-  Response list(Query query) {
-    return Response.of(Map.of("findings", texts(findings())));
+  synchronized Response list(Query query) {
+    record Backup(Optional<Long> ageMs) {}
+    List<?> texts = texts(findings());
+    boolean hasBackup =
+        backup
+            .map(it -> it.url().isPresent())
+            .orElse(nodeView.image().backup().claim().isPresent());
+    var age = Optional.of(new Backup(backup.flatMap(BackupCheck::ageMs))).filter(_ -> hasBackup);
+    return Response.of(Map.of("findings", texts, "backup", age));
   }
 
   /** Returns the findings with their texts in each language. */
@@ -82,12 +93,18 @@ final class Doctor {
         .toList();
   }
 
-  private synchronized List<Finding> findings() {
+  private List<Finding> findings() {
     long nowMs = nodeView.wallMs();
     if (Math.abs(nowMs - foundAtMs) > CACHE_MS) {
       var all = new ArrayList<>(Checkup.of(observe(nowMs)));
       var groups = lag.problems().filter(this::showsGroup, permissions::showsTopic);
       all.addAll(LagCheck.of(groups.problems(), groups.unexamined(), groups.notReady()));
+      backup =
+          nodeView
+              .quorum()
+              .flatMap(NodeView.Quorum::leader)
+              .flatMap(_ -> nodeView.request(nodeView.self(), new DescribeBackup()));
+      backup.map(BackupCheck::of).ifPresent(all::addAll);
       found = Checkup.sorted(all);
       foundAtMs = nodeView.wallMs();
     }

@@ -16,6 +16,7 @@ import io.dure.memory.MemoryUse;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class MetricsPage implements Page {
       metadata(page);
       machine(page);
       groups(page);
-      mirrors(page);
+      controller(page);
     }
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
@@ -194,9 +195,12 @@ public final class MetricsPage implements Page {
     page.gauge("dure_brokers", "Registered brokers in the cluster", image.brokers().size());
   }
 
-  private void mirrors(Series page) {
+  private void controller(Series page) {
     if (nodeView.quorum().filter(NodeView.Quorum::controllerHere).isPresent()) {
       MirrorLookup.reports(nodeView, Optional.empty()).ifPresent(it -> MirrorMetrics.add(page, it));
+      nodeView
+          .request(nodeView.self(), new DescribeBackup())
+          .ifPresent(it -> BackupMetrics.add(page, it));
     }
   }
 

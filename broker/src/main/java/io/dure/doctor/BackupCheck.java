@@ -1,0 +1,59 @@
+package io.dure.doctor;
+
+import io.dure.doctor.Finding.Code;
+import io.dure.doctor.Finding.Severity;
+import io.dure.model.BackupStatus;
+import io.dure.text.PrintableText;
+import io.dure.text.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns the status of the backup and of a restore into findings. */
+public final class BackupCheck {
+  private static final int MAX_INTERVALS = 3;
+
+  /** A shorter failure is usually caused by an election. */
+  private static final long TOLERATED_MS = 30_000;
+
+  private BackupCheck() {}
+
+  /** Returns the age of the newest point, if one is known. */
+  public static Optional<Long> ageMs(BackupStatus status) {
+    return status.newest().map(it -> Math.max(0, status.nowMs() - it.timeMs()));
+  }
+
+  public static List<Finding> of(BackupStatus status) {
+    List<Finding> found = new ArrayList<>();
+    if (status.url().isPresent() && status.newest().isEmpty()) {
+      found.add(Finding.of(Code.BACKUP_NO_POINT, Severity.MEDIUM));
+    }
+    ageMs(status)
+        .filter(ms -> ms > MAX_INTERVALS * status.intervalMs())
+        .map(Units::formatDuration)
+        .ifPresent(age -> found.add(Finding.of(Code.BACKUP_OLD, Severity.MEDIUM, "time", age)));
+    failure(Code.BACKUP_FAILING, status.problem(), status).ifPresent(found::add);
+    failure(Code.BACKUP_EXPIRY_FAILING, status.expiryProblem(), status).ifPresent(found::add);
+    if (status.newest().stream()
+        .flatMap(it -> it.notices().stream())
+        .anyMatch(it -> it.contains("backup.secret"))) {
+      found.add(Finding.of(Code.BACKUP_WITHOUT_USERS, Severity.LOW));
+    }
+    status
+        .restore()
+        .filter(it -> it.phase() == BackupStatus.Phase.RUNNING)
+        .map(it ->
+            failure(Code.RESTORE_STUCK, it.problem(), status)
+                .orElse(Finding.of(Code.RESTORE_RUNNING, Severity.MEDIUM)))
+        .ifPresent(found::add);
+    return found;
+  }
+
+  private static Optional<Finding> failure(
+      Code code, Optional<BackupStatus.Problem> problem, BackupStatus status) {
+    Severity severity = code == Code.RESTORE_STUCK ? Severity.HIGH : Severity.MEDIUM;
+    return problem
+        .filter(it -> it.isPermanent() || status.nowMs() - it.sinceMs() >= TOLERATED_MS)
+        .map(it -> Finding.of(code, severity, "detail", PrintableText.escape(it.text())));
+  }
+}

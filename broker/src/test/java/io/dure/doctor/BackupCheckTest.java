@@ -1,0 +1,93 @@
+package io.dure.doctor;
+
+import static io.dure.doctor.SampleBackup.disabled;
+import static io.dure.doctor.SampleBackup.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.model.BackupStatus.Phase;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BackupCheckTest {
+  private static List<String> findings(SampleBackup backup) {
+    List<Finding> found = BackupCheck.of(backup.reported().orElseThrow());
+    for (FindingTexts texts : FindingTexts.values()) {
+      assertThat(found)
+          .allSatisfy(it ->
+              assertThat(texts.description(it) + texts.remedy(it)).doesNotContain("{", "\u001b"));
+    }
+    return found.stream()
+        .map(it ->
+            it.severity()
+                + " "
+                + FindingTexts.ENGLISH.description(it)
+                + " "
+                + FindingTexts.ENGLISH.remedy(it))
+        .toList();
+  }
+
+  @Test
+  void clusterWithoutBackupHasNoFindings() {
+    assertThat(findings(disabled())).isEmpty();
+  }
+
+  @Test
+  void backupWithoutKnownPointIsReported() {
+    assertThat(findings(new SampleBackup()))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM No restore point");
+  }
+
+  @Test
+  void pointIsOldAfterThreeIntervals() {
+    assertThat(findings(new SampleBackup().withPoint(180_000))).isEmpty();
+    assertThat(findings(new SampleBackup().withPoint(181_000)))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM The newest restore point is 3m 1s old.");
+  }
+
+  @Test
+  void failureIsReportedIfItIsPermanentOrPersists() {
+    var backup = new SampleBackup().withPoint(0);
+
+    backup.problem = problem(false, 29_000);
+    assertThat(findings(backup)).isEmpty();
+    backup.problem = problem(false, 30_000);
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM The backup is failing. Denied");
+    backup.problem = Optional.empty();
+    backup.expiryProblem = problem(true, 0);
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .contains("remains in the backup. Denied");
+  }
+
+  @Test
+  void onlyTheNoticeOfOmittedUsersIsAFinding() {
+    assertThat(findings(new SampleBackup().withPoint(0, "Mirrors are omitted."))).isEmpty();
+    assertThat(findings(new SampleBackup().withPoint(0, "The brokers have no backup.secret.")))
+        .singleElement()
+        .asString()
+        .startsWith("LOW The backup omits the users.");
+  }
+
+  @Test
+  void restoreIsReportedUntilItEnds() {
+    assertThat(findings(disabled().restoring(Phase.RUNNING, problem(false, 0))))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM Topics are unavailable");
+    assertThat(findings(disabled().restoring(Phase.RUNNING, problem(true, 0))))
+        .singleElement()
+        .asString()
+        .contains("HIGH A restore is failing. Denied", "--cancel");
+    assertThat(findings(disabled().restoring(Phase.FINISHED, Optional.empty()))).isEmpty();
+    assertThat(findings(disabled().restoring(Phase.CANCELED, Optional.empty()))).isEmpty();
+  }
+}
