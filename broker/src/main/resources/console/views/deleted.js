@@ -25,7 +25,7 @@ addWords({
     purgetitle: 'Purge {topic}',
     purgedtopic: 'Erased topic {topic}.',
     purgehint:
-      'This erases the records of {topic} on every broker and cannot be undone. Type the topic name to confirm.',
+      'This erases the records of {topic} on every broker and in the backup, and cannot be undone. Type the topic name to confirm.',
   },
   ko: {
     deletedtopics: '삭제된 토픽',
@@ -45,7 +45,8 @@ addWords({
     purgetopic: '영구 삭제',
     purgetitle: '{topic} 영구 삭제',
     purgedtopic: '{topic} 토픽을 영구 삭제했습니다.',
-    purgehint: '{topic} 토픽의 레코드를 모든 브로커에서 지우며 되돌릴 수 없습니다. 확인하려면 토픽 이름을 입력하세요.',
+    purgehint:
+      '{topic} 토픽의 레코드를 모든 브로커와 백업에서 지우며 되돌릴 수 없습니다. 확인하려면 토픽 이름을 입력하세요.',
   },
 });
 

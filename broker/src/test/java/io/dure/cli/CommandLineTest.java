@@ -88,8 +88,20 @@ class CommandLineTest {
   }
 
   @Test
+  void backupCommandsHaveHelpAndJsonOutput() {
+    var commands = DureCommand.line("backup").getSubcommands().get("backup").getSubcommands();
+
+    assertThat(commands).containsOnlyKeys("status", "create", "list", "verify", "restore");
+    assertThat(commands.values())
+        .allSatisfy(it ->
+            assertThat(it.getUsageMessage(Ansi.OFF))
+                .contains("--help", "--output", "90s")
+                .doesNotContain("Inspect the continuous backup"));
+  }
+
+  @Test
   void completionScriptIncludesSubcommandsAndOptions() {
     assertThat(CompletionCommand.script(DureCommand.line()))
-        .contains("complete -F _complete_dure", "decommission", "--dry-run");
+        .contains("complete -F _complete_dure", "decommission", "--dry-run", "--without-users");
   }
 }

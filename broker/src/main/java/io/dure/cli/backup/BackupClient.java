@@ -58,8 +58,8 @@ abstract class BackupClient implements Callable<Integer> {
     return cluster.json() ? TerminalOutput.standardError() : TerminalOutput.standard();
   }
 
-  void show(String label, List<String> texts) {
-    texts.forEach(it -> messages().line(label + ": " + cluster.addressCommands(it)));
+  void show(String label, String text) {
+    messages().line(label + ": " + cluster.addressCommands(text));
   }
 
   CommandException failure(String text) {

@@ -6,17 +6,17 @@ import static io.dure.text.Units.formatDuration;
 
 import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.Bytes;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.doctor.BackupCheck;
 import io.dure.model.BackupStatus;
-import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
-import io.dure.rpc.BackupAdminRequest.ClusterBackup;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.text.JsonWriter.Inline;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,63 +40,42 @@ public final class BackupCommand {
   private BackupCommand() {}
 
   private static String text(BackupStatus.Attempt attempt) {
-    return attempt.pendingPartitions() == 0
-        ? "taking a point"
-        : "uploading %s of %s"
-            .formatted(
-                Bytes.text(attempt.pendingBytes()),
-                Plural.count(attempt.pendingPartitions(), "partition"));
+    long bytes = attempt.pendingBytes();
+    return bytes == 0 ? "taking a point" : "uploading; " + Bytes.text(bytes) + " left";
   }
 
   @Command(name = "status", description = "Show the newest restore point, problems and restores.")
   static final class Status extends BackupClient {
-    record Result(Optional<Long> ageMs, @Inline BackupStatus status) {}
-
     @Override
     public Integer call() throws Exception {
+      record Result(Optional<Long> ageMs, @Inline BackupStatus status) {}
       BackupStatus status = status();
-      Optional<Long> ageMs = status.newest().map(it -> Math.max(0, status.nowMs() - it.timeMs()));
+      Optional<Long> ageMs = BackupCheck.ageMs(status);
       if (cluster.json()) {
         cluster.print(new Result(ageMs, status), "");
         return 0;
       }
-      show("backup", List.of(status.url().orElse("none; start all brokers with backup.url")));
+      show("backup", status.url().orElse("none; start all brokers with backup.url"));
       if (status.url().isPresent()) {
+        String age = ageMs.map(ms -> ", " + formatDuration(ms) + " old").orElse("");
         String missing = status.isKnown() ? "none yet" : "unknown; the backup has not been read";
-        Optional<String> newest =
-            status
-                .newest()
-                .map(it -> it.name() + ", " + formatDuration(ageMs.orElseThrow()) + " old");
-        show("newest point", List.of(newest.orElse(missing)));
-        show(
-            "points",
-            List.of(
-                "%s, taken every %s and kept for %s"
-                    .formatted(
-                        status.isKnown() ? status.points() : "unknown",
-                        formatDuration(status.intervalMs()),
-                        formatDuration(status.retentionMs()))));
+        show("newest point", status.newest().map(it -> it.name() + age).orElse(missing));
+        String interval = ", taken every " + formatDuration(status.intervalMs());
+        show("points", (status.isKnown() ? status.points() : "unknown") + interval);
       }
-      show("in progress", status.attempt().map(BackupCommand::text).stream().toList());
-      showProblem("failing", status.problem(), status);
-      showProblem("expiry failing", status.expiryProblem(), status);
-      status.newest().ifPresent(it -> show("notice", it.notices()));
-      status
-          .restore()
-          .ifPresent(it -> {
-            String source = it.from().name() + " of " + it.from().url();
-            show("restore from " + source, List.of(BackupRestoreCommand.text(it)));
-            showProblem("restore failing", it.problem(), status);
-            show("restore notice", it.notices());
-          });
+      status.attempt().ifPresent(it -> show("in progress", text(it)));
+      status.problem().ifPresent(it -> show("failing", it.text()));
+      status.expiryProblem().ifPresent(it -> show("expiry failing", it.text()));
+      status.newest().ifPresent(it -> it.notices().forEach(text -> show("notice", text)));
+      status.restore().ifPresent(this::showRestore);
       return 0;
     }
 
-    private void showProblem(
-        String label, Optional<BackupStatus.Problem> problem, BackupStatus status) {
-      problem.ifPresent(it ->
-          show(
-              label + " for " + formatDuration(status.nowMs() - it.sinceMs()), List.of(it.text())));
+    private void showRestore(BackupStatus.Restore restore) {
+      show("restore", BackupRestoreCommand.text(restore));
+      show("  point", restore.from().name() + " of " + restore.from().url());
+      restore.problem().ifPresent(it -> show("  failing", it.text()));
+      restore.notices().forEach(it -> show("  notice", it));
     }
   }
 
@@ -105,10 +84,7 @@ public final class BackupCommand {
     @Option(names = "--full", description = "Upload all records again, to replace damaged objects.")
     boolean full;
 
-    @Option(
-        names = "--take-over",
-        description =
-            "Claim a backup that a copy of this cluster has written. Stop the copy first.")
+    @Option(names = "--take-over", description = "Claim the backup from a copy of this cluster.")
     boolean takeOver;
 
     private Optional<CreateRestorePoint.Response> request = Optional.empty();
@@ -118,7 +94,7 @@ public final class BackupCommand {
       try (var progress = new ProgressLines(messages(), "the cluster still takes the point")) {
         BackupStatus.Point point = await(progress, () -> poll(progress));
         cluster.print(point, "stored restore point " + point.name());
-        show("notice", point.notices());
+        point.notices().forEach(it -> show("notice", it));
       }
       return 0;
     }
@@ -133,8 +109,10 @@ public final class BackupCommand {
       }
       request = Optional.of(sent);
       long fromMs = sent.requestedMs();
-      var point = status.newest().filter(it -> it.timeMs() >= fromMs);
-      var problem = status.problem().filter(it -> point.isEmpty() && it.attemptMs() >= fromMs);
+      if (status.newest().filter(it -> it.timeMs() >= fromMs).isPresent()) {
+        return status.newest();
+      }
+      var problem = status.problem().filter(it -> it.attemptMs() >= fromMs);
       problem.ifPresent(it -> {
         // An attempt in progress may be a long upload that succeeds.
         long untilMs = status.attempt().isEmpty() ? status.nowMs() : it.attemptMs();
@@ -144,13 +122,9 @@ public final class BackupCommand {
                   .formatted(it.text(), DURE));
         }
       });
-      status
-          .attempt()
-          .filter(it -> problem.isEmpty() || it.pendingPartitions() > 0)
-          .map(BackupCommand::text)
-          .or(() -> problem.map(it -> "retrying: " + it.text()))
-          .ifPresent(it -> progress.print(List.of(it)));
-      return point;
+      String retry = problem.map(it -> "; the last attempt failed: " + it.text()).orElse("");
+      progress.print(List.of(status.attempt().map(it -> text(it)).orElse("waiting") + retry));
+      return Optional.empty();
     }
   }
 
@@ -162,50 +136,28 @@ public final class BackupCommand {
 
     @Override
     public Integer call() throws Exception {
-      ClusterBackup backup = source.backup(this, true);
-      if (source.name.isPresent()) {
-        describe(source.point(this, backup));
-      } else if (cluster.json()) {
-        cluster.print(backup, "");
+      var backup = source.backup(this, true);
+      if (source.name.isEmpty()) {
+        var names = backup.points().stream().map(BackupAdminRequest.ListedPoint::name).toList();
+        cluster.print(backup, String.join("\n", names));
+        return 0;
+      }
+      var point = send(new BackupAdminRequest.DescribeRestorePoint(source.point(this, backup)));
+      List<Topic> topics = new ArrayList<>();
+      List<List<Cell>> rows = new ArrayList<>();
+      for (var topic : point.topics().stream().filter(it -> !it.isInternal()).toList()) {
+        long offsets = topic.partitions().stream().mapToLong(it -> it.end() - it.start()).sum();
+        topics.add(new Topic(topic.name(), topic.partitions().size(), offsets));
+        rows.add(
+            Stream.of(topic.name(), topic.partitions().size(), offsets).map(Cell::of).toList());
+      }
+      if (cluster.json()) {
+        cluster.print(object("topics", topics, "notices", point.notices()), "");
       } else {
-        long nowMs = System.currentTimeMillis();
-        show("backup", List.of(backup.url()));
-        messages()
-            .table(
-                List.of("POINT", "AGE"),
-                backup.points().stream()
-                    .map(it ->
-                        List.of(Cell.of(it.name()), Cell.of(formatDuration(nowMs - it.timeMs()))))
-                    .toList());
+        messages().table(List.of("TOPIC", "PARTITIONS", "OFFSETS"), rows);
+        point.notices().forEach(it -> show("notice", it));
       }
       return 0;
-    }
-
-    private void describe(PointRef ref) throws Exception {
-      var point = send(new BackupAdminRequest.DescribeRestorePoint(ref));
-      List<Topic> topics =
-          point.topics().stream()
-              .filter(it -> !it.isInternal())
-              .map(it ->
-                  new Topic(
-                      it.name(),
-                      it.partitions().size(),
-                      it.partitions().stream().mapToLong(p -> p.end() - p.start()).sum()))
-              .toList();
-      cluster.print(
-          object("point", ref, "topics", topics, "notices", point.notices()),
-          "point " + ref.name());
-      if (!cluster.json()) {
-        messages()
-            .table(
-                List.of("TOPIC", "PARTITIONS", "OFFSETS"),
-                topics.stream()
-                    .map(it ->
-                        List.of(
-                            Cell.of(it.name()), Cell.of(it.partitions()), Cell.of(it.offsets())))
-                    .toList());
-        show("notice", point.notices());
-      }
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -44,10 +45,7 @@ final class BackupRestoreCommand extends BackupClient {
   @Option(names = "--as", paramLabel = "NEW", description = "New name for that topic.")
   Optional<String> newName = Optional.empty();
 
-  @Option(
-      names = {"-c", "--config"},
-      paramLabel = "KEY=VALUE",
-      description = "Topic setting.")
+  @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Topic setting.")
   Map<String, String> settings = new TreeMap<>();
 
   @Option(names = "--without-users", description = "Omit the users, which need backup.secret.")
@@ -77,25 +75,25 @@ final class BackupRestoreCommand extends BackupClient {
       }
       UUID id = running.orElseThrow(() -> failure("no restore is running")).id();
       send(new BackupAdminRequest.CancelRestore(id));
-      cluster.print(
-          object("id", id, "phase", Phase.CANCELED), "canceled the restore and erased its topics");
+      cluster.print(object("canceled", id), "canceled the restore and erased its topics");
       return 0;
     }
     var backup = source.backup(this, topic.isPresent());
     PointRef point = source.point(this, backup);
     // The newest point may have changed since the restore was started.
-    Optional<UUID> id =
-        running
-            .filter(it ->
-                !dryRun && it.options().equals(options) && it.from().url().equals(point.url()))
-            .filter(it -> source.name.isEmpty() || it.from().equals(point))
-            .map(Restore::id);
+    Predicate<Restore> isSame =
+        it ->
+            it.options().equals(options)
+                && it.from()
+                    .equals(new PointRef(point.url(), source.name.orElse(it.from().name())));
+    Optional<UUID> id = running.filter(isSame).filter(_ -> !dryRun).map(Restore::id);
     if (id.isEmpty()) {
       var plan = send(new RestoreBackup(point, options, true));
-      show("point", List.of(point.name() + " of " + point.url()));
-      messages()
-          .line(plan.topics().isEmpty() ? "no topics" : Plural.shortList("topic", plan.topics()));
-      show("notice", plan.notices());
+      show("point", point.name() + " of " + point.url());
+      show(
+          "restores",
+          plan.topics().isEmpty() ? "no topic" : Plural.shortList("topic", plan.topics()));
+      plan.notices().forEach(it -> show("notice", it));
       if (dryRun) {
         cluster.print(
             object("point", point, "topics", plan.topics(), "notices", plan.notices()),
@@ -105,26 +103,18 @@ final class BackupRestoreCommand extends BackupClient {
       if (!yes && !plan.notices().isEmpty()) {
         Confirmation.require("Restore?");
       }
-      id = start(new RestoreBackup(point, options, false), last.map(Restore::id));
+      try {
+        id = send(new RestoreBackup(point, options, false)).id();
+      } catch (ApiException e) {
+        // An attempt whose response was lost may have started the restore.
+        var started = status().restore().filter(isSame).map(Restore::id);
+        id =
+            Optional.of(
+                started.filter(_ -> !started.equals(last.map(Restore::id))).orElseThrow(() -> e));
+      }
     }
     follow(id.orElseThrow());
     return 0;
-  }
-
-  private Optional<UUID> start(RestoreBackup request, Optional<UUID> previous) throws Exception {
-    try {
-      return send(request).id();
-    } catch (ApiException e) {
-      // An attempt whose response was lost may have started the restore.
-      return Optional.of(
-          status()
-              .restore()
-              .filter(
-                  it -> it.from().equals(request.point()) && it.options().equals(request.options()))
-              .map(Restore::id)
-              .filter(it -> !previous.equals(Optional.of(it)))
-              .orElseThrow(() -> e));
-    }
   }
 
   private void follow(UUID id) throws Exception {

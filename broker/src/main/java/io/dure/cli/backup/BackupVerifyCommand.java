@@ -1,15 +1,14 @@
 package io.dure.cli.backup;
 
 import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.PartitionId;
 import io.dure.cli.terminal.Bytes;
-import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
-import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,19 +52,17 @@ final class BackupVerifyCommand extends BackupClient {
       }
     } finally {
       threads.shutdownNow();
-      show("damaged", List.copyOf(damage));
+      damage.forEach(it -> show("damage", it));
     }
-    show("notice", point.notices());
+    String result = damage.isEmpty() ? " is intact; read " : " is damaged; read ";
     cluster.print(
         object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
-        "point %s is %s; read %s"
-            .formatted(
-                ref.name(), damage.isEmpty() ? "intact" : "damaged", Bytes.text(bytes.get())));
+        "point " + ref.name() + result + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
-          "%s; if this is the cluster's own backup, upload all records again: %s backup create --full"
-              .formatted(
-                  Plural.count(damage.size(), "damaged or missing object"), ProgramName.DURE));
+          "the point cannot be restored. If it is this cluster's, upload all records again: "
+              + DURE
+              + " backup create --full");
     }
     return 0;
   }

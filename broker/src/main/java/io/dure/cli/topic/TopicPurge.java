@@ -29,7 +29,7 @@ final class TopicPurge {
   @Option(
       names = "--purge",
       description =
-          "Erase the records immediately. Also applies to topics that are already deleted.")
+          "Erase the records immediately, and from the backup. Also applies to deleted topics.")
   boolean purge;
 
   @Option(
