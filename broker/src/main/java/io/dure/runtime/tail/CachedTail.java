@@ -8,6 +8,7 @@ import io.dure.log.segment.DirectTail;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import java.util.Optional;
@@ -304,6 +305,11 @@ final class CachedTail implements DirectTail {
 
   @Override
   public long transferTo(long position, long count, WritableByteChannel target) {
+    if (target instanceof FileChannel && holds(position)) {
+      // Unlike a socket, a file may block, which must not happen under the lock.
+      var copy = ByteBuffer.allocate((int) Math.min(count, 256 << 10));
+      return read(position, copy) == 0 ? 0 : send(List.of(copy.flip()), target);
+    }
     long inFile;
     synchronized (memory) {
       inFile = bytesInFile(position, count);

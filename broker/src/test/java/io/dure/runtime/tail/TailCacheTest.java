@@ -20,9 +20,11 @@ import io.dure.runtime.storage.FileDisk;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -81,6 +83,23 @@ class TailCacheTest {
       at += file.transferTo(at, to - at, Channels.newChannel(out));
     }
     return ByteBuffer.wrap(out.toByteArray());
+  }
+
+  @Test
+  void stalledFileDoesNotBlockAppends() throws IOException {
+    DirectTail tail = begin("a", 0);
+    append(tail, 0, 100);
+    var written = ByteBuffer.allocate(100);
+    try (ExecutorService loop = Executors.newSingleThreadExecutor();
+        var stalled =
+            new ObservedFile(bytes -> {
+              assertThat(loop.submit(() -> append(tail, 100, 200)))
+                  .succeedsWithin(Duration.ofSeconds(10));
+              written.put(bytes);
+            })) {
+      assertThat(tail.transferTo(0, 100, stalled)).isEqualTo(100);
+    }
+    assertThat(written.flip()).isEqualTo(content(0, 100));
   }
 
   private static void assertHoldsOnly(ByteBuffer file, int bytes) {
