@@ -11,6 +11,7 @@ import java.util.UUID;
  */
 public final class FieldReader {
   private final ByteBuffer in;
+  long elementsLeft = Long.MAX_VALUE;
 
   public FieldReader(byte[] bytes) {
     in = ByteBuffer.wrap(bytes);
@@ -80,6 +81,16 @@ public final class FieldReader {
       }
     }
     throw new MalformedData("a variable-length integer is longer than " + maxBytes + " bytes");
+  }
+
+  /** Like {@link #count}, for a collection, which takes more memory than input. */
+  int elementCount() {
+    int count = count();
+    elementsLeft -= count;
+    if (elementsLeft < 0) {
+      throw new MalformedData("it has too many entries for the heap");
+    }
+    return count;
   }
 
   /** Reads a varint count of elements that take at least one byte each. */

@@ -154,7 +154,7 @@ final class FieldTypes {
         },
         in -> {
           List<Object> values = new ArrayList<>();
-          for (int i = in.count(); i > 0; i--) {
+          for (int i = in.elementCount(); i > 0; i--) {
             values.add(element.read(in));
           }
           return finish.apply(values);
@@ -173,7 +173,7 @@ final class FieldTypes {
         },
         in -> {
           Map<Object, Object> map = new LinkedHashMap<>();
-          for (int i = in.count(); i > 0; i--) {
+          for (int i = in.elementCount(); i > 0; i--) {
             map.put(keys.read(in), values.read(in));
           }
           return Collections.unmodifiableMap(map);

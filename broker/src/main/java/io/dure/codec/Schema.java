@@ -65,7 +65,13 @@ public final class Schema<T> {
    * Like {@link #read}, for bytes that contain nothing else. The buffer's position is not changed.
    */
   public T decode(ByteBuffer bytes) {
+    return decode(bytes, Long.MAX_VALUE);
+  }
+
+  /** Also limits the total number of elements in untagged collections. */
+  public T decode(ByteBuffer bytes, long maxElements) {
     var in = new FieldReader(bytes);
+    in.elementsLeft = maxElements;
     T value = read(in);
     in.requireEnd();
     return value;

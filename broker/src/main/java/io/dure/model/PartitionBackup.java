@@ -9,4 +9,8 @@ import java.util.Optional;
  * @param end the high watermark
  * @param last the chunk that ends at {@code end}; empty if the partition has no records
  */
-public record PartitionBackup(long start, long end, Optional<Chunk> last) {}
+public record PartitionBackup(long start, long end, Optional<Chunk> last) {
+  public boolean isWellFormed() {
+    return 0 <= start && start <= end && end == last.map(Chunk::end).orElse(start);
+  }
+}

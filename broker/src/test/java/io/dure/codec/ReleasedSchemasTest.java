@@ -2,6 +2,8 @@ package io.dure.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.ChunkFooter;
+import io.dure.backup.format.RestorePoint;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
@@ -35,6 +37,9 @@ class ReleasedSchemasTest {
     describe("message", PeerMessage.class);
     describe("request", TypedRequest.class);
     describe("metadata", MetadataRecord.Tagged.class);
+    describe("point", RestorePoint.class);
+    describe("chunk", ChunkFooter.class);
+    describe("users", Class.forName("io.dure.backup.format.Secrets$Plaintext"));
 
     assertThat(lines)
         .as("a released format has changed; add a field with @Tag, or a record with a new @Id")

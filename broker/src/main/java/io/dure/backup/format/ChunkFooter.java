@@ -54,7 +54,11 @@ public record ChunkFooter(
         || footer.from != chunk.from()
         || history.end() != chunk.end()
         || !history.isWellFormed()
+        || history.entries().isEmpty()
+        || history.start() > chunk.from()
+        || history.lastEpoch() != chunk.epoch()
         || footer.blocks.isEmpty()
+        || footer.blocks.getFirst().offset() != chunk.from()
         || footer.batchBytes > chunk.sizeBytes()) {
       throw BackupException.damaged(bucket.urlOf(key), "its footer describes another chunk");
     }

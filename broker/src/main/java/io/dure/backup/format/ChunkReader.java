@@ -79,6 +79,15 @@ public record ChunkReader(
     }
   }
 
+  /** Returns the next offset at which a chunk starts or ends, to continue after damage. */
+  public long boundaryAfter(long offset) {
+    String after = Keys.before(partition, last.series(), offset);
+    return valid(bucket.list(Keys.ofSeries(partition, last.series()), after, BucketReader.PAGE))
+        .stream()
+        .mapToLong(it -> it.from() > offset ? it.from() : it.end())
+        .reduce(last.end(), Math::min);
+  }
+
   /**
    * Omits the chunks of another history, and those that end later, because compaction may have
    * removed records from them that {@code last} still needs.
@@ -108,6 +117,11 @@ public record ChunkReader(
     int end = first + 1;
     while (end < blocks.size() && positionOf(end + 1) - positionOf(first) <= maxBytes) {
       end++;
+    }
+    if (positionOf(first) < 0
+        || positionOf(end) <= positionOf(first)
+        || positionOf(end) > footer.batchBytes()) {
+      throw BackupException.damaged(bucket.urlOf(key()), "its index is invalid");
     }
     ByteBuffer bytes = bucket.get(key(), positionOf(first), positionOf(end) - positionOf(first));
     long next = blocks.get(first).offset();

@@ -127,6 +127,13 @@ public final class ChunkScan {
       done += count;
     }
     require(crc.getValue() == expected ? "" : "the checksum does not match", extent, position);
+    if (isMerged) {
+      // Only its successor confirms the base offset of such a batch.
+      long after = position + size;
+      long following =
+          after == extent.limit() ? extent.end() : window.getLong(load(extent, after, Long.BYTES));
+      require(following == end ? "" : "the next batch has another offset", extent, position);
+    }
     next = end;
     bytes += size;
   }

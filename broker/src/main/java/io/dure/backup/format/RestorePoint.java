@@ -7,6 +7,7 @@ import io.dure.backup.store.Content;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.model.BackupFloor;
@@ -47,7 +48,8 @@ public record RestorePoint(
     List<ByteBuffer> records,
     Optional<ByteBuffer> users,
     List<String> notices) {
-  private static final int MAX_BYTES = 256 << 20;
+  /** Each entry takes several times as much in the metadata, which has a budget. */
+  private static final int MAX_ENTRIES = Trailer.MAX_BYTES / 128;
 
   public enum Kind {
     USER,
@@ -115,8 +117,11 @@ public record RestorePoint(
             .findFirst()
             .orElseThrow(() -> BackupException.missing(bucket.urlOf(key)));
     RestorePoint point = Trailer.read(bucket, key, entry.sizeBytes(), RestorePoint::decode);
-    if (point.timeMs != timeMs) {
-      throw BackupException.damaged(bucket.urlOf(key), "it contains the point " + point.name());
+    if (point.timeMs != timeMs
+        || point.source.nextProducerId() >>> 62 != 0
+        || point.topics.stream().anyMatch(it -> it.partitions().isEmpty())
+        || !point.partitions().values().stream().allMatch(PartitionBackup::isWellFormed)) {
+      throw BackupException.damaged(bucket.urlOf(key), "it is inconsistent, or another point");
     }
     return point;
   }
@@ -125,9 +130,13 @@ public record RestorePoint(
     byte[] bytes = new byte[payload.remaining()];
     payload.get(bytes);
     try (var inflated = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
-      return Schema.of(RestorePoint.class).decode(ByteBuffer.wrap(inflated.readNBytes(MAX_BYTES)));
+      var plain = ByteBuffer.wrap(inflated.readNBytes(Trailer.MAX_BYTES));
+      if (inflated.read() >= 0) {
+        throw new IOException("it is too large for the heap");
+      }
+      return Schema.of(RestorePoint.class).decode(plain, MAX_ENTRIES);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new MalformedData(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -45,7 +45,7 @@ public final class Secrets {
   public static Optional<List<ByteBuffer>> decrypt(ByteBuffer encrypted, String secret) {
     ByteBuffer rest = encrypted.duplicate();
     byte[] head = new byte[HEAD_BYTES];
-    rest.get(head);
+    rest.get(head, 0, Math.min(HEAD_BYTES, rest.remaining()));
     ByteBuffer plain = ByteBuffer.allocate(rest.remaining());
     try {
       cipher(Cipher.DECRYPT_MODE, head, secret).doFinal(rest, plain);

@@ -3,7 +3,6 @@ package io.dure.backup.format;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
 import io.dure.codec.MalformedData;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -17,10 +16,11 @@ final class Trailer {
   private static final byte VERSION = 1;
   private static final int BYTES = 13;
 
+  /** The limit of a payload, also when it is inflated. The metadata's budget implies less. */
+  static final int MAX_BYTES = (int) Math.min(Runtime.getRuntime().maxMemory() / 16, 1 << 30);
+
   /** Usually contains the whole payload, so that one request suffices. */
   private static final int FIRST_READ_BYTES = 32 << 10;
-
-  private static final int MAX_PAYLOAD_BYTES = 64 << 20;
 
   private Trailer() {}
 
@@ -38,8 +38,8 @@ final class Trailer {
       throw BackupException.damaged(bucket.urlOf(key), "it has no trailer");
     }
     int length = end.getInt(end.limit() - BYTES);
-    if (length < 0 || length > Math.min(sizeBytes - BYTES, MAX_PAYLOAD_BYTES)) {
-      throw BackupException.damaged(bucket.urlOf(key), "its trailer has the length " + length);
+    if (length < 0 || length > Math.min(sizeBytes - BYTES, MAX_BYTES)) {
+      throw BackupException.damaged(bucket.urlOf(key), "its length exceeds the object or the heap");
     }
     int total = length + BYTES;
     ByteBuffer all =
@@ -57,7 +57,7 @@ final class Trailer {
     }
     try {
       return decode.apply(all.slice(0, length));
-    } catch (MalformedData | UncheckedIOException e) {
+    } catch (MalformedData e) {
       throw BackupException.damaged(bucket.urlOf(key), String.valueOf(e.getMessage()));
     }
   }
