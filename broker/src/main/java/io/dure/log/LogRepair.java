@@ -204,6 +204,7 @@ public final class LogRepair {
     if (bytes.remaining() != damage.sizeBytes() || !damage.isCoveredBy(bytes, logState.history())) {
       return Optional.empty();
     }
+    logState.pinned = logState.pinned.filter(_ -> !deleted); // it may need the deleted records
     DiskFile file = logState.segments.get(logState.indexOf(damage.from())).file();
     return Optional.of(() -> {
       file.write(damage.position(), bytes.duplicate());

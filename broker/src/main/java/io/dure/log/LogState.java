@@ -392,6 +392,7 @@ public final class LogState {
 
   void closeAll() {
     segments.forEach(Segment::closeFile);
+    retired.forEach(Segment::closeFile);
     deleted.ifPresent(DeletedFiles::closeAll);
   }
 

@@ -135,6 +135,10 @@ public final class LogView {
       long segmentEnd = logState.endOf(i);
       if (isNeeded(segment.base(), segmentEnd)
           && removedAt(Math.max(segment.base(), neededFrom)).isEmpty()) {
+        if (!logState.disk.canOpenFiles()) {
+          unpin(); // the remaining file descriptors are for the clients
+          return;
+        }
         try {
           removed.add(
               new Removed(

@@ -330,6 +330,11 @@ public final class SimDisk implements Disk {
     return inode;
   }
 
+  /** Returns whether a file that a simulated disk has opened has not been closed. */
+  public static boolean isOpen(DiskFile file) {
+    return !((Handle) file).closed;
+  }
+
   // ---- Disk ----
 
   @Override
