@@ -74,7 +74,7 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   record VerifyRestorePoint(PointRef point, PartitionId partition, long offset)
       implements BackupAdminRequest<VerifyRestorePoint.Response> {
     /**
-     * @param damage names an object that is missing or damaged. Other failures reject the request
+     * @param damage names a missing or damaged object, which {@code nextOffset} skips
      */
     public record Response(long nextOffset, long bytes, Optional<String> damage) {}
   }

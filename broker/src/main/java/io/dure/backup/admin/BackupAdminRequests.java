@@ -182,12 +182,13 @@ public final class BackupAdminRequests {
         });
   }
 
-  private static String valid(String url) {
-    if (url.isBlank() || BackupKeys.URL.rejection(url).isPresent()) {
+  private static String valid(String given) {
+    String url = BackupSettings.normalized(given);
+    if (url.isEmpty() || BackupKeys.URL.rejection(url).isPresent()) {
       throw permanent(
           "The location of a backup must be s3://BUCKET/PREFIX or file:///DIRECTORY, without credentials.");
     }
-    return BackupSettings.normalized(url);
+    return url;
   }
 
   private static PointRef valid(PointRef ref) {
@@ -267,10 +268,10 @@ public final class BackupAdminRequests {
         .then(opened -> {
           Chunk last =
               opened.point().topics().stream()
-                  .filter(it -> it.id().equals(id.topic()) && id.index() < it.partitions().size())
-                  .map(it -> it.partitions().get(id.index()))
-                  .filter(it -> it.start() <= request.offset() && request.offset() < it.end())
+                  .filter(it -> it.id().equals(id.topic()) && id.index() >= 0)
+                  .flatMap(it -> it.partitions().stream().skip(id.index()))
                   .findFirst()
+                  .filter(it -> it.start() <= request.offset() && request.offset() < it.end())
                   .flatMap(PartitionBackup::last)
                   .orElseThrow(
                       () -> permanent("The restore point has no such partition or offset."));
@@ -285,8 +286,9 @@ public final class BackupAdminRequests {
     long deadlineMs = services.nowMs() + VERIFY_MS;
     long next = from;
     long bytes = 0;
+    ChunkReader reader = null;
     try {
-      ChunkReader reader = ChunkReader.open(bucket, id, last);
+      reader = ChunkReader.open(bucket, id, last);
       do {
         ChunkReader.Batches batches = reader.read(next, services.readBytes());
         reader = batches.reader();
@@ -297,7 +299,8 @@ public final class BackupAdminRequests {
       if (!e.isDamage()) {
         throw e;
       }
-      return new VerifyRestorePoint.Response(next, bytes, Optional.of(e.text()));
+      long after = reader == null ? last.end() : reader.boundaryAfter(next);
+      return new VerifyRestorePoint.Response(after, bytes, Optional.of(e.text()));
     }
     return new VerifyRestorePoint.Response(next, bytes, Optional.empty());
   }
