@@ -8,7 +8,12 @@ import io.dure.broker.request.FakeReply;
 import io.dure.broker.topic.DeleteRecordsHandler;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.backup.RestoredTopic;
+import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +66,21 @@ class DeleteRecordsHandlerTest {
 
     assertThat(delete(Map.of()))
         .isEqualTo((phase.isWritable() ? WireError.NONE : WireError.POLICY_VIOLATION).code());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, POLICY_VIOLATION", "FINISHED, NONE"})
+  void deleteRecordsIsRejectedDuringARestore(BackupStatus.Phase phase, WireError response) {
+    TopicId topic = cluster.topic("t", 1);
+    partitions.lead(new PartitionId(topic, 0), 5);
+    var id = new UUID(1, 1);
+    var point = new PointRef("file:///backup", "19700101T000000.000Z");
+    cluster.write(
+        new MetadataRecord.RestoreChanged(
+            new RestoreImage(id, point, RestoreOptions.CLUSTER, 0, phase, List.of())),
+        new MetadataRecord.TopicRestoredFromBackup(new RestoredTopic(topic, TopicId.ZERO, id, 0)));
+
+    assertThat(delete(Map.of())).isEqualTo(response.code());
   }
 
   private short delete(Map<String, String> staticDefaults) {

@@ -47,7 +47,7 @@ public final class TestCluster {
   public Controller controller;
 
   /** The memory budget for controllers that are activated later. */
-  MemoryBudgets budget = MemoryBudgets.ofHeap(Long.MAX_VALUE);
+  public MemoryBudgets budget = MemoryBudgets.ofHeap(Long.MAX_VALUE);
 
   /** Receives the computations that the controller requests. By default they complete at once. */
   public Consumer<ControllerEffect.Compute> planner = compute -> step(compute.work().get());

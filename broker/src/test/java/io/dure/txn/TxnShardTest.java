@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ class TxnShardTest {
   private static final String ID = "tx";
   private static final NamedPartition A = new NamedPartition("a", 0);
   private static final NamedPartition B = new NamedPartition("b", 3);
+  private static final UUID CUT = new UUID(0, 1);
   private static final long START_MS = 1_700_000_000_000L;
 
   private final List<TxnRecord> log = new ArrayList<>();
@@ -124,6 +126,106 @@ class TxnShardTest {
 
   private static ProducerRef after(ProducerRef producer, int epochs) {
     return new ProducerRef(producer.id(), (short) (producer.epoch() + epochs));
+  }
+
+  // ---- commit holds
+
+  private boolean isIntact(TxnResponse response) {
+    return ((TxnResponse.Held) response).isIntact();
+  }
+
+  private ProducerRef ongoing() {
+    ProducerRef producer = begin();
+    add(producer, 0, A, B);
+    return producer;
+  }
+
+  @Test
+  void holdDefersCommitUntilItsOwnRelease() {
+    ProducerRef producer = ongoing();
+    assertThat(isIntact(execute(new TxnCommand.Hold(CUT)))).isTrue();
+
+    long commit = submit(endOf(producer, true, false));
+    assertThat(isIntact(execute(new TxnCommand.Release(new UUID(0, 2))))).isFalse();
+    advance(100);
+    assertThat(answer(commit)).isEmpty();
+    assertThat(markerRequests).isEmpty();
+
+    assertThat(execute(new TxnCommand.Release(CUT))).isEqualTo(new TxnResponse.Held(true, 100));
+    assertThat(producerResult(answer(commit).orElseThrow()).error()).isEqualTo(WireError.NONE);
+    assertThat(markerRequests).hasSize(1);
+    assertThat(isIntact(execute(new TxnCommand.Release(CUT)))).isFalse();
+  }
+
+  @Test
+  void holdIsGrantedOnlyWhenEarlierCommitsHaveAllMarkers() {
+    end(ongoing(), true, false);
+    long hold = submit(new TxnCommand.Hold(CUT));
+    assertThat(answer(hold)).isEmpty();
+
+    markersWritten();
+
+    assertThat(answer(hold).map(this::isIntact)).contains(true);
+  }
+
+  @Test
+  void holdThatIsReleasedBeforeItsGrantIsDenied() {
+    end(ongoing(), true, false);
+    failOver();
+    long hold = submit(new TxnCommand.Hold(CUT));
+
+    assertThat(isIntact(execute(new TxnCommand.Release(CUT)))).isFalse();
+    assertThat(answer(hold).map(this::isIntact)).contains(false);
+  }
+
+  @Test
+  void expiredHoldLetsCommitsContinueAndIsNotIntact() {
+    ProducerRef producer = ongoing();
+    execute(new TxnCommand.Hold(CUT));
+    long commit = submit(endOf(producer, true, false));
+
+    advance(CommitHold.MAX_MS);
+
+    assertThat(answer(commit)).isPresent();
+    assertThat(isIntact(execute(new TxnCommand.Release(CUT)))).isFalse();
+  }
+
+  @Test
+  void nextHoldEndsThePreviousAndWaitsForItsCommits() {
+    ProducerRef producer = ongoing();
+    execute(new TxnCommand.Hold(CUT));
+    long commit = submit(endOf(producer, true, false));
+
+    long next = submit(new TxnCommand.Hold(new UUID(0, 2)));
+
+    assertThat(answer(commit)).isPresent();
+    assertThat(answer(next)).isEmpty();
+    assertThat(isIntact(execute(new TxnCommand.Release(CUT)))).isFalse();
+  }
+
+  @Test
+  void holdDoesNotDelayAbortsAndIsLostWithItsCoordinator() {
+    ProducerRef producer = ongoing();
+    execute(new TxnCommand.Hold(CUT));
+
+    assertThat(end(producer, false, false).error()).isEqualTo(WireError.NONE);
+    failOver();
+
+    assertThat(isIntact(execute(new TxnCommand.Release(CUT)))).isFalse();
+  }
+
+  @Test
+  void deferredCommitOfAFencedProducerFails() {
+    ProducerRef producer = ongoing();
+    execute(new TxnCommand.Hold(CUT));
+    long commit = submit(endOf(producer, true, false));
+    submit(init(Optional.empty()));
+    markersWritten();
+
+    execute(new TxnCommand.Release(CUT));
+
+    assertThat(producerResult(answer(commit).orElseThrow()).error())
+        .isEqualTo(WireError.PRODUCER_FENCED);
   }
 
   // ---- producers and transactions
