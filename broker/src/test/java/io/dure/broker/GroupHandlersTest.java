@@ -3,6 +3,8 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.Incarnation;
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.group.ConsumerGroupDescribeHandler;
@@ -538,6 +540,52 @@ class GroupHandlersTest {
 
     assertThat(response.groups()).hasSize(1);
     assertThat(response.groups().getFirst().protocolType()).isEqualTo("consumer");
+  }
+
+  private FakeReply<ListGroupsResponseData> beginListing() {
+    var reply = new FakeReply<ListGroupsResponseData>(ApiKeys.LIST_GROUPS, 5);
+    new ListGroupsHandler(groups).handle(new ListGroupsRequestData(), cluster.request(5), reply);
+    loop.turn();
+    return reply;
+  }
+
+  @Test
+  void listingWaitsForACoordinatorThatIsMovingHere() {
+    groups.resigned(partition, 5);
+    FakeReply<ListGroupsResponseData> reply = beginListing();
+    assertThat(reply.isOpen()).isTrue();
+
+    groups.opened(partition, 6, new FakeOffsetsLog(loop));
+    commit(8, "", -1, 0);
+    loop.advance(100);
+
+    assertThat(reply.get().groups()).hasSize(1);
+  }
+
+  @Test
+  void listingWaitsOnlyBrieflyForACoordinatorThatIsMissing() {
+    groups.resigned(partition, 5);
+    FakeReply<ListGroupsResponseData> reply = beginListing();
+
+    for (int ms = 0; ms < 1_100; ms += 10) {
+      loop.advance(10);
+    }
+
+    assertThat(reply.get().groups()).isEmpty();
+  }
+
+  @Test
+  void listingWaitsForAnElectionButNotForACoordinatorOnAnotherBroker() {
+    groups.resigned(partition, 5);
+    cluster.write(new MetadataRecord.LeaderLost(partition, 5));
+    FakeReply<ListGroupsResponseData> reply = beginListing();
+    assertThat(reply.isOpen()).isTrue();
+
+    cluster.write(
+        new MetadataRecord.LeaderAppointed(partition, 7, new NodeId(2), new Incarnation(2)));
+    loop.advance(100);
+
+    assertThat(reply.get().groups()).isEmpty();
   }
 
   @Test

@@ -172,6 +172,14 @@ public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
     return Set.copyOf(hosts.keySet());
   }
 
+  /** Returns whether any partition but these has no leader, or is led by this node. */
+  public boolean mayHaveOthers(Set<Integer> partitions) {
+    return cluster.image().topic(topic).stream()
+        .flatMap(it -> it.partitions().stream())
+        .filter(it -> !partitions.contains(it.id().index()))
+        .anyMatch(it -> it.leader().map(cluster.self()::equals).orElse(true));
+  }
+
   @Override
   public void opened(PartitionId partition, int epoch, Partitions.LedPartition log) {
     var part = memory.part(topic + "-" + partition.index(), 0);

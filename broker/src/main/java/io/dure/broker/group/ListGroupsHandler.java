@@ -12,7 +12,10 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -34,14 +37,31 @@ public final class ListGroupsHandler
   @Override
   public void handle(
       ListGroupsRequestData request, RequestContext context, Reply<ListGroupsResponseData> reply) {
+    list(request, context, reply, new LinkedHashMap<>(), 20);
+  }
+
+  /** Retries for a second while a coordinator moves, because no broker lists its groups. */
+  private void list(
+      ListGroupsRequestData request,
+      RequestContext context,
+      Reply<ListGroupsResponseData> reply,
+      Map<String, ListedGroup> found,
+      int retries) {
     var response = new ListGroupsResponseData();
     var command =
         new GroupCommand.ListGroups(
             Set.copyOf(request.statesFilter()), Set.copyOf(request.typesFilter()));
     Predicate<String> visible = visible(context.access());
-    List<ListedGroup> found = new ArrayList<>();
-    var completionCounter = new CompletionCounter(() -> reply.send(response.setGroups(found)));
-    for (int partition : groups.localPartitions()) {
+    Set<Integer> listedPartitions = new HashSet<>(groups.localPartitions());
+    var completionCounter =
+        new CompletionCounter(() -> {
+          if (retries > 0 && groups.mayHaveOthers(listedPartitions)) {
+            context.loop().schedule(50, () -> list(request, context, reply, found, retries - 1));
+          } else {
+            reply.send(response.setGroups(new ArrayList<>(found.values())));
+          }
+        });
+    for (int partition : List.copyOf(listedPartitions)) {
       completionCounter.open();
       groups.submit(
           partition,
@@ -52,11 +72,11 @@ public final class ListGroupsHandler
               case CoordinatorReply.Answered<GroupResponse.Listed>(GroupResponse.Listed listed) ->
                   listed.groups().stream()
                       .filter(group -> visible.test(group.groupId()))
-                      .forEach(group -> found.add(wire(group)));
+                      .forEach(group -> found.put(group.groupId(), wire(group)));
               case CoordinatorReply.Unavailable<GroupResponse.Listed>(WireError error) -> {
-                // NOT_COORDINATOR means that the partition has moved; its new coordinator lists
-                // these groups.
-                if (error != WireError.NOT_COORDINATOR) {
+                if (error == WireError.NOT_COORDINATOR) {
+                  listedPartitions.remove(partition);
+                } else {
                   response.setErrorCode(error.code());
                 }
               }
