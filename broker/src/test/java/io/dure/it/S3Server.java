@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.regions.Region;
@@ -57,7 +58,10 @@ public final class S3Server implements AutoCloseable {
           + SECRET_KEY
           + "\"}]}]}";
 
-  private final int port = FreePorts.next();
+  private static final List<String> PARTS = List.of("s3", "master", "volume", "filer");
+
+  private final List<Integer> ports = FreePorts.next(8);
+  private final int port = ports.getFirst();
   private final Process process;
 
   private S3Server(Path directory) throws IOException {
@@ -78,12 +82,11 @@ public final class S3Server implements AutoCloseable {
                 "-volume.minFreeSpace=0",
                 "-s3",
                 "-s3.config=s3.json",
-                "-s3.port.iceberg=0",
-                "-s3.port=" + port,
-                "-s3.port.grpc=" + FreePorts.next()));
-    for (String part : List.of("master", "volume", "filer")) {
-      command.add("-" + part + ".port=" + FreePorts.next());
-      command.add("-" + part + ".port.grpc=" + FreePorts.next());
+                "-s3.port.iceberg=0"));
+    Iterator<Integer> free = ports.iterator();
+    for (String part : PARTS) {
+      command.add("-" + part + ".port=" + free.next());
+      command.add("-" + part + ".port.grpc=" + free.next());
     }
     process =
         new ProcessBuilder(command)
@@ -91,7 +94,7 @@ public final class S3Server implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("weed.log").toFile())
             .start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
   /** Starts the server with its files in {@code directory}, and waits until it stores objects. */
@@ -176,5 +179,10 @@ public final class S3Server implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
+    // SeaweedFS also listens on Unix sockets, whose paths cannot be chosen.
+    for (int i = 0; i < ports.size(); i++) {
+      String name = PARTS.get(i / 2) + (i % 2 == 0 ? "-" : "-grpc-") + ports.get(i);
+      var _ = Path.of("/tmp/seaweedfs-" + name + ".sock").toFile().delete();
+    }
   }
 }

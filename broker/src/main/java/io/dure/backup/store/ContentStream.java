@@ -1,10 +1,10 @@
 package io.dure.backup.store;
 
 import io.dure.base.DiskException;
+import java.io.BufferedInputStream;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
@@ -13,61 +13,46 @@ import java.util.concurrent.Executors;
  * files, because an interrupt during a read would close the file for the whole broker.
  */
 final class ContentStream extends InputStream {
-  private static final int WINDOW_BYTES = 256 << 10;
   private static final Executor READERS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("backup-file-", 0).factory());
 
   private final Content content;
-  private ByteBuffer window;
-  private int part;
-  private int done;
+  private long position;
 
-  ContentStream(Content content) {
+  private ContentStream(Content content) {
     this.content = content;
-    this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, content.sizeBytes())).limit(0);
+  }
+
+  static InputStream of(Content content) {
+    return new BufferedInputStream(new ContentStream(content), 256 << 10);
   }
 
   @Override
   public int read() {
-    return fill() ? window.get() & 0xff : -1;
+    throw new UnsupportedOperationException("only the buffer reads this stream");
   }
 
   @Override
   public int read(byte[] target, int offset, int length) {
-    if (!fill()) {
-      return -1;
-    }
-    int count = Math.min(length, window.remaining());
-    window.get(target, offset, count);
-    return count;
+    var window = ByteBuffer.wrap(target, offset, length).slice();
+    int count = CompletableFuture.supplyAsync(() -> read(position, window), READERS).join();
+    position += count;
+    return count > 0 ? count : -1;
   }
 
-  private boolean fill() {
-    while (!window.hasRemaining() && part <= content.parts().size()) {
-      if (part == content.parts().size()) {
-        window = content.tail().duplicate();
-        part++;
-      } else {
-        try {
-          CompletableFuture.runAsync(() -> load(content.parts().get(part)), READERS).join();
-        } catch (CompletionException e) {
-          throw e.getCause() instanceof DiskException failure ? failure : e;
+  private int read(long at, ByteBuffer window) {
+    for (Content.Part part : content.parts()) {
+      if (at < part.sizeBytes()) {
+        window.limit((int) Math.min(window.limit(), part.sizeBytes() - at));
+        if (part.file().read(part.position() + at, window) < window.limit()) {
+          throw new DiskException(part.file().name() + " has been truncated");
         }
+        return window.limit();
       }
+      at -= part.sizeBytes();
     }
-    return window.hasRemaining();
-  }
-
-  private void load(Content.Part from) {
-    int count = Math.min(window.capacity(), from.sizeBytes() - done);
-    if (from.file().read(from.position() + done, window.clear().limit(count)) < count) {
-      throw new DiskException(from.file().name() + " has been truncated");
-    }
-    window.flip();
-    done += count;
-    if (done == from.sizeBytes()) {
-      part++;
-      done = 0;
-    }
+    int count = (int) Math.min(window.limit(), content.tail().remaining() - at);
+    window.put(0, content.tail().slice(), (int) at, count);
+    return count;
   }
 }

@@ -1,17 +1,21 @@
 package io.dure.backup.store;
 
+import static io.dure.backup.store.BackupException.permanent;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,64 +23,79 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Stores each object as a file, whose path below the directory is its key. */
-final class DirectoryBucket implements Bucket {
+/** Stores each object as a file, whose path is {@code directory} followed by its key. */
+record DirectoryBucket(String directory) implements Bucket {
   /** Holds the files that are being written. Names with a leading dot are not listed. */
   private static final String INCOMPLETE = ".incomplete";
 
-  private final Path root;
-
-  DirectoryBucket(String directory) {
-    this.root = Path.of(directory);
-  }
+  private static final long ABANDONED_MS = 3_600_000;
 
   @Override
   public String urlOf(String key) {
-    return "file://" + root.resolve(key);
+    return "file://" + directory + key;
   }
 
   @Override
   public void put(String key, Content content) {
-    Path target = root.resolve(key);
+    var ownerOnly = PosixFilePermissions.fromString("rwx------");
     try {
-      Path temporary =
-          createDirectory(root.resolve(INCOMPLETE)).resolve(UUID.randomUUID().toString());
-      try {
-        try (var file =
-            FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-          content.writeTo(file);
-          file.force(false);
-        }
-        Path directory = createDirectory(Objects.requireNonNull(target.getParent()));
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        flush(directory);
+      Path root = create(Path.of(directory), PosixFilePermissions.asFileAttribute(ownerOnly));
+      Path incomplete = create(root.resolve(INCOMPLETE));
+      Path temporary = Files.createFile(incomplete.resolve(UUID.randomUUID().toString()));
+      try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+        // Removes what a crash has left behind, by the clock of the file system.
+        long oldestMs = Files.getLastModifiedTime(temporary).toMillis() - ABANDONED_MS;
+        incomplete.toFile().listFiles(it -> it.lastModified() < oldestMs && it.delete());
+        content.writeTo(file);
+        file.force(false);
+        move(temporary, root, root.resolve(key));
       } finally {
         Files.deleteIfExists(temporary);
       }
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw failed("write", key, e);
     }
   }
 
-  private static Path createDirectory(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (parent != null && !Files.isDirectory(directory)) {
-      createDirectory(parent);
-      Files.createDirectories(directory);
-      flush(parent);
+  /** Retries, because a concurrent {@link #delete} removes a directory while it is empty. */
+  private static void move(Path source, Path root, Path target) throws IOException {
+    Path parent = Objects.requireNonNull(target.getParent());
+    for (int attempt = 0; ; attempt++) {
+      try {
+        Path lastChanged = attempt == 0 && Files.isDirectory(parent) ? parent : root;
+        Files.createDirectories(parent);
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        for (Path it = parent; it != null && it.startsWith(lastChanged); it = it.getParent()) {
+          flush(it);
+        }
+        return;
+      } catch (NoSuchFileException | FileAlreadyExistsException e) {
+        if (attempt == 100) {
+          throw e;
+        }
+      }
     }
-    return directory;
   }
 
-  private static void flush(Path directory) throws IOException {
-    try (var channel = FileChannel.open(directory)) {
+  private static Path create(Path path, FileAttribute<?>... attributes) throws IOException {
+    Path parent = path.getParent();
+    if (parent != null && !Files.isDirectory(path)) {
+      create(parent);
+      Files.createDirectories(path, attributes);
+      flush(parent);
+    }
+    return path;
+  }
+
+  private static void flush(Path path) throws IOException {
+    try (var channel = FileChannel.open(path)) {
       channel.force(true);
     }
   }
 
   @Override
   public ByteBuffer get(String key, long position, int length) {
-    try (var file = FileChannel.open(root.resolve(key))) {
+    try (var file = FileChannel.open(Path.of(directory, key))) {
       ByteBuffer bytes = ByteBuffer.allocate(length);
       while (bytes.hasRemaining()) {
         if (file.read(bytes, position + bytes.position()) < 0) {
@@ -86,7 +105,7 @@ final class DirectoryBucket implements Bucket {
       return bytes.flip();
     } catch (NoSuchFileException e) {
       throw BackupException.missing(urlOf(key));
-    } catch (IOException e) {
+    } catch (IOException | InvalidPathException e) {
       throw failed("read", key, e);
     }
   }
@@ -96,7 +115,7 @@ final class DirectoryBucket implements Bucket {
     List<Entry> found = new ArrayList<>();
     try {
       list(prefix, after, limit, found);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw failed("list", prefix, e);
     }
     return found;
@@ -109,7 +128,7 @@ final class DirectoryBucket implements Bucket {
       }
       if (key.compareTo(after) > 0 || after.startsWith(key + "/")) {
         try {
-          var attributes = Files.readAttributes(root.resolve(key), BasicFileAttributes.class);
+          var attributes = Files.readAttributes(Path.of(directory, key), BasicFileAttributes.class);
           if (attributes.isDirectory()) {
             list(key + "/", after, limit, found);
           } else if (key.compareTo(after) > 0) {
@@ -124,10 +143,10 @@ final class DirectoryBucket implements Bucket {
 
   /** Sorts the names as if all were directories, so that {@code 1/} precedes {@code 10/}. */
   private List<String> children(String prefix) throws IOException {
-    try (Stream<Path> files = Files.list(root.resolve(prefix))) {
+    try (Stream<Path> files = Files.list(Path.of(directory, prefix))) {
       return files
           .map(it -> String.valueOf(it.getFileName()))
-          .filter(name -> !name.startsWith("."))
+          .filter(name -> !name.startsWith(".") && !name.equals("lost+found"))
           .sorted(Comparator.comparing(name -> name + "/"))
           .map(name -> prefix + name)
           .toList();
@@ -139,23 +158,30 @@ final class DirectoryBucket implements Bucket {
   @Override
   public void delete(String key) {
     try {
-      for (Path path = root.resolve(key);
-          path != null && !path.equals(root);
-          path = path.getParent()) {
-        Files.deleteIfExists(path);
+      Files.deleteIfExists(Path.of(directory, key));
+      for (Path it = Path.of(key).getParent(); it != null; it = it.getParent()) {
+        Path parent = Path.of(directory).resolve(it);
+        if (Files.isSymbolicLink(parent) || !parent.toFile().delete()) {
+          return; // usually because it has other objects
+        }
       }
-    } catch (DirectoryNotEmptyException _) {
-      // The directory has other objects.
-    } catch (IOException e) {
+    } catch (IOException | InvalidPathException e) {
       throw failed("delete", key, e);
     }
   }
 
   private BackupException failed(String verb, String key, Exception e) {
     String start = "Cannot " + verb + " " + urlOf(key) + ": ";
-    return e instanceof AccessDeniedException
-        ? BackupException.permanent(
-            start + "permission denied. Give the broker's user access to the directory.")
-        : BackupException.retriable(start + e.getMessage() + ".");
+    Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+    if (cause.toString().matches("(?s).*(AccessDeniedException: .*|Read-only file system)")) {
+      return permanent(start + "access is denied. Give the broker's user access to the directory.");
+    } else if (cause
+        .toString()
+        .matches("(?s).*((Exists|NotDirectory)Exception: .*|Not a directory)")) {
+      return permanent(start + "a part of the path is not a directory. Correct the URL.");
+    }
+    return e instanceof InvalidPathException
+        ? permanent(start + "the path is invalid in the broker's locale. Correct the URL.")
+        : BackupException.retriable(start + cause.getMessage() + ".");
   }
 }

@@ -1,14 +1,8 @@
 package io.dure.backup.store;
 
-import java.nio.ByteBuffer;
-import java.nio.file.InvalidPathException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens the bucket that a URL names. The first request to S3 loads the AWS SDK, on the thread that
- * sends it. Thread-safe.
- */
+/** Opens the bucket that a valid URL names. Thread-safe. */
 public final class Stores implements Bucket.Factory {
   private final BackupSettings settings;
   private @Nullable S3Requests s3;
@@ -19,50 +13,15 @@ public final class Stores implements Bucket.Factory {
 
   @Override
   public Bucket open(String url) {
-    return new Bucket() {
-      @Override
-      public String urlOf(String key) {
-        return url + "/" + key;
-      }
-
-      @Override
-      public ByteBuffer get(String key, long position, int length) {
-        return resolve(url).get(key, position, length);
-      }
-
-      @Override
-      public List<Entry> list(String prefix, String after, int limit) {
-        return resolve(url).list(prefix, after, limit);
-      }
-
-      @Override
-      public void put(String key, Content content) {
-        resolve(url).put(key, content);
-      }
-
-      @Override
-      public void delete(String key) {
-        resolve(url).delete(key);
-      }
-    };
+    String path = url.replaceFirst("^\\w+:/*", "") + "/";
+    String[] parts = path.split("/", 2);
+    return url.startsWith("s3:")
+        ? new S3Bucket(this, parts[0], parts[1])
+        : new DirectoryBucket("/" + path);
   }
 
-  private Bucket resolve(String url) {
-    String reason = "expected s3://BUCKET/PREFIX or file:///DIRECTORY";
-    if (url.matches("s3://[\\w.-]+(/.*)?")) {
-      String[] path = (url.substring("s3://".length()) + "/").split("/", 2);
-      return new S3Bucket(s3(), path[0], path[1]);
-    } else if (url.startsWith("file:///")) {
-      try {
-        return new DirectoryBucket(url.substring("file://".length()));
-      } catch (InvalidPathException e) {
-        reason = e.getReason();
-      }
-    }
-    throw BackupException.permanent("The URL " + url + " is invalid: " + reason + ".");
-  }
-
-  private synchronized S3Requests s3() {
+  /** The first request to S3 loads the AWS SDK, on the thread that sends it. */
+  synchronized S3Requests s3() {
     if (s3 == null) {
       s3 = new S3Requests(settings);
     }
