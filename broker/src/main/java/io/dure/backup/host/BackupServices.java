@@ -120,6 +120,12 @@ public record BackupServices(
     return new UUID(rng.nextLong(), rng.nextLong());
   }
 
+  /** Returns the lowest number of a series that begins now. It grows with the metadata log. */
+  public static long seriesNumber(ClusterImage image) {
+    return image.backup().claim().map(it -> it.firstSeries().number()).orElse(0L)
+        + image.endOffset();
+  }
+
   /** Returns the size of a read, so that the budget holds 16 of them. */
   public int readBytes() {
     return Math.clamp(memory.of(Budget.BACKUP).limitBytes() / 16, 64 << 10, 4 << 20);

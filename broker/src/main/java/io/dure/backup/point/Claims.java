@@ -29,6 +29,9 @@ final class Claims {
   /** Covers the claims whose requests have failed, but may still arrive. */
   private static final int EARLIER_TOKENS = 16;
 
+  /** Exceeds any metadata offset, so that a new first series also follows those of a copy. */
+  private static final long SERIES_PER_CLAIM = 1L << 36;
+
   private static final String REMEDY =
       " If this cluster is a copy, give it another backup.url. If it replaces the other, run: "
           + ProgramName.DURE
@@ -80,16 +83,18 @@ final class Claims {
     own.ifPresent(it -> earlier.add(it.token()));
     own.ifPresent(it -> earlier.addAll(it.earlier()));
     boolean keepsSeries = newest.isPresent() && !isForeign && !restarts;
-    return new BackupClaim(
+    long sequence =
         Math.max(
                 own.map(BackupClaim::sequence).orElse(0L),
                 newest.map(Keys.ClaimKey::sequence).orElse(0L))
-            + 1,
+            + 1;
+    return new BackupClaim(
+        sequence,
         services.newId(),
         earlier.stream().distinct().limit(EARLIER_TOKENS).toList(),
         own.filter(_ -> keepsSeries)
             .map(BackupClaim::firstSeries)
-            .orElse(new ChunkSeries(image.endOffset() + 1, 0)),
+            .orElse(new ChunkSeries(sequence * SERIES_PER_CLAIM, 0)),
         addresses,
         wallMs);
   }

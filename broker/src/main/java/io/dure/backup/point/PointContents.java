@@ -84,7 +84,7 @@ final class PointContents {
             image.mirrors().producerIds().isPresent()),
         timeMs,
         previousMs,
-        image.endOffset(),
+        BackupServices.seriesNumber(image),
         holdMs,
         topics,
         topicDefaults(),

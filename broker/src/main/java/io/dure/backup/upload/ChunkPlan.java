@@ -42,14 +42,14 @@ record ChunkPlan(
   /**
    * Returns the next chunk, or empty if the series already ends at the target.
    *
-   * @param metadataOffset the end offset of this broker's image
+   * @param minNumber the lowest number of a new series
    */
   static Optional<ChunkPlan> next(
       PartitionId id,
       BackupLog log,
       UploadedEnd uploaded,
       Target target,
-      long metadataOffset,
+      long minNumber,
       int chunkBytes,
       boolean usesIndex) {
     LogView view = target.view();
@@ -68,8 +68,7 @@ record ChunkPlan(
     }
     long number =
         Math.max(
-            metadataOffset,
-            Math.max(uploaded.highest().number(), target.floor().series().number()) + 1);
+            minNumber, Math.max(uploaded.highest().number(), target.floor().series().number()) + 1);
     SeriesState before =
         tip.map(it ->
                 new SeriesState(

@@ -136,7 +136,7 @@ final class PartitionUpload {
 
   private Async<Optional<ChunkPlan>> plan(UploadedEnd known, Function<BackupLog, Target> target) {
     boolean indexed = usesIndex;
-    long metadataOffset = services.image().endOffset();
+    long minNumber = BackupServices.seriesNumber(services.image());
     return services.onLog(
         id,
         log -> {
@@ -148,7 +148,7 @@ final class PartitionUpload {
               log,
               known,
               target.apply(log),
-              metadataOffset,
+              minNumber,
               services.settings().chunkBytes(),
               indexed);
         });
