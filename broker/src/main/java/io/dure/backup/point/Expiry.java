@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 /**
- * Deletes the expired restore points, then the chunks below the floors of the remaining ones, and
- * those of purged topics. Confined to the home event loop.
+ * Deletes the expired restore points, then the chunks below their floors, and those of purged
+ * topics. Confined to the home event loop.
  */
 final class Expiry {
   /** The deletions of one task, which must fit into its deadline. */
@@ -67,13 +67,22 @@ final class Expiry {
   }
 
   /**
-   * Deletes the chunks that no point needs.
+   * Reads the floors, beginning with those of the last expired point, because a point whose request
+   * timed out may still arrive after it. Without them, only purged topics are swept.
    *
-   * @param points the times of the remaining points, as listed before the newest was stored
+   * @param points the times of all points, as listed before the newest was stored
+   * @param expired the number of them that have expired
    */
-  Async<Unit> sweep(List<Long> points) {
-    return readFloors(points, 0)
-        .then(_ -> work(() -> bucket.listAll(Keys.PURGED)))
+  Async<Unit> chooseFloors(List<Long> points, int expired) {
+    return expired == 0
+        ? Async.DONE
+        : readFloors(points.subList(expired - 1, points.size()), 0)
+            .orElse(Unit.UNIT, _ -> floors.clear());
+  }
+
+  /** Deletes the chunks that no point needs. */
+  Async<Unit> sweep() {
+    return work(() -> bucket.listAll(Keys.PURGED))
         .accept(markers -> markers.forEach(it -> purged.add(it.key())))
         .then(_ -> sweep(Keys.LOGS, "", this::isNeeded));
   }
@@ -94,8 +103,9 @@ final class Expiry {
   private boolean isNeeded(Keys.ChunkKey key) {
     Chunk chunk = key.chunk();
     return !purged.contains(Keys.ofPurged(key.partition().topic()))
-        && floors.stream()
-            .anyMatch(it -> it.apply(key.partition()).admits(chunk.series(), chunk.end() - 1));
+        && (floors.isEmpty()
+            || floors.stream()
+                .anyMatch(it -> it.apply(key.partition()).admits(chunk.series(), chunk.end() - 1)));
   }
 
   private Async<Unit> sweep(String prefix, String after, Predicate<Keys.ChunkKey> isNeeded) {

@@ -221,7 +221,7 @@ public final class PointSchedule {
         all.subList(0, all.size() - 1).stream()
             .filter(ms -> services.clock().wallIsPlausible() && wallMs - ms > retentionMs)
             .toList();
-    List<Long> remaining = all.subList(expired.size(), all.size());
+    long oldestMs = all.get(expired.size());
     List<TopicId> purged =
         services.image().backup().purged().values().stream().limit(BucketReader.PAGE).toList();
     var expiry = new Expiry(services, this::mayDelete);
@@ -229,14 +229,14 @@ public final class PointSchedule {
     isExpiring = true;
     expiry
         .purge(purged)
+        .then(_ -> nowMs < sweepDueMs ? Async.DONE : expiry.chooseFloors(all, expired.size()))
         .then(_ -> expiry.deletePoints(expired))
         .then(_ -> {
-          points =
-              points.map(times -> times.stream().filter(ms -> ms >= remaining.getFirst()).toList());
+          points = points.map(times -> times.stream().filter(ms -> ms >= oldestMs).toList());
           return nowMs < sweepDueMs
               ? Async.DONE
               : expiry
-                  .sweep(remaining)
+                  .sweep()
                   .accept(
                       _ -> sweepDueMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, retentionMs / 10));
         })
