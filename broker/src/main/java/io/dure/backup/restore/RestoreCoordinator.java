@@ -126,7 +126,10 @@ public final class RestoreCoordinator {
     return Async.each(
             plan.records().stream().gather(Gatherers.windowFixed(RECORDS_PER_REQUEST)).toList(),
             1,
-            some -> services.change(new BackupChange.RestoreRecords(restore.id(), some)))
+            some ->
+                services.change(
+                    new BackupChange.RestoreRecords(
+                        restore.id(), some.stream().flatMap(List::stream).toList())))
         .then(_ ->
             Async.each(
                 plan.topics().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList(),

@@ -1,6 +1,8 @@
 package io.dure.backup.restore;
 
 import static io.dure.backup.store.BackupException.permanent;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.Secrets;
@@ -11,15 +13,18 @@ import io.dure.config.Scope;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
+import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +37,11 @@ import java.util.function.Consumer;
  * What a restore creates. It follows from the point and the options, so each controller derives it
  * again.
  *
- * @param records the encoded settings, ACLs, quotas and users
+ * @param records the encoded settings, ACLs, quotas and users, in units that a request must not
+ *     divide: the controller adds credentials only for a user who has none
  */
-public record RestorePlan(List<TopicCopy> topics, List<ByteBuffer> records, List<String> notices) {
+public record RestorePlan(
+    List<TopicCopy> topics, List<List<ByteBuffer>> records, List<String> notices) {
   private static final int LISTED_NAMES = 10;
 
   /** Derives the plan. Blocks while it decrypts the users. */
@@ -50,10 +57,10 @@ public record RestorePlan(List<TopicCopy> topics, List<ByteBuffer> records, List
             .filter(it -> options.topic().map(it.name()::equals).orElse(true))
             .toList();
     List<String> notices = new ArrayList<>();
-    List<ByteBuffer> records = new ArrayList<>();
+    List<List<ByteBuffer>> records = new ArrayList<>();
     if (options.topic().isEmpty()) {
       notices.addAll(opened.notices());
-      records.addAll(point.records());
+      point.records().forEach(it -> records.add(List.of(it)));
       point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
     } else if (selected.isEmpty()) {
       throw permanent(
@@ -74,7 +81,7 @@ public record RestorePlan(List<TopicCopy> topics, List<ByteBuffer> records, List
     return new RestorePlan(topics, records, notices);
   }
 
-  private static List<ByteBuffer> users(
+  private static Collection<List<ByteBuffer>> users(
       BackupServices services, ByteBuffer encrypted, RestoreOptions options, List<String> notices) {
     if (options.withoutUsers()) {
       notices.add("The users are omitted on request.");
@@ -84,11 +91,17 @@ public record RestorePlan(List<TopicCopy> topics, List<ByteBuffer> records, List
         .settings()
         .text(BackupKeys.SECRET)
         .flatMap(secret -> Secrets.decrypt(encrypted, secret))
+        .map(all ->
+            all.stream().collect(groupingBy(RestorePlan::userOf, TreeMap::new, toList())).values())
         .orElseThrow(() ->
             permanent(
                 ("Broker %d does not have the backup.secret that has encrypted the users of this restore point."
                         + " Start all brokers with it, or restore with --without-users.")
                     .formatted(services.self().value())));
+  }
+
+  private static String userOf(ByteBuffer record) {
+    return ((ScramCredentialChanged) MetadataCodec.decode(record.duplicate())).user();
   }
 
   private static TopicCopy copyOf(
