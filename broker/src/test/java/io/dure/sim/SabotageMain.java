@@ -32,8 +32,8 @@ import javax.tools.ToolProvider;
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  * {@code Simulation: CLASS} selects another simulation than that of its level.
  *
- * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|nodes] [--only
- * PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
+ * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|backup|nodes]
+ * [--only PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
  */
 public final class SabotageMain {
   private static final int SEEDS = 20_000;
@@ -54,6 +54,7 @@ public final class SabotageMain {
     TXN("txn", "io.dure.sim.txn.TxnSimulation"),
     QUEUES("queues", "io.dure.sim.queue.QueueSimulation"),
     MIRROR("mirror", "io.dure.sim.mirror.MirrorSimulation"),
+    BACKUP("backup", "io.dure.sim.backup.BackupSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String directory;
@@ -183,7 +184,8 @@ public final class SabotageMain {
           switch (level) {
             case CORES -> seeds;
             case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, NODES -> Math.min(seeds, NODE_SEEDS);
+            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, NODES ->
+                Math.min(seeds, NODE_SEEDS);
           };
       header(patch, "With: ")
           .map(each -> each.split("="))

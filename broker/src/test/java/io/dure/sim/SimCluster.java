@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +35,7 @@ public final class SimCluster {
   private final Set<Link> blockedLinks = new HashSet<>();
   // Arrival time of the last frame on a connection; the next frame must not overtake it.
   private final Map<List<Object>, Long> lastArrivalUs = new HashMap<>();
+  private Consumer<SimNode> setup = _ -> {};
   private SimLinks links = new SimLinks();
   private SimNode.Tuning tuning = settings -> settings;
   private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
@@ -57,6 +59,12 @@ public final class SimCluster {
   /** Sets the founding members for nodes that start from now on. */
   public SimCluster withFounders(List<NodeId> nodes) {
     founders = List.copyOf(nodes);
+    return this;
+  }
+
+  /** Sets a task that extends each new process before it starts. */
+  public SimCluster withSetup(Consumer<SimNode> task) {
+    setup = task;
     return this;
   }
 
@@ -105,6 +113,7 @@ public final class SimCluster {
             timeouts,
             Map.of());
     nodes.put(id, node);
+    setup.accept(node);
     node.start();
     for (SimNode other : alive()) {
       if (!other.id().equals(id)) {
@@ -161,6 +170,11 @@ public final class SimCluster {
   /** Makes the running nodes drop the matching messages. */
   public void dropMessages(Predicate<PeerMessage> which) {
     alive().forEach(node -> node.dropMessages(which));
+  }
+
+  /** Makes one running node drop the matching messages. */
+  public void dropMessages(NodeId at, Predicate<PeerMessage> which) {
+    sim(at).dropMessages(which);
   }
 
   /** Kills the process. Everything it wrote stays in the page cache. */

@@ -58,6 +58,20 @@ public final class NodeProbe {
     return new Voters(quorum.voters(), ledEpoch, quorum.isSettled());
   }
 
+  /** Receives a replica's log. */
+  public interface LogVisitor {
+    void visit(PartitionId partition, PartitionLog log, long highWatermark);
+  }
+
+  /** Visits the logs of a node's topics, which is much cheaper than {@link #each}. */
+  public static void eachLog(Node node, LogVisitor visitor) {
+    for (LoopReplicas loopReplicas : node.replicasByLoop()) {
+      for (ReplicaHost host : loopReplicas.hosts()) {
+        visitor.visit(host.id(), host.log(), host.partition().highWatermark());
+      }
+    }
+  }
+
   /** Visits all replicas of a node, including its metadata replica. */
   public static void each(Node node, Consumer<Replica> visitor) {
     MetadataHost metadata = node.metadataHost();

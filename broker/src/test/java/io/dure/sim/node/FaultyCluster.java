@@ -54,6 +54,14 @@ public final class FaultyCluster {
     world = new NodeWorld(seed, sink, memoryLimits);
   }
 
+  /**
+   * Omits the invariants of replication, which take half of a run's time, and with them damaged and
+   * stalled disks and long network partitions.
+   */
+  public void skipReplicaChecks() {
+    world.skipReplicaChecks();
+  }
+
   /** Starts all nodes and waits until they serve. */
   public void start(Listener listener) {
     world.start(listener);
@@ -70,12 +78,27 @@ public final class FaultyCluster {
     return ids;
   }
 
-  /** Checks and reassigns a partition that a mirror has created, from now on. */
+  /** Checks and reassigns a partition from now on, except for its gaps and sequence numbers. */
   public void adoptCopy(TopicImage topic, PartitionImage partition, boolean isCompacted) {
     world.topics().adopt(topic);
     world.clients().observe(topic, partition, isCompacted);
     world.committed().of(partition.id()).copied();
     partitions.add(partition.id());
+  }
+
+  /** Requests the deletion of a topic. In half of the runs, this erases it at once. */
+  public void delete(TopicId topic) {
+    world.restores().delete(topic);
+  }
+
+  /** Requests the erasure of a deleted topic. */
+  public void purge(TopicImage deleted) {
+    world.restores().purge(deleted);
+  }
+
+  /** Returns the replication factor that survives the faults of this run. */
+  public int minReplicas() {
+    return world.minReplicas();
   }
 
   /** Records that a topic is erased. */
@@ -91,7 +114,12 @@ public final class FaultyCluster {
 
   /** Like {@link #runFaults()}. {@code onEnd} ends the workload's own faults. */
   public void runFaults(Runnable onEnd) {
-    world.runFaults(partitions, onEnd);
+    runFaults(NodeWorld.FAULT_PHASE_MS, onEnd);
+  }
+
+  /** Like {@link #runFaults(Runnable)}, for a phase of this length. */
+  public void runFaults(long ms, Runnable onEnd) {
+    world.runFaults(partitions, ms, onEnd);
     awaitServing();
   }
 

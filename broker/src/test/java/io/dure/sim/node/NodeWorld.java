@@ -53,7 +53,7 @@ final class NodeWorld {
           new DirectSettings(8 << 10, 512, 700, new DirectLimits(2, 200)),
           new DirectSettings(64 << 10, 1_024, 300, new DirectLimits(8, 250)));
 
-  private static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
+  static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
 
   private final SimScheduler scheduler = new SimScheduler();
   private final SimRng rng;
@@ -101,6 +101,7 @@ final class NodeWorld {
   private final Clients clients;
   private final Counts counts = new Counts();
   private FaultyCluster.Listener listener = FaultyCluster.Listener.NONE;
+  private boolean checksReplicas = true;
   private boolean founded;
   private boolean faultsEnded;
   private final Processors processors;
@@ -219,6 +220,10 @@ final class NodeWorld {
     return clients;
   }
 
+  int minReplicas() {
+    return checksReplicas ? damagedDisks.minReplicas() : 1;
+  }
+
   boolean wasDamaged(NodeId node) {
     return damagedDisks.wasDamaged(node);
   }
@@ -253,18 +258,26 @@ final class NodeWorld {
     founded = true;
   }
 
+  void skipReplicaChecks() {
+    checksReplicas = false;
+  }
+
   /** Runs the faults for a workload that has its own clients and keeps its topics. */
-  void runFaults(List<PartitionId> partitions, Runnable onEnd) {
+  void runFaults(List<PartitionId> partitions, long ms, Runnable onEnd) {
     faultInjector.begin(partitions);
     fullDisks.begin();
     shutdowns.begin();
-    damagedDisks.begin();
-    stalls.begin();
-    scheduler.runForMs(FAULT_PHASE_MS);
+    if (checksReplicas) {
+      damagedDisks.begin();
+      stalls.begin();
+    }
+    scheduler.runForMs(ms);
     endFaults();
     onEnd.run();
-    stalls.awaitReturn();
-    longPartitions.run();
+    if (checksReplicas) {
+      stalls.awaitReturn();
+      longPartitions.run();
+    }
   }
 
   void run() {
@@ -558,10 +571,12 @@ final class NodeWorld {
     sim.maxFlushUs(faults.maxFlushMs() * 1000L);
     sim.turnUs(processors::turnUs);
     sim.afterEachTurn(() -> {
-      disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
+      if (checksReplicas) {
+        disks.get(node).inspect(() -> observer.inspect(incarnation, sim));
+        acls.checkBroker(incarnation);
+        BudgetScenario.check(sim);
+      }
       disks.get(node).inspect(() -> listener.afterTurn(sim));
-      acls.checkBroker(incarnation);
-      BudgetScenario.check(sim);
     });
     sim.onFatal(() -> {
       log(node, "stops: " + sim.fatal().orElse(""));

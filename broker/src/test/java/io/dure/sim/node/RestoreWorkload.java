@@ -111,7 +111,7 @@ final class RestoreWorkload {
     send(new Command.RestoreTopic(deletion(topic), rename ? "r" + nextName++ : topic.name()));
   }
 
-  private void purge(TopicImage topic) {
+  void purge(TopicImage topic) {
     purgeRequested.add(topic.id());
     send(new Command.PurgeTopics(List.of(deletion(topic)), Optional.empty()));
   }

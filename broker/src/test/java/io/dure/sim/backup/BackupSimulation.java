@@ -1,0 +1,23 @@
+package io.dure.sim.backup;
+
+import io.dure.sim.Simulation;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
+
+/** The simulation of backups, used by the command line, the tests and the mutation runner. */
+public final class BackupSimulation implements Simulation {
+  @Override
+  public String name() {
+    return "backup";
+  }
+
+  @Override
+  public Stats run(long seed, Trace.Sink sink) {
+    return new BackupWorld(seed, sink).run();
+  }
+
+  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    new BackupSimulation().run(seed, Trace.DISCARD);
+  }
+}

@@ -1,0 +1,186 @@
+package io.dure.sim.backup;
+
+import io.dure.backup.MemoryBuckets;
+import io.dure.log.format.LogRecord;
+import io.dure.model.RestoreOptions;
+import io.dure.sim.SimRng;
+import io.dure.sim.Simulation;
+import io.dure.sim.Trace;
+import io.dure.sim.node.FaultyCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * One run with two clusters. In the first, the applications run during the faults, and every
+ * restore point is checked. The second is restored from one of these points during faults of its
+ * own, and the applications then finish there.
+ */
+final class BackupWorld {
+  /** Few points are completed while nodes fail, so for this long only the backup has faults. */
+  private static final long STABLE_MS = 900;
+
+  private static final long FAULTS_MS = 2_000;
+  private static final long RESTORE_FAULTS_MS = 1_200;
+
+  private final Trace.Sink sink;
+  private final SimRng rng;
+  private final BackupProfile profile;
+  private final Deployment source;
+  private Optional<StoredPoint> chosen = Optional.empty();
+  private Optional<RestoreRun> topicRestore = Optional.empty();
+  private int candidates;
+
+  BackupWorld(long seed, Trace.Sink sink) {
+    this.sink = sink;
+    rng = new SimRng(seed ^ 0xBAC0B5L);
+    profile = BackupProfile.pick(rng);
+    source = new Deployment(newCluster(seed), new MemoryBuckets(), profile, 0, rng.split(), sink);
+  }
+
+  private FaultyCluster newCluster(long seed) {
+    var cluster = new FaultyCluster(seed, sink, Map.of());
+    if (rng.below(10) > 0) {
+      cluster.skipReplicaChecks();
+    }
+    return cluster;
+  }
+
+  Simulation.Stats run() {
+    source.log(profile::toString);
+    var rules = new PointRules(source, this::onPoint);
+    source.cluster.start(source);
+    Applications.createTopics(source);
+    var applications = new Applications(source);
+    var sideTopics = new SideTopics(source);
+    applications.start();
+    sideTopics.start();
+    source.beginBackupFaults();
+    source.scheduler.runForMs(STABLE_MS);
+    if (rng.below(3) == 0) {
+      source.scheduler.afterMs(
+          rng.between(0, FAULTS_MS), () -> rules.newest().ifPresent(this::restoreTopic));
+    }
+    source.cluster.runFaults(FAULTS_MS, () -> {});
+    source.scheduler.runForMs(STABLE_MS);
+    source.endBackupFaults();
+    sideTopics.stop();
+    applications.stopInput();
+    StoredPoint first = rules.awaitNewPoint();
+    finish(source, applications, (_, _) -> 0L);
+    if (topicRestore.isPresent() && source.image().backup().restore().isPresent()) {
+      source.await("the topic is restored", topicRestore.get()::isFinished);
+      topicRestore.get().checkLeaders();
+    }
+    StoredPoint point = chosen.orElseThrow();
+    rules.awaitCleanup(first);
+    return source
+        .cluster
+        .stats(
+            Map.of(
+                "points", rules.stored(),
+                "chunks deleted", rules.deletedChunks(),
+                "commits", applications.commits(),
+                "topics restored", topicRestore.stream().filter(RestoreRun::isFinished).count()))
+        .plus(restoreCluster(point));
+  }
+
+  private void onPoint(StoredPoint point) {
+    topicRestore.ifPresent(it -> it.checkOwnPoint(point));
+    if (point.topic(Applications.COPIES).isPresent()) {
+      PointRules.checkApplications(source, point);
+      if (rng.below(++candidates) == 0) {
+        chosen = Optional.of(point.copy());
+      }
+    }
+  }
+
+  private void restoreTopic(StoredPoint point) {
+    String name = rng.pick(List.of(Applications.REPARTITION, Applications.CHANGELOG));
+    var options = new RestoreOptions(Optional.of(name), Optional.of("copy"), Map.of(), false);
+    topicRestore = Optional.of(new RestoreRun(source, point.copy(), options));
+    topicRestore.get().start(point::exists);
+  }
+
+  private Simulation.Stats restoreCluster(StoredPoint point) {
+    source.log(() -> "a new cluster is restored from " + point.point());
+    var target =
+        new Deployment(
+            clusterFor(point),
+            point.copy().objects(),
+            profile,
+            source.scheduler.nowMs(),
+            rng.split(),
+            sink);
+    var restore = new RestoreRun(target, point, RestoreOptions.CLUSTER);
+    var rules = new PointRules(target, restore::checkOwnPoint);
+    target.cluster.start(target);
+    target.beginBackupFaults();
+    restore.start(() -> true);
+    target.scheduler.runForMs(rng.between(0, 100));
+    target.cluster.runFaults(RESTORE_FAULTS_MS, target::endBackupFaults);
+    target.await("the restore finishes", restore::isFinished);
+    restore.checkLeaders();
+    var applications = new Applications(target);
+    applications.start();
+    target.scheduler.runForMs(200);
+    applications.stopInput();
+    finish(target, applications, (topic, i) -> point.range(topic, i).end());
+    restore.checkProducerIds();
+    rules.awaitNewPoint();
+    target.await("no pin or memory is left", () -> PointRules.isReleased(target.brokers));
+    return target.cluster.stats(Map.of("points", rules.stored()));
+  }
+
+  /** A cluster whose disks are damaged would lose the topics that have too few replicas. */
+  private FaultyCluster clusterFor(StoredPoint point) {
+    while (true) {
+      var cluster = newCluster(rng.nextLong());
+      if (point.point().topics().stream()
+          .allMatch(it ->
+              it.replicationFactor() < 0 || it.replicationFactor() >= cluster.minReplicas())) {
+        return cluster;
+      }
+    }
+  }
+
+  /**
+   * Runs the applications to their end, and checks their results.
+   *
+   * @param restoredEnds the offsets below which the history of a partition is that of the source
+   */
+  private void finish(
+      Deployment site, Applications applications, BiFunction<String, Integer, Long> restoredEnds) {
+    Supplier<ApplicationState> state =
+        () ->
+            new ApplicationState(
+                (topic, i) -> {
+                  long end = restoredEnds.apply(topic, i);
+                  List<LogRecord> all =
+                      new ArrayList<>(source.committed(source.partition(topic, i)).visible(0, end));
+                  all.addAll(site.committed(site.partition(topic, i)).visible(end, Long.MAX_VALUE));
+                  return all;
+                },
+                i ->
+                    site.committed(site.partition(Applications.CHANGELOG, i)).state(Long.MAX_VALUE),
+                RestoreRun.offsets(site));
+    site.await(
+        "the applications finish",
+        () -> {
+          site.scheduler.runForMs(100);
+          return hasNoOpenTransaction(site) && state.get().isFinished();
+        });
+    applications.stop();
+    state.get().check("the end of the run");
+  }
+
+  private static boolean hasNoOpenTransaction(Deployment site) {
+    return site.image().topics().stream()
+        .flatMap(it -> it.partitions().stream())
+        .map(it -> site.committed(it.id()))
+        .allMatch(it -> it.lastStable() == it.end());
+  }
+}

@@ -1,0 +1,243 @@
+package io.dure.sim.backup;
+
+import io.dure.backup.MemoryBuckets;
+import io.dure.base.DiskException;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.request.Cluster;
+import io.dure.controller.api.Command;
+import io.dure.controller.state.TopicNames;
+import io.dure.log.PartitionLog;
+import io.dure.log.segment.LogSlice;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.runtime.partition.NodeProbe;
+import io.dure.sim.SimNode;
+import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Trace;
+import io.dure.sim.Violation;
+import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.node.FaultyCluster;
+import io.dure.sim.store.FaultyStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** A cluster with faults and a backup, and everything that it has ever committed. */
+final class Deployment implements FaultyCluster.Listener {
+  static final long TIMEOUT_MS = 60_000;
+
+  final FaultyCluster cluster;
+  final SimScheduler scheduler;
+  final FaultyStore store;
+  final CompleteBrokers brokers;
+  final BackupProfile profile;
+  final SimRng rng;
+  private final Trace trace;
+  private final long skewMs;
+  private final Map<PartitionId, RecordLog> logs = new HashMap<>();
+  private final Set<PartitionId> adopted = new HashSet<>();
+  private final List<Runnable> turnChecks = new ArrayList<>();
+  private ClusterImage image = ClusterImage.EMPTY;
+
+  /**
+   * @param skewMs the time that has passed on the wall clock before this cluster's virtual time
+   */
+  Deployment(
+      FaultyCluster cluster,
+      MemoryBuckets objects,
+      BackupProfile profile,
+      long skewMs,
+      SimRng rng,
+      Trace.Sink sink) {
+    this.cluster = cluster;
+    this.profile = profile;
+    this.skewMs = skewMs;
+    this.rng = rng;
+    scheduler = cluster.scheduler();
+    trace = new Trace(scheduler, sink);
+    store = new FaultyStore(objects, scheduler, rng.split(), trace);
+    brokers = profile.brokers(scheduler, store, rng.split());
+  }
+
+  /** Begins the faults of the store, and delays the backup's requests between brokers. */
+  void beginBackupFaults() {
+    store.setFaults(profile.faults());
+    brokers.setDispatch((to, request, send) -> {
+      long maxUs = rng.chance(5) ? 1_300_000 : rng.chance(300) ? 1_000 * profile.maxStepMs() : 1;
+      scheduler.afterUs(
+          rng.between(0, maxUs),
+          () -> {
+            log(() -> request.getClass().getSimpleName() + " is sent to " + to);
+            send.run();
+          });
+    });
+  }
+
+  void endBackupFaults() {
+    log(() -> "the faults of the backup end");
+    store.setFaults(FaultyStore.Faults.NONE);
+    brokers.setDispatch((_, _, send) -> send.run());
+  }
+
+  @Override
+  public void onStart(SimNode sim, Cluster view) {
+    sim.setClockSkewMs(skewMs);
+    brokers.onStart(sim, view);
+    sim.node().onImage(_ -> onImage(sim.node().completeImage()));
+  }
+
+  private void onImage(ClusterImage next) {
+    if (next.endOffset() <= image.endOffset()) {
+      return;
+    }
+    for (TopicImage topic : image.topics()) {
+      if (next.topic(topic.id()).isEmpty()) {
+        cluster.forget(topic.id());
+      }
+    }
+    image = next;
+    for (TopicImage topic : next.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        // The sequence numbers begin again with each transaction.
+        if (adopted.add(partition.id())) {
+          cluster.adoptCopy(topic, partition, isCompacted(topic.configs()));
+        }
+      }
+    }
+  }
+
+  static boolean isCompacted(Map<String, String> settings) {
+    return "compact".equals(settings.get("cleanup.policy"));
+  }
+
+  @Override
+  public void afterTurn(SimNode sim) {
+    if (!sim.isDead()) {
+      NodeProbe.eachLog(sim.node(), this::inspect);
+      turnChecks.forEach(Runnable::run);
+    }
+  }
+
+  void afterEachTurn(Runnable check) {
+    turnChecks.add(check);
+  }
+
+  private void inspect(PartitionId partition, PartitionLog log, long highWatermark) {
+    RecordLog known = committed(partition);
+    long end = Math.min(highWatermark, log.endOffset());
+    try {
+      while (known.end() < end) {
+        // A restore can commit and delete the offsets before its first record within one turn.
+        known.skipTo(log.history().start());
+        if (known.end() < end) {
+          known.append(bytesOf(log.read(known.end(), 1 << 20, end)));
+        }
+      }
+    } catch (DiskException _) {
+      // Another replica has the records.
+    }
+  }
+
+  static ByteBuffer bytesOf(LogSlice slice) {
+    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
+    slice.file().read(slice.position(), bytes);
+    for (RecordBatch batch : MemoryRecords.readableRecords(bytes.flip().duplicate()).batches()) {
+      if (!batch.isValid()) {
+        throw DiskException.corrupt("a batch has a wrong checksum");
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the committed records, including those that have been deleted or compacted. */
+  RecordLog committed(PartitionId partition) {
+    return logs.computeIfAbsent(partition, _ -> new RecordLog());
+  }
+
+  /** Returns the newest metadata that any node has published. */
+  ClusterImage image() {
+    return image;
+  }
+
+  PartitionId partition(String topic, int index) {
+    return new PartitionId(image.forClients().topic(topic).orElseThrow().id(), index);
+  }
+
+  String url() {
+    return BackupProfile.URL + "/" + image.clusterIdText();
+  }
+
+  long wallMs() {
+    return 1_700_000_000_000L + skewMs + scheduler.nowMs();
+  }
+
+  void send(Command command) {
+    log(command::toString);
+    cluster.controller().ifPresent(it -> it.node().command(command, Runnable::run, _ -> {}));
+  }
+
+  void requestTopic(String name, int partitions, Map<String, String> settings) {
+    Map<String, Optional<String>> all = new TreeMap<>();
+    all.put("internal.segment.bytes", Optional.of(Integer.toString(profile.segmentBytes())));
+    settings.forEach((key, value) -> all.put(key, Optional.of(value)));
+    var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
+    var topic =
+        new Command.NewTopic(id, name, partitions, 3, List.of(), all, TopicNames.isInternal(name));
+    send(new Command.CreateTopics(List.of(topic), false));
+  }
+
+  void createTopic(String name, int partitions, Map<String, String> settings) {
+    await(
+        name + " is created",
+        () -> {
+          if (image.topic(name).isEmpty()) {
+            requestTopic(name, partitions, settings);
+          }
+          return image.topic(name).isPresent();
+        });
+  }
+
+  /** Waits for a condition. After a timeout, the violation includes the backup's status. */
+  void await(String what, BooleanSupplier condition) {
+    cluster.await(() -> what + "; " + status(), TIMEOUT_MS, condition);
+  }
+
+  private String status() {
+    List<Object> outcome = new ArrayList<>();
+    brokers.call(new BackupAdminRequest.DescribeBackup()).run(outcome::add, outcome::add);
+    scheduler.runForMs(2_000);
+    return outcome.toString();
+  }
+
+  void log(Supplier<String> event) {
+    trace.log("backup", event);
+  }
+
+  static void require(boolean holds, String rule, Supplier<String> detail) {
+    if (!holds) {
+      throw new Violation(rule + ": " + detail.get());
+    }
+  }
+
+  static void requireEqual(Object expected, Object found, String rule, Object subject) {
+    require(
+        expected.equals(found),
+        rule,
+        () -> "%s has %.1500s instead of %.1500s".formatted(subject, found, expected));
+  }
+}

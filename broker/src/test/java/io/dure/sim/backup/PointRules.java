@@ -1,0 +1,221 @@
+package io.dure.sim.backup;
+
+import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.backup.Deployment.requireEqual;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.RestorePoint;
+import io.dure.backup.store.BucketReader;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.log.LogProbe;
+import io.dure.log.format.LogRecord;
+import io.dure.memory.Budget;
+import io.dure.model.BackupFloor;
+import io.dure.model.PartitionBackup;
+import io.dure.runtime.partition.NodeProbe;
+import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.store.FaultyStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Checks each point of a cluster when it reaches the store, and again whenever one of its chunks is
+ * stored or deleted.
+ */
+final class PointRules {
+  private final Deployment site;
+  private final Consumer<StoredPoint> furtherRules;
+  private final NavigableMap<Long, StoredPoint> points = new TreeMap<>();
+  private final Set<TopicId> purged = new HashSet<>();
+  private long stored;
+  private long deletedChunks;
+
+  PointRules(Deployment site, Consumer<StoredPoint> furtherRules) {
+    this.site = site;
+    this.furtherRules = furtherRules;
+    site.store.onChange(this::onChange);
+    site.afterEachTurn(() -> purged.addAll(site.image().backup().purged().values()));
+  }
+
+  long stored() {
+    return stored;
+  }
+
+  long deletedChunks() {
+    return deletedChunks;
+  }
+
+  Optional<StoredPoint> newest() {
+    return Optional.ofNullable(points.lastEntry()).map(Map.Entry::getValue);
+  }
+
+  private void onChange(FaultyStore.Change change) {
+    require(
+        change.url().startsWith(site.url() + "/"),
+        "a cluster changes only its own backup",
+        change::toString);
+    String key = change.url().substring(site.url().length() + 1);
+    if (key.startsWith(Keys.POINTS)) {
+      onPoint(Keys.pointTimeMs(key.substring(Keys.POINTS.length())).orElseThrow(), change);
+    }
+    Keys.chunk(key)
+        .ifPresent(chunk -> {
+          deletedChunks += change.isPut() ? 0 : 1;
+          points.values().stream().filter(StoredPoint::exists).forEach(it -> onChunk(it, chunk));
+        });
+  }
+
+  private void onPoint(long timeMs, FaultyStore.Change change) {
+    boolean isExpired =
+        site.wallMs() - timeMs > site.profile.retentionMs() && points.higherKey(timeMs) != null;
+    if (!change.isPut()) {
+      require(isExpired, "only expired points are deleted", change::toString);
+      points.remove(timeMs);
+    } else if (!isExpired) {
+      StoredPoint found = StoredPoint.read(site.store.objects(), site.url(), timeMs);
+      points.put(timeMs, found);
+      stored++;
+      for (RestorePoint.Topic topic : found.point().topics()) {
+        require(
+            !"false".equals(topic.settings().get("backup.enable")),
+            "an excluded topic is omitted",
+            topic::name);
+        for (int i = 0; i < topic.partitions().size(); i++) {
+          checkRecords(found, topic, i);
+        }
+      }
+      furtherRules.accept(found);
+    }
+  }
+
+  private void onChunk(StoredPoint found, Keys.ChunkKey key) {
+    int index = key.partition().index();
+    for (RestorePoint.Topic topic : found.point().topics()) {
+      if (topic.id().equals(key.partition().topic()) && index < topic.partitions().size()) {
+        PartitionBackup range = topic.partitions().get(index);
+        if (key.chunk().end() > range.start()
+            && key.chunk().from() < range.end()
+            && range.last().filter(it -> it.series().equals(key.chunk().series())).isPresent()) {
+          checkRecords(found, topic, index);
+        }
+      }
+    }
+  }
+
+  private void checkRecords(StoredPoint found, RestorePoint.Topic topic, int index) {
+    if (found.isPurged(topic.id())) {
+      return;
+    }
+    PartitionBackup range = topic.partitions().get(index);
+    RecordLog committed = site.committed(new PartitionId(topic.id(), index));
+    RecordLog read = found.records(topic, index);
+    String subject = "%s-%d of %s".formatted(topic.name(), index, found.point().name());
+    require(range.end() <= committed.end(), "a point has only committed records", () -> subject);
+    List<LogRecord> expected = committed.all(range.start(), range.end());
+    List<LogRecord> actual = read.all(range.start(), range.end());
+    if (Deployment.isCompacted(topic.settings())) {
+      require(
+          actual.stream().allMatch(it -> committed.all(it.offset(), it.offset() + 1).contains(it)),
+          "a point has only committed records",
+          () -> subject);
+      requireEqual(
+          committed.state(range.end()),
+          read.state(range.end()),
+          "a compacted topic has the state at the cut",
+          subject);
+    } else {
+      requireEqual(expected, actual, "a point has the committed records", subject);
+    }
+  }
+
+  /** Checks that the applications can continue from a point of the cluster in which they began. */
+  static void checkApplications(Deployment site, StoredPoint found) {
+    checkTransactions(site, found);
+    var state =
+        new ApplicationState(
+            (topic, i) ->
+                site.committed(site.partition(topic, i)).visible(0, found.range(topic, i).end()),
+            i -> found.records(Applications.CHANGELOG, i).state(Long.MAX_VALUE),
+            found.offsets());
+    for (Applications.Source source : Applications.SOURCES) {
+      PartitionBackup range = found.range(source.topic(), source.partition());
+      long offset = state.offsetOf(source);
+      require(
+          range.start() <= offset && offset <= range.end(),
+          "a group's offset is within the records",
+          () -> "%s is at %d of %s in %s".formatted(source, offset, range, found.point().name()));
+    }
+    state.check(found.point().name());
+  }
+
+  private static void checkTransactions(Deployment site, StoredPoint found) {
+    Map<List<Number>, Boolean> visible = new HashMap<>();
+    for (RestorePoint.Topic topic : found.point().topics()) {
+      if (site.image().backup().restored().get(topic.id()).isPresent()) {
+        continue;
+      }
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        for (RecordLog.Entry entry : site.committed(new PartitionId(topic.id(), i)).entries()) {
+          LogRecord record = entry.record;
+          if (record.transactional() && record.marker().isEmpty()) {
+            boolean isVisible = entry.isVisible(topic.partitions().get(i).end());
+            List<Number> id = List.of(record.producerId(), record.producerEpoch());
+            require(
+                visible.computeIfAbsent(id, _ -> isVisible) == isVisible,
+                "every transaction is whole or absent",
+                () -> "%s divides %s in %s".formatted(found.point().name(), id, topic.name()));
+          }
+        }
+      }
+    }
+  }
+
+  /** Waits for a point that begins from now on. */
+  StoredPoint awaitNewPoint() {
+    long sinceMs = site.wallMs();
+    site.await("a new point is stored", () -> points.higherKey(sinceMs) != null);
+    return newest().orElseThrow();
+  }
+
+  /** Checks that everything that precedes this point is eventually released. */
+  void awaitCleanup(StoredPoint first) {
+    Function<PartitionId, BackupFloor> floors = first.point().floors();
+    BucketReader bucket = site.store.objects().open(site.url());
+    site.await(
+        "the earlier points and claims are deleted",
+        () ->
+            Keys.points(bucket).getFirst() >= first.point().timeMs()
+                && bucket.listAll(Keys.CLAIMS).size() == 1);
+    site.await(
+        "the chunks of expired points and purged topics are deleted",
+        () ->
+            site.image().backup().purged().size() == 0
+                && bucket.listAll(Keys.LOGS).stream()
+                    .map(it -> Keys.chunk(it.key()).orElseThrow())
+                    .allMatch(it ->
+                        !purged.contains(it.partition().topic())
+                            && floors
+                                .apply(it.partition())
+                                .admits(it.chunk().series(), it.chunk().end() - 1)));
+    site.await("no pin or memory is left", () -> isReleased(site.brokers));
+  }
+
+  static boolean isReleased(CompleteBrokers brokers) {
+    List<Boolean> held = new ArrayList<>();
+    for (CompleteBrokers.Broker broker : brokers.alive()) {
+      held.add(broker.sim().node().memory().of(Budget.BACKUP).usedBytes() != 0);
+      NodeProbe.eachLog(broker.sim().node(), (_, log, _) -> held.add(LogProbe.hasPinnedView(log)));
+    }
+    return !held.contains(true);
+  }
+}

@@ -1,0 +1,98 @@
+package io.dure.sim.backup;
+
+import io.dure.log.format.LogRecord;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The records of a partition, with the outcome of each transaction. */
+final class RecordLog {
+  /** A record, and the marker that has ended its transaction. */
+  static final class Entry {
+    final LogRecord record;
+    private long markerOffset = Long.MAX_VALUE;
+    private boolean isCommitted;
+
+    private Entry(LogRecord record) {
+      this.record = record;
+    }
+
+    /** Returns whether a {@code read_committed} consumer gets the record from a log of this end. */
+    boolean isVisible(long end) {
+      return record.offset() < end
+          && record.marker().isEmpty()
+          && (!record.transactional() || (isCommitted && markerOffset < end));
+    }
+  }
+
+  private final NavigableMap<Long, Entry> entries = new TreeMap<>();
+  private final Map<Long, List<Entry>> open = new HashMap<>();
+  private long end;
+
+  void append(ByteBuffer batches) {
+    for (LogRecord record : LogRecord.in(batches)) {
+      var entry = new Entry(record);
+      entries.put(record.offset(), entry);
+      if (record.marker().isPresent()) {
+        for (Entry each : open.getOrDefault(record.producerId(), List.of())) {
+          each.markerOffset = record.offset();
+          each.isCommitted = record.marker().get().commit();
+        }
+        open.remove(record.producerId());
+      } else if (record.transactional()) {
+        open.computeIfAbsent(record.producerId(), _ -> new ArrayList<>()).add(entry);
+      }
+    }
+    end = LogRecord.endOf(batches);
+  }
+
+  void skipTo(long offset) {
+    end = Math.max(end, offset);
+  }
+
+  long end() {
+    return end;
+  }
+
+  long lastStable() {
+    return open.values().stream().mapToLong(it -> it.getFirst().record.offset()).min().orElse(end);
+  }
+
+  Collection<Entry> entries() {
+    return entries.values();
+  }
+
+  /** Returns the records and markers from {@code from} to {@code to} (exclusive). */
+  List<LogRecord> all(long from, long to) {
+    return entries.subMap(from, to).values().stream().map(it -> it.record).toList();
+  }
+
+  /** Returns the visible records, as if the log ended at {@code to} and the rest were aborted. */
+  List<LogRecord> visible(long from, long to) {
+    return entries.subMap(from, Math.max(from, to)).values().stream()
+        .filter(it -> it.isVisible(to))
+        .map(it -> it.record)
+        .toList();
+  }
+
+  /** Returns the last visible value of each key. */
+  Map<String, String> state(long to) {
+    Map<String, String> state = new TreeMap<>();
+    for (LogRecord record : visible(0, to)) {
+      state.compute(
+          text(record.key()), (_, _) -> record.value().map(_ -> text(record.value())).orElse(null));
+    }
+    return state;
+  }
+
+  static String text(Optional<ByteBuffer> bytes) {
+    return StandardCharsets.ISO_8859_1.decode(bytes.orElseThrow().duplicate()).toString();
+  }
+}

@@ -1,0 +1,141 @@
+package io.dure.sim.backup;
+
+import static io.dure.sim.backup.ScriptedCluster.values;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.backup.store.Workers.Lane;
+import io.dure.broker.request.InternalTopics;
+import io.dure.controller.api.Command;
+import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupRequest;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.security.ScramCredential;
+import io.dure.security.ScramMechanism;
+import io.dure.sim.SimClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Restores whose steps are delayed. */
+class RestoreScenariosTest {
+  private static final RestoreOptions AS_COPY =
+      new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false);
+
+  private final ScriptedCluster source = ScriptedCluster.of(1);
+
+  RestoreScenariosTest() {
+    source.create("t", source.node(0));
+    source.produce("t", "k=1", "k=2");
+  }
+
+  private ScriptedCluster newCluster() {
+    return new ScriptedCluster(2, 1, source.store.objects()).start();
+  }
+
+  private static long locate(ScriptedCluster site, Partitions.Locate what) {
+    var outcome = new SimClient.Pending<Partitions.LocateOutcome>();
+    site.admin
+        .controller()
+        .partitions()
+        .locate(site.partition("t"), what, -1, Runnable::run, outcome);
+    site.admin.awaitResponse(outcome);
+    return ((Partitions.LocateOutcome.Found) outcome.get()).offset();
+  }
+
+  @Test
+  void restoreKeepsTheStartAbortsTransactionsAndAvoidsTheirProducerIds() {
+    source.create(InternalTopics.TRANSACTIONS, source.node(0));
+    Client.Producer producer = source.call(() -> source.client.init("txn"));
+    source.produce(Optional.of(producer), "t", "k=open");
+    source.deleteRecords("t", 1);
+    StoredPoint point = source.point();
+    ScriptedCluster target = newCluster();
+    target.restore(point, RestoreOptions.CLUSTER);
+    target.awaitRestore();
+
+    assertThat(locate(target, new Partitions.Locate.Earliest())).isEqualTo(1);
+    assertThat(locate(target, new Partitions.Locate.Latest(Partitions.Isolation.READ_COMMITTED)))
+        .isEqualTo(4);
+    assertThat(values(target.point(), "t")).containsExactly("2");
+    target.create(InternalTopics.TRANSACTIONS, target.node(0));
+    assertThat(target.call(() -> target.client.init("txn")).id()).isGreaterThan(producer.id());
+  }
+
+  @Test
+  void restoreWaitsForTheGroupsAndIgnoresTheirRequestsAfterward() {
+    source.create(InternalTopics.OFFSETS, source.node(0));
+    source.call(() -> source.client.commitOffset("group", "t", 0, 1));
+    StoredPoint point = source.point();
+    ScriptedCluster target = newCluster();
+    List<TypedRequest<?>> requests = new ArrayList<>();
+    target.pause((_, it) -> it instanceof BackupRequest.RestoreGroup && requests.add(it));
+    target.restore(point, RestoreOptions.CLUSTER);
+    target.awaitPause();
+    target.cluster.runForMs(1_000);
+    assertThat(target.image().backup().runningRestore()).isPresent();
+    assertThat(target.admin.read(target.node(0), target.partition("t"), 0))
+        .isInstanceOf(Partitions.ReadOutcome.Rejected.class);
+    assertThat(target.admin.produce(target.node(0), target.partition("t"), "early"))
+        .isInstanceOf(Partitions.AppendOutcome.Rejected.class);
+    target.resume();
+    target.awaitRestore();
+    assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isEqualTo(1);
+
+    target.call(() -> target.client.commitOffset("group", "t", 0, 2));
+    target
+        .admin
+        .controller()
+        .requests()
+        .request(target.node(0), requests.getFirst(), Long.MAX_VALUE / 2, Runnable::run, _ -> {});
+    target.cluster.runForMs(100);
+    assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isEqualTo(2);
+  }
+
+  @Test
+  void runningRestoreIsHiddenInPointsAndKeepsItsOwnFromExpiring() {
+    StoredPoint point = source.point();
+    source.store.block(Lane.READ::equals);
+    source.restore(point, AS_COPY);
+    source.deleteRecords("t", 2);
+    source.cluster.runForMs(ScriptedCluster.RETENTION_MS);
+    assertThat(source.point().topic("copy")).isEmpty();
+    assertThat(point.exists()).isTrue();
+
+    source.pause((_, request) -> request instanceof BackupRequest.Release);
+    long requestedMs = source.requestPoint();
+    source.awaitPause();
+    source.store.block(_ -> false);
+    source.awaitRestore();
+    source.resume();
+    assertThat(source.awaitPoint(requestedMs).topic("copy")).isEmpty();
+    assertThat(values(source.point(), "copy")).containsExactly("1", "2");
+  }
+
+  /** The records of some user would be divided between two requests of equal size. */
+  @Test
+  void everyUserIsRestoredWithAllCredentials() {
+    var credential = Optional.of(new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 8_192));
+    for (ScramMechanism mechanism : ScramMechanism.values()) {
+      source.admin.execute(
+          new Command.AlterCredentials(
+              IntStream.range(mechanism == ScramMechanism.SHA_256 ? 100 : 101, 400)
+                  .mapToObj(i ->
+                      new Command.CredentialChange("user" + i, Optional.of(mechanism), credential))
+                  .toList()));
+    }
+    StoredPoint point = source.point();
+    ScriptedCluster target = newCluster();
+    target.restore(point, RestoreOptions.CLUSTER);
+    target.awaitRestore();
+
+    assertThat(source.image().credentials().users())
+        .hasSize(300)
+        .allSatisfy(user ->
+            assertThat(target.image().credentials().of(user))
+                .isEqualTo(source.image().credentials().of(user)));
+  }
+}

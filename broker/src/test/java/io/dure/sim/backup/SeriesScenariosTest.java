@@ -1,0 +1,247 @@
+package io.dure.sim.backup;
+
+import static io.dure.sim.backup.ScriptedCluster.values;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.store.BucketReader;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.controller.api.Command;
+import io.dure.sim.store.FaultyStore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Logs that no longer continue their chunks, and points that expire or arrive late. */
+class SeriesScenariosTest {
+  private static final Predicate<FaultyStore.Change> POINTS =
+      it -> it.isPut() && it.url().contains(Keys.POINTS);
+
+  /** A partition whose third replica misses changes, and then wins an unclean election. */
+  private static final class StaleReplica {
+    final ScriptedCluster site = ScriptedCluster.of(5);
+    private final List<NodeId> replicas = List.of(site.node(1), site.node(2), site.node(3));
+
+    StaleReplica(String... records) {
+      site.create("t", replicas.toArray(NodeId[]::new));
+      site.produce("t", records);
+      site.cluster.runForMs(100);
+    }
+
+    void fallBehind() {
+      site.cluster.stop(replicas.get(2));
+    }
+
+    void elect() {
+      site.cluster.start(replicas.get(2));
+      site.cluster.kill(replicas.get(0));
+      site.cluster.kill(replicas.get(1));
+
+      PartitionId id = site.partition("t");
+      site.await(
+          "an unclean election",
+          () -> {
+            site.admin.execute(
+                new Command.ElectLeaders(
+                    true, Optional.of(List.of(new Command.PartitionRef("t", 0)))));
+            site.cluster.runForMs(200);
+            return site.admin.leader(id).filter(replicas.get(2)::equals).isPresent();
+          });
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void offsetsThatAnUncleanElectionReusesBeginANewSeries(int count) {
+    var stale = new StaleReplica("k=common");
+    ScriptedCluster site = stale.site;
+    stale.fallBehind();
+    site.produce("t", "k=lost", "k=lost");
+    StoredPoint before = site.point().copy();
+    stale.elect();
+    site.produce("t", Collections.nCopies(count, "k=new").toArray(String[]::new));
+
+    List<String> after = values(site.point(), "t");
+    assertThat(after.getFirst()).isEqualTo("common");
+    assertThat(after.subList(1, after.size())).isEqualTo(Collections.nCopies(count, "new"));
+    assertThat(values(before, "t")).containsExactly("common", "lost", "lost");
+  }
+
+  @Test
+  void logThatStartsBeforeItsSeriesBeginsANewOne() {
+    var stale = new StaleReplica("k=1", "k=2", "k=3");
+    ScriptedCluster site = stale.site;
+    stale.fallBehind();
+    site.deleteRecords("t", 2);
+    site.cluster.runForMs(300);
+    site.store.postpone(POINTS);
+    long requestedMs = site.requestPoint();
+    site.await("the chunks", site.store::hasPostponed);
+    stale.elect();
+    site.store.postpone(_ -> false);
+
+    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "2", "3");
+  }
+
+  @Test
+  void gapAfterTheLastChunkBeginsANewSeries() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    site.produce("t", "k=2", "k=3", "k=4");
+    site.deleteRecords("t", 3);
+    site.cluster.runForMs(300);
+
+    assertThat(values(site.point(), "t")).containsExactly("4");
+  }
+
+  @Test
+  void tombstoneThatIsPurgedBeforeItsUploadBeginsANewSeries() {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    site.create("t", BackupProfile.compacted(), site.node(0));
+    site.produce("t", "kept=1", "deleted=1");
+    site.point();
+    site.produce("t", "deleted");
+    for (int i = 0; i < 8; i++) {
+      site.produce("t", "other=2");
+      site.cluster.runForMs(200);
+    }
+
+    assertThat(site.point().records("t", 0).state(Long.MAX_VALUE))
+        .isEqualTo(Map.of("kept", "1", "other", "2"));
+  }
+
+  @Test
+  void fullPointReplacesMissingChunks() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.LOGS));
+
+    assertThat(values(site.awaitPoint(site.requestPoint(true, false)), "t")).containsExactly("1");
+  }
+
+  @Test
+  void erasedBackupIsUploadedAgain() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    site.store.objects().objects.keySet().removeIf(it -> !it.contains(Keys.CLAIMS));
+
+    assertThat(values(site.point(), "t")).containsExactly("1");
+  }
+
+  @Test
+  void expiryDeletesOnlyTheChunksBelowTheFloorsOfTheOldestPoint() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    site.produce("t", "k=2", "k=3");
+    site.deleteRecords("t", 2);
+    site.point();
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS);
+    StoredPoint oldest = site.point();
+    site.produce("t", "k=4");
+    site.deleteRecords("t", 3);
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS / 2);
+    site.point();
+
+    assertThat(site.points()).hasSize(2);
+    assertThat(values(oldest, "t")).containsExactly("3");
+    assertThat(chunks(site)).hasSize(2);
+  }
+
+  @Test
+  void pointThatArrivesAfterTheExpiryOfItsPredecessorHasItsChunks() {
+    ScriptedCluster site = withRecords("k=1");
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS);
+    long requestedMs = postponePoint(site);
+    site.deleteRecords("t", 1);
+    site.awaitPoint(requestedMs);
+    site.store.deliverPostponed();
+
+    assertThat(site.points()).hasSize(2);
+    assertThat(values(site.read(site.points().getFirst()), "t")).containsExactly("1");
+  }
+
+  @Test
+  void latePointDoesNotRaiseTheFloorsOfItsSuccessor() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    site.configure("t", "backup.enable", "false");
+    long requestedMs = postponePoint(site);
+    site.configure("t", "backup.enable", "true");
+    site.cluster.runForMs(100);
+    StoredPoint successor = site.awaitPoint(requestedMs);
+    site.store.deliverPostponed();
+    long lateMs = site.points().get(site.points().size() - 2);
+    site.cluster.runForMs(lateMs + ScriptedCluster.RETENTION_MS + 20 - site.wallMs());
+    site.point();
+
+    assertThat(site.points().getFirst()).isEqualTo(successor.point().timeMs());
+    assertThat(values(successor, "t")).containsExactly("1");
+  }
+
+  @Test
+  void purgedTopicLeavesTheBackup() {
+    ScriptedCluster site = withRecords("k=1");
+    StoredPoint point = site.point();
+    TopicId topic = site.partition("t").topic();
+    site.admin.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ById(topic))));
+    assertThat(site.point().topic("t")).isEmpty();
+    assertThat(values(point, "t")).containsExactly("1");
+    site.admin.purge(topic);
+
+    site.await("the deletion", () -> chunks(site).isEmpty());
+    assertThat(point.isPurged(topic)).isTrue();
+  }
+
+  @Test
+  void copyOfTheClusterChangesNothingOnceTheOriginalHasAdvanced() {
+    ScriptedCluster original = withRecords("k=1");
+    NodeId node = original.node(0);
+    var copy = new ScriptedCluster(2, 1, original.store.objects());
+    original.cluster.stop(node);
+    copy.cluster.attach(node, original.cluster.disk(node).fork(copy.cluster.rng()));
+    original.cluster.start(node);
+    original.produce("t", "k=original");
+    original.point();
+
+    List<FaultyStore.Change> changes = new ArrayList<>();
+    copy.store.onChange(changes::add);
+    copy.cluster.runForMs(original.cluster.scheduler().nowMs() + ScriptedCluster.RETENTION_MS);
+    copy.start();
+    String large = "x".repeat(10_000);
+    copy.produce("t", "k=" + large);
+    copy.requestPoint();
+    copy.cluster.runForMs(3_000);
+    assertThat(changes).isEmpty();
+
+    assertThat(values(copy.awaitPoint(copy.requestPoint(false, true)), "t"))
+        .containsExactly("1", large);
+  }
+
+  /** Lets the request for one point time out, and returns the time at which it was taken. */
+  private static long postponePoint(ScriptedCluster site) {
+    site.store.postpone(POINTS);
+    long requestedMs = site.requestPoint();
+    site.await("the late point", site.store::hasPostponed);
+    site.store.postpone(_ -> false);
+    return requestedMs;
+  }
+
+  private static ScriptedCluster withRecords(String... records) {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    site.create("t", site.node(0));
+    site.produce("t", records);
+    return site;
+  }
+
+  private static List<BucketReader.Entry> chunks(ScriptedCluster site) {
+    return site.store.objects().open(site.url()).listAll(Keys.LOGS);
+  }
+}

@@ -1,0 +1,5 @@
+/** The simulation of backups and restores; see docs/simulator.md. */
+@NullMarked
+package io.dure.sim.backup;
+
+import org.jspecify.annotations.NullMarked;
