@@ -1,0 +1,87 @@
+package io.dure.it;
+
+import static io.dure.it.BackupSampleData.EVENTS;
+import static io.dure.it.BackupSampleData.TIME_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.it.BackupClient.Row;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores the archive that {@link BackupSampleData} has written in version 1 of the format. */
+class ReleasedBackupIT {
+  @TempDir Path directory;
+
+  @Test
+  void sampleIsRestoredCompletely() throws Exception {
+    String archive = "src/test/resources/released/backup-1.tar.gz";
+    var tar = new ProcessBuilder("tar", "-xzf", archive, "-C", directory.toString());
+    assertThat(tar.inheritIO().start().waitFor()).isZero();
+    try (ClusterFork cluster =
+            BackupSampleData.start(directory, "auto.create.topics.enable=false");
+        var client = new BackupClient(cluster);
+        var queue = new ShareQueue(cluster.bootstrap(), "jobs")) {
+      var store = Optional.of("file://" + directory.resolve("store"));
+      var backup =
+          client.call(new BackupAdminRequest.ListRestorePoints(store)).clusters().getFirst();
+      var point = new PointRef(backup.url(), backup.points().getLast().name());
+      assertThat(client.verify(point)).isEmpty();
+
+      assertThat(client.restore(point, RestoreOptions.CLUSTER)).isEmpty();
+
+      assertThat(client.admin().listTopics().names().get())
+          .containsOnly("events", "table", "jobs", "output");
+      assertThat(client.read("events")).isEqualTo(Map.of(0, rows(20, 100), 1, List.of()));
+      assertThat(client.read("table"))
+          .isEqualTo(
+              Map.of(
+                  0,
+                  rows(
+                      BackupSampleData.UPDATES - BackupSampleData.KEYS, BackupSampleData.UPDATES)));
+      var committed = List.of(new Row(0, TIME_MS, "committed"));
+      assertThat(client.read("output")).isEqualTo(Map.of(0, committed, 1, committed));
+      var output = new TopicPartition("output", 0);
+      var end = client.admin().listOffsets(Map.of(output, OffsetSpec.latest()));
+      assertThat(end.all().get().get(output).offset()).as("three records and markers").isEqualTo(6);
+      assertThat(client.offsets("reader")).isEqualTo(Map.of(EVENTS, 77L));
+      assertThat(client.offsets("app")).isEqualTo(Map.of(EVENTS, 30L));
+      assertThat(ShareQueue.accept(queue.consumer(), 2)).hasToString("[d#1, e#1]");
+      checkMetadata(client.admin());
+    }
+  }
+
+  private static List<Row> rows(int from, int end) {
+    return IntStream.range(from, end).mapToObj(i -> new Row(i, TIME_MS + i, "v" + i)).toList();
+  }
+
+  private static void checkMetadata(Admin admin) throws Exception {
+    assertThat(admin.describeUserScramCredentials().description("alice").get().credentialInfos())
+        .containsExactly(BackupSampleData.CREDENTIAL);
+    assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
+        .containsExactly(BackupSampleData.ACL);
+    assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
+        .isEqualTo(Map.of(BackupSampleData.ALICE, Map.of("producer_byte_rate", 12_345.0)));
+    var table = new ConfigResource(ConfigResource.Type.TOPIC, "table");
+    var group = new ConfigResource(ConfigResource.Type.GROUP, "jobs");
+    var settings =
+        admin.describeConfigs(List.of(table, group, BackupSampleData.BROKERS)).all().get();
+    assertThat(settings.get(table).get("cleanup.policy").value()).isEqualTo("compact");
+    assertThat(settings.get(group).get("share.auto.offset.reset").value()).isEqualTo("earliest");
+    assertThat(settings.get(BackupSampleData.BROKERS).get("message.max.bytes").value())
+        .isEqualTo("2000000");
+  }
+}
