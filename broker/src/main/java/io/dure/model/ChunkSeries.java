@@ -4,7 +4,7 @@ package io.dure.model;
  * A sequence of chunks that holds a partition's log without gaps. A partition's later series have
  * higher values.
  *
- * @param number at least the end offset of the metadata log when the series began
+ * @param number at least the {@code nextSeries} of every restore point that preceded the series
  * @param epoch the leader epoch in which it began, which makes it unique
  */
 public record ChunkSeries(long number, int epoch) implements Comparable<ChunkSeries> {

@@ -30,7 +30,7 @@ import java.util.zip.InflaterInputStream;
  * The metadata of a cluster and the offsets of its partitions, as of one cut.
  *
  * @param previousMs the time of the point whose floors this one respects, or -1
- * @param metadataOffset the end offset of the metadata log
+ * @param nextSeries the lowest number of a series that begins after this point
  * @param holdMs the longest time for which a coordinator held commits
  * @param topicDefaults the cluster's defaults for the settings that decide which records are kept
  * @param records the encoded metadata records of settings, ACLs and quotas
@@ -41,7 +41,7 @@ public record RestorePoint(
     BackupChange.Source source,
     long timeMs,
     long previousMs,
-    long metadataOffset,
+    long nextSeries,
     long holdMs,
     List<Topic> topics,
     Map<String, String> topicDefaults,
@@ -87,7 +87,7 @@ public record RestorePoint(
   /** Returns the floors. A partition without chunks in this point needs a later series. */
   public Function<PartitionId, BackupFloor> floors() {
     Map<PartitionId, PartitionBackup> all = partitions();
-    var later = new BackupFloor(new ChunkSeries(metadataOffset, 0), 0);
+    var later = new BackupFloor(new ChunkSeries(nextSeries, 0), 0);
     return id ->
         Optional.ofNullable(all.get(id))
             .flatMap(it -> it.last().map(last -> new BackupFloor(last.series(), it.start())))
