@@ -3,11 +3,18 @@ package io.dure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorImage;
+import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.BackupStatus;
+import io.dure.model.ChunkSeries;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.metadata.TestSnapshots;
 import io.dure.runtime.storage.FileDisk;
@@ -20,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +79,33 @@ class RecoverMetadataTest {
         .startsWith("{\"node\":3,")
         .containsPattern("\"recoveredAs\":\"([-0-9a-f]{36})\",\"follow\":\"\\1,3@HOST:PORT\"")
         .endsWith("\"done\":true}");
+  }
+
+  @Test
+  void recoveryKeepsTheBackupsClaimItsPurgesAndARunningRestore() {
+    var id = new UUID(4, 1);
+    var topic = new TopicId(id);
+    var claim = new BackupClaim(3, id, List.of(), ChunkSeries.NONE, Set.of(), 0);
+    var point = new PointRef("file:///backup", "19700101T000000.000Z");
+    var restore =
+        new RestoreImage(
+            id, point, RestoreOptions.CLUSTER, 0, BackupStatus.Phase.RUNNING, List.of());
+    List<MetadataRecord> records =
+        List.of(
+            new MetadataRecord.BackupClaimed(claim),
+            new MetadataRecord.BackupPurgeChanged(topic, true),
+            new MetadataRecord.RestoreChanged(restore));
+    try (FileDisk disk = FileDisk.open(directory)) {
+      MetadataRecovery.inspect(disk, List.of(new NodeId(3)));
+      TestSnapshots.write(disk, ClusterImage.EMPTY.apply(records, 3));
+    }
+
+    assertThat(run("-o", "json", "--yes-lose-data")).endsWith("\"done\":true}");
+
+    try (FileDisk disk = FileDisk.open(directory)) {
+      assertThat(MetadataRecovery.inspect(disk, List.of(new NodeId(3))).image().toRecords())
+          .containsAll(records);
+    }
   }
 
   @Test
