@@ -85,14 +85,14 @@ class RestoreScenariosTest {
     target.awaitRestore();
     assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isEqualTo(1);
 
-    target.call(() -> target.client.commitOffset("group", "t", 0, 2));
+    target.call(() -> target.client.commitOffset("group", "t", 0, 0));
     target
         .admin
         .controller()
         .requests()
         .request(target.node(0), requests.getFirst(), Long.MAX_VALUE / 2, Runnable::run, _ -> {});
     target.cluster.runForMs(100);
-    assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isEqualTo(2);
+    assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isZero();
   }
 
   @Test

@@ -9,12 +9,14 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
+import io.dure.rpc.BackupRequest;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,9 +68,12 @@ class SeriesScenariosTest {
     stale.fallBehind();
     site.produce("t", "k=lost", "k=lost");
     StoredPoint before = site.point().copy();
+    // A new controller would take a point at once.
+    site.pause((_, request) -> request instanceof BackupRequest.Authorize);
     stale.elect();
     site.produce("t", Collections.nCopies(count, "k=new").toArray(String[]::new));
 
+    site.resume();
     List<String> after = values(site.point(), "t");
     assertThat(after.getFirst()).isEqualTo("common");
     assertThat(after.subList(1, after.size())).isEqualTo(Collections.nCopies(count, "new"));
@@ -141,9 +146,10 @@ class SeriesScenariosTest {
     ScriptedCluster site = withRecords("k=1");
     site.point();
     site.produce("t", "k=2", "k=3");
+    site.point();
     site.deleteRecords("t", 2);
     site.point();
-    site.cluster.runForMs(ScriptedCluster.RETENTION_MS);
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS / 2);
     StoredPoint oldest = site.point();
     site.produce("t", "k=4");
     site.deleteRecords("t", 3);
@@ -194,10 +200,17 @@ class SeriesScenariosTest {
     site.admin.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ById(topic))));
     assertThat(site.point().topic("t")).isEmpty();
     assertThat(values(point, "t")).containsExactly("1");
+    Map<String, byte[]> late = new TreeMap<>(site.store.objects().objects);
+    late.keySet().removeIf(it -> !it.contains(Keys.LOGS));
     site.admin.purge(topic);
 
     site.await("the deletion", () -> chunks(site).isEmpty());
     assertThat(point.isPurged(topic)).isTrue();
+
+    site.store.objects().objects.putAll(late);
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS / 4);
+    site.point();
+    assertThat(chunks(site)).isEmpty();
   }
 
   @Test
@@ -216,13 +229,13 @@ class SeriesScenariosTest {
     copy.cluster.runForMs(original.cluster.scheduler().nowMs() + ScriptedCluster.RETENTION_MS);
     copy.start();
     String large = "x".repeat(10_000);
-    copy.produce("t", "k=" + large);
+    copy.produce("t", "k=2", "k=" + large);
     copy.requestPoint();
     copy.cluster.runForMs(3_000);
     assertThat(changes).isEmpty();
 
     assertThat(values(copy.awaitPoint(copy.requestPoint(false, true)), "t"))
-        .containsExactly("1", large);
+        .containsExactly("1", "2", large);
   }
 
   /** Lets the request for one point time out, and returns the time at which it was taken. */
