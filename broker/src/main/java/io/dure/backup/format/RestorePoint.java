@@ -118,7 +118,7 @@ public record RestorePoint(
             .orElseThrow(() -> BackupException.missing(bucket.urlOf(key)));
     RestorePoint point = Trailer.read(bucket, key, entry.sizeBytes(), RestorePoint::decode);
     if (point.timeMs != timeMs
-        || point.source.nextProducerId() >>> 62 != 0
+        || point.source.nextProducerId() > Long.MAX_VALUE / 2
         || point.topics.stream().anyMatch(it -> it.partitions().isEmpty())
         || !point.partitions().values().stream().allMatch(PartitionBackup::isWellFormed)) {
       throw BackupException.damaged(bucket.urlOf(key), "it is inconsistent, or another point");
