@@ -227,7 +227,7 @@ build_app() {
 }
 
 # The approximate number of files that Maven downloads for this build into an empty repository.
-readonly LIBRARY_FILES=515
+readonly LIBRARY_FILES=510
 
 # Reports build progress from the log: on one line on a terminal, otherwise every ten seconds.
 report_progress() {

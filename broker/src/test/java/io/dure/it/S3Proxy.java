@@ -38,6 +38,8 @@ public final class S3Proxy implements AutoCloseable {
     STALLED_RESPONSE,
     /** Sends half of the response's body, and closes the connection. */
     CUT_RESPONSE,
+    /** Sends the response's headers, and closes the connection. */
+    MISSING_BODY,
     /** Forwards the request, but closes the connection instead of responding. */
     LOST_RESPONSE,
     /** Changes one byte of the request's body. */
@@ -135,8 +137,7 @@ public final class S3Proxy implements AutoCloseable {
     if (head.matches("(?is).*\nexpect: *100-continue.*")) {
       out.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
     }
-    Matcher header = LENGTH.matcher(head);
-    int length = header.find() ? Integer.parseInt(header.group(1)) : 0;
+    int length = lengthOf(head);
     if (action == Fault.STALL) {
       closed.await();
     } else if (action == Fault.UNAVAILABLE || action instanceof Rejection) {
@@ -160,9 +161,16 @@ public final class S3Proxy implements AutoCloseable {
       server.getOutputStream().write(own.getBytes(ISO_8859_1));
       server.getOutputStream().write(body);
       var in = new BufferedInputStream(server.getInputStream());
-      byte[] responseHead = readHead(in).getBytes(ISO_8859_1);
-      byte[] response = in.readAllBytes();
-      if (action != Fault.LOST_RESPONSE) {
+      String text = readHead(in);
+      byte[] responseHead = text.getBytes(ISO_8859_1);
+      // SeaweedFS sometimes leaves the connection open, so its end cannot delimit the body.
+      byte[] response =
+          text.matches("(?is).*\ntransfer-encoding: *chunked.*")
+              ? readThrough(in, "\r\n0\r\n\r\n").getBytes(ISO_8859_1)
+              : in.readNBytes(head.startsWith("HEAD") ? 0 : lengthOf(text));
+      if (action == Fault.MISSING_BODY) {
+        out.write(responseHead);
+      } else if (action != Fault.LOST_RESPONSE) {
         boolean isPartial = action == Fault.CUT_RESPONSE || action == Fault.STALLED_RESPONSE;
         out.write(responseHead);
         out.write(response, 0, isPartial ? response.length / 2 : response.length);
@@ -182,16 +190,25 @@ public final class S3Proxy implements AutoCloseable {
         .getBytes(ISO_8859_1);
   }
 
+  private static int lengthOf(String head) {
+    Matcher header = LENGTH.matcher(head);
+    return header.find() ? Integer.parseInt(header.group(1)) : 0;
+  }
+
   private static String readHead(InputStream in) throws IOException {
-    var head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
+    return readThrough(in, "\r\n\r\n");
+  }
+
+  private static String readThrough(InputStream in, String end) throws IOException {
+    var text = new StringBuilder();
+    while (text.indexOf(end, Math.max(0, text.length() - end.length())) < 0) {
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
       }
-      head.append((char) next);
+      text.append((char) next);
     }
-    return head.toString();
+    return text.toString();
   }
 
   @Override
