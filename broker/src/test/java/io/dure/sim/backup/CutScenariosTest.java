@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
-import io.dure.controller.api.Command;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
@@ -151,14 +149,8 @@ class CutScenariosTest {
     long requestedMs = site.requestPoint();
     site.awaitPause();
     site.cluster.dropMessages(second, it -> !(it instanceof PeerMessage.BrokerRequest));
-    PartitionId out = site.partition("out");
-    var reordered =
-        new Command.Reassignment("out", 0, Optional.of(List.of(third, second, controller)));
-    site.admin.execute(new Command.AlterReassignments(List.of(reordered), false));
-    site.admin.execute(new Command.ElectLeaders(false, Optional.empty()));
-    site.await(
-        "another leader",
-        () -> site.image().partition(out).orElseThrow().leader().filter(third::equals).isPresent());
+
+    site.electFirstOf("out", third, second, controller);
     site.produce("out", "k=new");
     site.resume();
     site.cluster.runForMs(100);
@@ -190,6 +182,24 @@ class CutScenariosTest {
     site.store.block(_ -> false);
 
     assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1");
+  }
+
+  @Test
+  void fullChunkIsNotUploadedFromANewerViewDuringACut() {
+    String large = "x".repeat(10_000);
+    site.store.block(Lane.UPLOAD::equals);
+    site.create("t", BackupProfile.compacted(), second);
+    site.produce("t", "first=1", "a=1", "b=" + large, "c=1");
+    site.pause((_, request) -> request instanceof BackupRequest.Upload);
+    long requestedMs = site.requestPoint();
+    site.awaitPause();
+    site.produce("t", "a=2", "d=" + "x".repeat(2_000), "e=2");
+    site.cluster.runForMs(2_000);
+    site.store.block(_ -> false);
+    site.cluster.runForMs(1_200);
+    site.resume();
+
+    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1", large, "1");
   }
 
   @Test

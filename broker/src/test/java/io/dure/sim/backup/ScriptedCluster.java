@@ -144,6 +144,21 @@ final class ScriptedCluster {
             List.of(new Command.Alteration(target, false, List.of(change))), false));
   }
 
+  /** Reorders the replicas of a topic, and makes the first its leader. */
+  void electFirstOf(String topic, NodeId... replicas) {
+    var reordered = new Command.Reassignment(topic, 0, Optional.of(List.of(replicas)));
+    admin.execute(new Command.AlterReassignments(List.of(reordered), false));
+    admin.execute(new Command.ElectLeaders(false, Optional.empty()));
+    await(
+        "another leader",
+        () ->
+            image()
+                .partition(partition(topic))
+                .orElseThrow()
+                .leader()
+                .equals(Optional.of(replicas[0])));
+  }
+
   PartitionId partition(String topic) {
     return new PartitionId(image().topic(topic).orElseThrow().id(), 0);
   }

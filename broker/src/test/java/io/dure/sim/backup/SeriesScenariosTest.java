@@ -9,6 +9,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
+import io.dure.model.Chunk;
 import io.dure.rpc.BackupRequest;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
@@ -123,6 +124,30 @@ class SeriesScenariosTest {
         .isEqualTo(Map.of("kept", "1", "other", "2"));
   }
 
+  /** Each replica decides for itself which tombstones and markers below that end it purges. */
+  @Test
+  void nextLeaderDoesNotContinueASeriesThatEndsBelowThePurgedEnd() {
+    ScriptedCluster site = ScriptedCluster.of(1);
+    NodeId node = site.node(0);
+    site.create("t", BackupProfile.compacted(), node);
+    site.configure("t", "backup.enable", "false");
+    site.produce("t", "large=" + "x".repeat(10_000), "deleted=1", "deleted");
+    for (int i = 0; i < 8; i++) {
+      site.produce("t", "k" + i + "=" + "x".repeat(1_000));
+      site.cluster.runForMs(300);
+    }
+    site.store.postpone(it -> it.url().contains(Keys.LOGS) && !chunks(site).isEmpty());
+    site.configure("t", "backup.enable", "true");
+    long requestedMs = site.requestPoint();
+    site.await("the second chunk", site.store::hasPostponed);
+    site.cluster.kill(node);
+    site.cluster.start(node);
+    site.store.postpone(_ -> false);
+
+    Chunk last = site.awaitPoint(requestedMs).range("t", 0).last().orElseThrow();
+    assertThat(last.series().epoch()).isPositive();
+  }
+
   @Test
   void fullPointReplacesMissingChunks() {
     ScriptedCluster site = withRecords("k=1");
@@ -185,6 +210,7 @@ class SeriesScenariosTest {
     StoredPoint successor = site.awaitPoint(requestedMs);
     site.store.deliverPostponed();
     long lateMs = site.points().get(site.points().size() - 2);
+    assertThat(site.read(lateMs).topic("t")).isEmpty();
     site.cluster.runForMs(lateMs + ScriptedCluster.RETENTION_MS + 20 - site.wallMs());
     site.point();
 
