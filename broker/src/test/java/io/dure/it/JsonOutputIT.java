@@ -1,6 +1,7 @@
 package io.dure.it;
 
 import static io.dure.base.JsonAssertions.assertJson;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -19,7 +20,7 @@ class JsonOutputIT {
 
   @BeforeAll
   void startOneBroker(@TempDir Path directory) throws Exception {
-    cluster = ClusterFork.start(1, directory);
+    cluster = ClusterFork.start(1, directory, "backup.url=file://" + directory.resolve("store"));
     json("topic create t -p 1");
     DureProcess.run(cluster.bootstrap(), "a\nb\nc\n", "produce", "t");
   }
@@ -72,6 +73,44 @@ class JsonOutputIT {
          'partitions':[{'topic':'t','partition':0,'start':1,'end':3,%s,'nextDueInMs':null,'holders':[]}]}]
         """
             .formatted(counts, counts));
+  }
+
+  @Test
+  void backupCommands() throws Exception {
+    String point = "{'name':'P','timeMs':0,'holdMs':0,'notices':[]}";
+    String ref = "{'url':'U','name':'P'}";
+
+    assertJson(backup("create"), point);
+    assertThat(backup("list"))
+        .startsWith(
+            "{\"url\":\"U\",\"clusterId\":\"I\",\"isOwn\":true,\"points\":[{\"name\":\"P\",\"timeMs\":0}");
+    assertJson(backup("verify"), "{'ok':true,'point':%s,'bytes':0,'damage':[]}".formatted(ref));
+    assertJson(
+        backup("restore --topic t --as u --dry-run"),
+        "{'point':%s,'topics':['u'],'notices':[]}".formatted(ref));
+    String restore =
+        """
+        {'id':'I','from':%s,'options':{'topic':'t','newName':'u','settings':{},'withoutUsers':false},
+         'phase':'FINISHED','notices':[],'progress':null,'problem':null}
+        """
+            .formatted(ref);
+    assertJson(backup("restore --topic t --as u"), restore);
+    assertJson(
+        backup("status"),
+        """
+        {'ageMs':0,'controller':'n1','nowMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
+         'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s}
+        """
+            .formatted(point, restore));
+  }
+
+  /** Replaces the values that differ between runs. */
+  private String backup(String command) throws Exception {
+    return json("backup " + command)
+        .replaceAll("(Ms|bytes)\":\\d+", "$1\":0")
+        .replaceAll("(\"id|clusterId)\":\"[^\"]+", "$1\":\"I")
+        .replaceAll("file://[^\"]+", "U")
+        .replaceAll("\\d{8}T[\\d.]+Z", "P");
   }
 
   @Test
