@@ -9,6 +9,7 @@ import java.util.UUID;
  * The state of a cluster's backup, according to its controller. Times are from the controller's
  * wall clock.
  *
+ * @param requestedMs the last request for a point in this term of the controller, or 0
  * @param url the cluster's own backup; empty if the controller has no {@code backup.url}
  * @param isKnown whether the controller has read the list of points yet
  * @param oldestMs the time of the oldest point, if there is one
@@ -20,6 +21,7 @@ import java.util.UUID;
 public record BackupStatus(
     NodeId controller,
     long nowMs,
+    long requestedMs,
     Optional<String> url,
     long intervalMs,
     long retentionMs,

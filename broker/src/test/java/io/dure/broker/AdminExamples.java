@@ -205,6 +205,7 @@ final class AdminExamples {
         new BackupStatus(
             CONTROLLER,
             0,
+            0,
             Optional.of(POINT.url()),
             1,
             1,

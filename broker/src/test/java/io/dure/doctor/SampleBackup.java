@@ -54,6 +54,7 @@ public final class SampleBackup {
         new BackupStatus(
             NodeId.of(1),
             NOW_MS,
+            0,
             url,
             60_000,
             600_000,

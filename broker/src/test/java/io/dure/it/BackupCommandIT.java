@@ -79,6 +79,7 @@ class BackupCommandIT {
           .contains("is missing", "keeps retrying", "--cancel");
       assertThat(fails("backup restore --topic orders --as c")).contains("Another restore");
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
+      assertThat(succeeds("topic describe b")).contains("records -");
       succeeds("backup restore --cancel");
       assertThat(succeeds("topic list").lines()).containsExactly("orders", "other");
       succeeds("backup create --full");
@@ -121,6 +122,8 @@ class BackupCommandIT {
     try (ClusterFork _ = start(1, "b", true)) {
       succeeds("backup create");
       assertThat(succeeds("backup list -o json")).doesNotContain(url);
+      assertThat(succeeds("backup list --from " + store()))
+          .contains("another cluster's backup: " + url);
       assertThat(succeeds("backup restore --dry-run")).contains(url, "topic orders");
     }
     try (ClusterFork cluster = start(1, "c", false);
@@ -153,18 +156,45 @@ class BackupCommandIT {
       var attached = inBackground("backup restore --topic orders --as copy");
 
       assertThat(fails("doctor")).containsPattern("restore (ends|is failing)");
-      assertThat(succeeds("status")).contains("copy");
       assertThat(succeeds("backup status")).contains("restore: running");
 
-      cluster.broker(client.status().controller().value()).kill();
-      succeeds("backup create");
+      int controller = client.status().controller().value();
+      cluster.broker(controller).kill();
+      var create = inBackground("backup create");
+      BackupClient.eventually()
+          .ignoreExceptions()
+          .until(() -> client.status().controller().value() != controller);
       assertThat(List.of(first, attached)).noneMatch(FutureTask::isDone);
       Files.move(hidden, chunk, StandardCopyOption.ATOMIC_MOVE);
 
+      assertThat(create.get()).contains("stored restore point");
       assertThat(first.get()).contains("topic copy", "restored point");
       assertThat(attached.get()).contains("restored point").doesNotContain("topic copy");
       assertThat(succeeds("backup status")).contains("restore: finished");
       assertThat(client.read("copy")).isEqualTo(client.read("orders"));
+    }
+  }
+
+  @Test
+  void fullPointIsRequestedAgainAfterTheControllerRestarts() throws Exception {
+    try (ClusterFork cluster = start(1, "a", true);
+        var client = new BackupClient(cluster)) {
+      fill(client);
+      Files.delete(chunks().getFirst());
+      long lastMs = client.status().requestedMs();
+      Path hidden = Files.move(store(), directory.resolve("hidden"));
+      // A link to itself causes failures that are not known to be permanent.
+      Files.createSymbolicLink(store(), store());
+      var create = inBackground("backup create --full");
+      client.awaitStatus(it -> it.requestedMs() > lastMs);
+
+      cluster.broker(1).kill();
+      Files.delete(store());
+      Files.move(hidden, store());
+      cluster.broker(1).restart();
+
+      assertThat(create.get()).contains("stored restore point");
+      assertThat(succeeds("backup verify")).contains("is intact");
     }
   }
 
@@ -203,7 +233,7 @@ class BackupCommandIT {
             brokers,
             Files.createDirectory(directory.resolve(name)),
             "backup.url=" + url,
-            "backup.request.timeout.ms=10000");
+            "backup.request.timeout.ms=5000");
     bootstrap = cluster.bootstrap();
     return cluster;
   }

@@ -98,7 +98,7 @@ class JsonOutputIT {
     assertJson(
         backup("status"),
         """
-        {'ageMs':0,'controller':'n1','nowMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
+        {'ageMs':0,'controller':'n1','nowMs':0,'requestedMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
          'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s}
         """
             .formatted(point, restore));

@@ -254,6 +254,7 @@ public final class PointSchedule {
     return new BackupStatus(
         services.self(),
         services.wallMs(),
+        requestedMs,
         services.ownUrl(),
         settings.intervalMs(),
         settings.retentionMs(),

@@ -101,14 +101,13 @@ public final class BackupCommand {
 
     private Optional<BackupStatus.Point> poll(ProgressLines progress) throws Exception {
       var sent = request.isPresent() ? request.get() : send(new CreateRestorePoint(full, takeOver));
-      // The request is repeated unless its controller responds.
-      request = Optional.empty();
+      long fromMs = sent.requestedMs();
+      request = Optional.of(sent);
       BackupStatus status = status();
-      if (!status.controller().equals(sent.controller())) {
+      if (!status.controller().equals(sent.controller()) || status.requestedMs() < fromMs) {
+        request = Optional.empty(); // lost with the controller's term
         return Optional.empty();
       }
-      request = Optional.of(sent);
-      long fromMs = sent.requestedMs();
       if (status.newest().filter(it -> it.timeMs() >= fromMs).isPresent()) {
         return status.newest();
       }
@@ -139,6 +138,7 @@ public final class BackupCommand {
       var backup = source.backup(this, true);
       if (source.name.isEmpty()) {
         var names = backup.points().stream().map(BackupAdminRequest.ListedPoint::name).toList();
+        show("backup", backup.url());
         cluster.print(backup, String.join("\n", names));
         return 0;
       }

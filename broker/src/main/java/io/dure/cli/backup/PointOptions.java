@@ -34,6 +34,9 @@ final class PointOptions {
             .toList();
     List<ClusterBackup> left = preferred.isEmpty() && wantsOwn ? all : preferred;
     if (left.size() == 1) {
+      all.stream()
+          .filter(it -> url.isPresent() && !it.isOwn() && !left.contains(it))
+          .forEach(it -> client.show("another cluster's backup", it.url()));
       return left.getFirst();
     }
     String problem =
