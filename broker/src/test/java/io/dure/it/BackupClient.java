@@ -23,11 +23,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
@@ -76,7 +81,7 @@ final class BackupClient implements AutoCloseable {
 
   /** Repeats a request while the cluster elects a controller. */
   private static <T> T retried(Callable<T> request, Predicate<T> isDone) {
-    return eventually().ignoreExceptionsInstanceOf(ExecutionException.class).until(request, isDone);
+    return eventually().ignoreExceptionsInstanceOf(RetriableException.class).until(request, isDone);
   }
 
   BackupStatus awaitStatus(Predicate<BackupStatus> condition) {
@@ -157,6 +162,23 @@ final class BackupClient implements AutoCloseable {
   void create(String topic, int partitions, Map<String, String> configs) throws Exception {
     var request = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs);
     admin.createTopics(List.of(request)).all().get();
+  }
+
+  Uuid id(String topic) throws Exception {
+    return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).topicId();
+  }
+
+  void set(ConfigResource.Type type, String name, String key, String value) throws Exception {
+    var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+    admin
+        .incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(change)))
+        .all()
+        .get();
+  }
+
+  String get(ConfigResource.Type type, String name, String key) throws Exception {
+    var resource = new ConfigResource(type, name);
+    return admin.describeConfigs(List.of(resource)).all().get().get(resource).get(key).value();
   }
 
   KafkaProducer<String, String> producer(Map<String, ?> more) {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
@@ -90,6 +92,24 @@ final class RawStreamThread implements AutoCloseable {
       standby = owned(response.standbyTasks());
     }
     return true;
+  }
+
+  /** Commits an offset of a topic's first partition. */
+  void commit(String topic, long offset) throws IOException {
+    var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition();
+    var offsets =
+        new OffsetCommitRequestData.OffsetCommitRequestTopic()
+            .setName(topic)
+            .setPartitions(List.of(partition.setCommittedOffset(offset)));
+    var request =
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setMemberId(id)
+            .setGenerationIdOrMemberEpoch(epoch)
+            .setTopics(List.of(offsets));
+    OffsetCommitResponseData response =
+        connection.sendAndReceive(ApiKeys.OFFSET_COMMIT, 9, request);
+    assertThat(response.topics().getFirst().partitions().getFirst().errorCode()).isZero();
   }
 
   private static List<TaskIds> owned(List<StreamsGroupHeartbeatResponseData.TaskIds> assigned) {

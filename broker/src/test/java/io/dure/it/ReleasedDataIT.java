@@ -36,7 +36,7 @@ class ReleasedDataIT {
   @ParameterizedTest
   @ValueSource(strings = {"bcba24b", "e4e672d3"})
   void dataOfEarlierReleaseIsReadable(String release) throws Exception {
-    extract(release);
+    extract(release, directory);
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
@@ -66,7 +66,7 @@ class ReleasedDataIT {
 
   @Test
   void dataOfReleaseWithStorageVersionOneIsReadable() throws Exception {
-    extract("e10bb8d3");
+    extract("e10bb8d3", directory);
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
@@ -83,7 +83,7 @@ class ReleasedDataIT {
   @Test
   @Tag("soak")
   void upgradedClusterRejectsShareConsumersUntilFeatureIsRaised() throws Exception {
-    extract("e4e672d3");
+    extract("e4e672d3", directory);
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, withoutExpiration());
@@ -108,7 +108,7 @@ class ReleasedDataIT {
     }
   }
 
-  private void extract(String release) throws Exception {
+  static void extract(String release, Path directory) throws Exception {
     Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
     assertThat(
             new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
@@ -126,7 +126,7 @@ class ReleasedDataIT {
     }
   }
 
-  private static void upgrade(String address, String feature, int level) throws Exception {
+  static void upgrade(String address, String feature, int level) throws Exception {
     var update = new FeatureUpdate((short) level, FeatureUpdate.UpgradeType.UPGRADE);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
       admin.updateFeatures(Map.of(feature, update), new UpdateFeaturesOptions()).all().get();
@@ -137,7 +137,7 @@ class ReleasedDataIT {
    * Returns arguments that disable expiration, because the offsets of empty groups would otherwise
    * expire as the archives age.
    */
-  private static List<String> withoutExpiration() {
+  static List<String> withoutExpiration() {
     return List.of(
         "--node",
         "1",
