@@ -96,13 +96,25 @@ final class DemoBrokers implements AutoCloseable {
 
   /** Starts a broker without waiting for it. */
   void launch(int node) {
-    List<String> membership =
+    launch(
+        node,
         switch (node) {
           case STANDALONE_BROKER -> List.of();
           case JOINING_BROKER -> List.of("--join", bootstrap());
           default -> List.of("--cluster", initialBrokers());
-        };
-    var plan = new BrokerProcess.Plan(node, address(node), data(node), membership, "off");
+        });
+  }
+
+  /** Kills a broker, deletes its data, and starts it as a new cluster. */
+  void startEmpty(int node, String... options) throws IOException, InterruptedException {
+    kill(node);
+    delete(data(node));
+    launch(node, List.of(options));
+    awaitReady(node);
+  }
+
+  private void launch(int node, List<String> options) {
+    var plan = new BrokerProcess.Plan(node, address(node), data(node), options, "off");
     processes.start(plan, directory.resolve("node-" + node + ".log"));
   }
 
@@ -223,15 +235,18 @@ final class DemoBrokers implements AutoCloseable {
   @Override
   public void close() {
     killAll();
-    if (!Files.exists(directory)) {
-      return;
+    try {
+      delete(directory);
+    } catch (IOException e) {
+      System.err.println("could not remove " + directory + ": " + e.getMessage());
     }
-    try (Stream<Path> files = Files.walk(directory)) {
+  }
+
+  private static void delete(Path root) throws IOException {
+    try (Stream<Path> files = Files.exists(root) ? Files.walk(root) : Stream.empty()) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }
-    } catch (IOException e) {
-      System.err.println("could not remove " + directory + ": " + e.getMessage());
     }
   }
 }

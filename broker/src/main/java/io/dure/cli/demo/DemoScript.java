@@ -52,6 +52,7 @@ final class DemoScript {
       var scalingSteps = new ScalingSteps(demoContext);
       scalingSteps.addFourthBroker();
       scalingSteps.decommissionFourthBroker();
+      BackupSteps.run(demoContext);
       demoContext.log("demo finished");
     }
   }

@@ -55,7 +55,8 @@ final class QueueSteps implements AutoCloseable {
     startedNs = System.nanoTime();
     create();
     workers.launchThird();
-    try (var producer = SetupSteps.stringProducer(demoContext.demoBrokers().bootstrap())) {
+    try (var producer =
+        SetupSteps.stringProducer(demoContext.demoBrokers().bootstrap(), Map.of())) {
       producer.send(new ProducerRecord<>(TOPIC, 0, "0", HELD)).get();
       workers.awaitThirdHoldsRecord();
       workers.startFirstTwo();

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The last part of the demo, in which a broker joins the cluster and is then decommissioned. */
+/** The part of the demo in which a broker joins the cluster and is then decommissioned. */
 final class ScalingSteps {
   private static final List<Integer> ALL = List.of(1, 2, 3, DemoBrokers.JOINING_BROKER);
   private static final long MOVED_WITHIN_MS = 60_000;

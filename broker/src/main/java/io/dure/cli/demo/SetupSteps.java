@@ -41,7 +41,7 @@ final class SetupSteps {
     long startedNs = System.nanoTime();
     demoContext.demoBrokers().start(DemoBrokers.STANDALONE_BROKER);
     String address = demoContext.demoBrokers().address(DemoBrokers.STANDALONE_BROKER);
-    try (var producer = stringProducer(address)) {
+    try (var producer = stringProducer(address, Map.of())) {
       producer.send(new ProducerRecord<>("notes", "a", "alone")).get();
       long firstAckMs = (System.nanoTime() - startedNs) / 1_000_000;
       for (int i = 1; i < 100; i++) {
@@ -270,8 +270,8 @@ final class SetupSteps {
             summary);
   }
 
-  static KafkaProducer<String, String> stringProducer(String bootstrap) {
-    var settings = new HashMap<String, Object>();
+  static KafkaProducer<String, String> stringProducer(String bootstrap, Map<String, ?> more) {
+    var settings = new HashMap<String, Object>(more);
     settings.put("bootstrap.servers", bootstrap);
     settings.put("acks", "all");
     settings.put("enable.metrics.push", false);
