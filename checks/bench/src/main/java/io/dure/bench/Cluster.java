@@ -4,6 +4,7 @@ import io.dure.test.BrokerCommand;
 import io.dure.test.BrokerProcess;
 import io.dure.test.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -237,6 +238,16 @@ final class Cluster implements AutoCloseable {
 
   void killAll() {
     processes.values().forEach(BrokerProcess::kill);
+  }
+
+  /** Closes the cluster at the end of an interrupted run, and kills all other child processes. */
+  void abandon() {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    try {
+      close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

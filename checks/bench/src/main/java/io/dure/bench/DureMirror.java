@@ -1,9 +1,6 @@
 package io.dure.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A mirror of one topic without an effective rate limit, operated with {@code dure mirror}. */
@@ -28,13 +25,6 @@ record DureMirror(String name, Cluster target) implements Copier {
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {
-    var command = new ArrayList<>(List.of(System.getenv("DURE_HOME") + "/dure", "mirror"));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("-b", target.bootstrap()));
-    Path log = target.directory().resolve("command.log");
-    var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    if (builder.redirectOutput(log.toFile()).start().waitFor() != 0) {
-      throw new IOException(String.join(" ", command) + " failed:\n" + Files.readString(log));
-    }
+    DureCommand.run(target, "mirror", arguments);
   }
 }

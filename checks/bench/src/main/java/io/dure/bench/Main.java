@@ -19,10 +19,11 @@ import picocli.CommandLine.Option;
       Main.Load.class,
       Cost.class,
       Mirroring.class,
+      Backups.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
-    synopsisSubcommandLabel = "(compare | load | cost | mirror)")
+    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

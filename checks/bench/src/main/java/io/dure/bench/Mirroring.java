@@ -1,8 +1,6 @@
 package io.dure.bench;
 
 import io.dure.test.FreePorts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -189,21 +187,11 @@ final class Mirroring implements Callable<Integer> {
 
   private Cluster start(Cluster.System system, String... options) throws Exception {
     Cluster cluster = new Cluster(system, 1, dir, false, Optional.empty()).with(options);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(cluster)));
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
     cluster.prepare();
     cluster.startAll();
     new Workloads(cluster.clients(), List.of()).untilFirstAck(System.nanoTime(), "first");
     return cluster;
-  }
-
-  /** Also kills MirrorMaker and commands, which an interrupted run leaves behind. */
-  private static void abandon(Cluster cluster) {
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-    try {
-      cluster.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private void exitAfterTimeout() {
