@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The backup in the demo: a broker loses its data, and a new one is restored from a directory. */
 record BackupSteps(String address, DureAdmin admin) {
-  private static final int TRANSFERS_BEFORE_POINT = 100;
+  private static final int TRANSFERS_BEFORE_POINT = 30;
 
   static void run(DemoContext demoContext) throws Exception {
     demoContext.beginStep("Backing up a broker during transactions, erasing it, and restoring it");
