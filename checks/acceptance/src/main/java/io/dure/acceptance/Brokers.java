@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 
@@ -22,6 +23,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
  */
 public final class Brokers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> WRAPPER =
+      Stream.concat(Stream.of("setsid", "env"), S3Server.ENVIRONMENT.stream()).toList();
 
   private final int count;
   private final Path directory;
@@ -98,7 +101,7 @@ public final class Brokers implements AutoCloseable {
     Path launcher = homes[node - 1].resolve("dure");
     BrokerCommand command =
         BrokerCommand.of(launcher, "127.0.0.1:" + (firstPort + node), data(node))
-            .withWrapper(List.of("setsid"))
+            .withWrapper(WRAPPER)
             .withJvmOptions("-Xmx" + heapMb + "m")
             .withNodeId(node)
             .withAdvertisedAddress(address(node))

@@ -97,7 +97,7 @@ final class Main implements Callable<Integer> {
     Runtime.getRuntime().removeShutdownHook(closer);
     ScenarioResult verdict = checks.result();
     if (verdict.held() && !keep) {
-      context.deleteDirectory();
+      ScenarioContext.delete(context.directory());
     } else {
       checks.progress("data and logs are in %s", context.directory());
     }

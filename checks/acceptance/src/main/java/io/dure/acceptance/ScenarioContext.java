@@ -104,7 +104,8 @@ public final class ScenarioContext implements AutoCloseable {
     open.clear();
   }
 
-  void deleteDirectory() throws IOException {
+  /** Deletes a directory with its contents. */
+  public static void delete(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);

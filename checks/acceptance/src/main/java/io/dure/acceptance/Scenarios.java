@@ -10,6 +10,7 @@ import io.dure.acceptance.mirror.VersionsScenario;
 import io.dure.acceptance.queues.QueuesScenario;
 import io.dure.acceptance.streams.MigrationScenario;
 import io.dure.acceptance.streams.MirroredStreamsScenario;
+import io.dure.acceptance.streams.RestoredStreamsScenario;
 import io.dure.acceptance.streams.StreamsGroupScenario;
 import io.dure.acceptance.streams.StreamsScenario;
 import io.dure.acceptance.tools.ToolsScenario;
@@ -25,6 +26,7 @@ final class Scenarios {
           new StreamsGroupScenario(1),
           new StreamsGroupScenario(3),
           new MigrationScenario(),
+          new RestoredStreamsScenario(),
           new ConnectScenario(),
           new ToolsScenario(),
           new ChainScenario(),

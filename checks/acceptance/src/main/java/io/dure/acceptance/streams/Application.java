@@ -66,6 +66,11 @@ final class Application {
     return progress;
   }
 
+  /** Returns the state directory with this name. */
+  Path state(String name) {
+    return context.directory().resolve("state-" + name);
+  }
+
   /**
    * Starts an instance.
    *
@@ -76,7 +81,7 @@ final class Application {
       throws IOException {
     var args = new ArrayList<String>();
     args.add(brokers.bootstrap());
-    args.add(context.directory().resolve("state-" + state).toString());
+    args.add(state(state).toString());
     args.add("replication.factor=" + brokers.count());
     args.addAll(settings);
     return context.register(

@@ -33,6 +33,10 @@ final class Outputs {
     }
   }
 
+  int counts() {
+    return counts.values().stream().mapToInt(List::size).sum();
+  }
+
   /**
    * Returns the words whose counts are not 1, 2, … n, repeated once per round.
    *
