@@ -58,8 +58,12 @@ final class DureProcess {
    */
   static Result awaitResult(Process process, String what, long withinS)
       throws InterruptedException {
-    var out = CompletableFuture.supplyAsync(() -> textOf(process.getInputStream()));
-    var errors = CompletableFuture.supplyAsync(() -> textOf(process.getErrorStream()));
+    var out =
+        CompletableFuture.supplyAsync(
+            () -> textOf(process.getInputStream()), task -> Thread.ofPlatform().start(task));
+    var errors =
+        CompletableFuture.supplyAsync(
+            () -> textOf(process.getErrorStream()), task -> Thread.ofPlatform().start(task));
     boolean over = process.waitFor(withinS, TimeUnit.SECONDS);
     if (!over) {
       process
