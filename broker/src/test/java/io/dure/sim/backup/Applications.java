@@ -70,7 +70,12 @@ final class Applications {
   /** Counts a key. Every third occurrence deletes it, which returns empty. */
   static Optional<String> count(Map<String, String> state, String key) {
     int count = Integer.parseInt(state.getOrDefault(key, "0")) + 1;
-    return Optional.ofNullable(state.compute(key, (_, _) -> count == 3 ? null : "" + count));
+    if (count == 3) {
+      state.remove(key);
+      return Optional.empty();
+    }
+    state.put(key, Integer.toString(count));
+    return Optional.of(Integer.toString(count));
   }
 
   static String idOf(int partition, LogRecord record) {

@@ -86,8 +86,11 @@ final class RecordLog {
   Map<String, String> state(long to) {
     Map<String, String> state = new TreeMap<>();
     for (LogRecord record : visible(0, to)) {
-      state.compute(
-          text(record.key()), (_, _) -> record.value().map(_ -> text(record.value())).orElse(null));
+      if (record.value().isPresent()) {
+        state.put(text(record.key()), text(record.value()));
+      } else {
+        state.remove(text(record.key()));
+      }
     }
     return state;
   }
