@@ -68,10 +68,11 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   /**
    * Reads and checks the next part of a partition's objects.
    *
-   * @param offset the partition's start, or the result of the previous request
+   * @param url the backup of the point's cluster
+   * @param rest the partition in the point, from the offset that the previous request has reached
    */
   @Id(174)
-  record VerifyRestorePoint(PointRef point, PartitionId partition, long offset)
+  record VerifyRestorePoint(String url, PartitionId partition, PartitionBackup rest)
       implements BackupAdminRequest<VerifyRestorePoint.Response> {
     /**
      * @param damage names a missing or damaged object, which {@code nextOffset} skips

@@ -194,7 +194,10 @@ final class AdminExamples {
         of(
             withPoint(
                 new BackupAdminRequest.VerifyRestorePoint(
-                    POINT, new PartitionId(TopicId.METADATA, 0), 0)),
+                    POINT.url(),
+                    new PartitionId(TopicId.METADATA, 0),
+                    new PartitionBackup(
+                        0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100))))),
             alter),
         of(withPoint(RESTORE), alter),
         of(AdminExamples::cancelRestore, alter));

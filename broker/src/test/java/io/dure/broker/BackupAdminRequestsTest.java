@@ -134,15 +134,18 @@ class BackupAdminRequestsTest {
 
   @Test
   void verificationOutsideThePointIsRejected() {
-    for (int index : new int[] {-1, 1}) {
-      assertRejected(new VerifyRestorePoint(POINT, new PartitionId(TOPIC, index), 2), "no such");
-    }
     var partition = new PartitionId(TOPIC, 0);
-    for (long offset : new long[] {-1, 1, 5}) {
-      assertRejected(new VerifyRestorePoint(POINT, partition, offset), "no such");
+    var last = Optional.of(new Chunk(new ChunkSeries(1, 0), 2, 5, 0, 0, 100));
+    for (var rest :
+        List.of(
+            new PartitionBackup(-1, 5, last),
+            new PartitionBackup(2, 6, last),
+            new PartitionBackup(5, 5, Optional.empty()))) {
+      assertRejected(new VerifyRestorePoint(POINT.url(), partition, rest), "no such");
     }
 
-    var response = (VerifyRestorePoint.Response) call(new VerifyRestorePoint(POINT, partition, 2));
+    var request = new VerifyRestorePoint(POINT.url(), partition, new PartitionBackup(2, 5, last));
+    var response = (VerifyRestorePoint.Response) call(request);
     assertThat(response.damage().orElseThrow()).contains(POINT.url() + "/log/", "is missing");
     assertThat(response.nextOffset()).isEqualTo(5);
   }

@@ -150,7 +150,8 @@ final class BackupClient implements AutoCloseable {
         PartitionBackup partition = topic.partitions().get(i);
         for (long offset = partition.start(); offset < partition.end(); ) {
           var id = new PartitionId(topic.id(), i);
-          var part = call(new BackupAdminRequest.VerifyRestorePoint(point, id, offset));
+          var rest = new PartitionBackup(offset, partition.end(), partition.last());
+          var part = call(new BackupAdminRequest.VerifyRestorePoint(point.url(), id, rest));
           part.damage().ifPresent(damage::add);
           offset = part.damage().isPresent() ? partition.end() : part.nextOffset();
         }

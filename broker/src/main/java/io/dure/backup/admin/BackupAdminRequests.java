@@ -6,9 +6,10 @@ import static io.dure.backup.store.BackupException.retriable;
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
+import io.dure.backup.format.RestorePoint.Kind;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.restore.OpenedPoint.Cache;
+import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.restore.RestorePlan;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
@@ -38,6 +39,7 @@ import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeRestorePoint;
 import io.dure.rpc.BackupAdminRequest.ListRestorePoints;
+import io.dure.rpc.BackupAdminRequest.PointTopic;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
 import io.dure.rpc.BackupAdminRequest.VerifyRestorePoint;
 import io.dure.rpc.BackupRequest;
@@ -66,12 +68,10 @@ public final class BackupAdminRequests {
   private static final long VERIFY_MS = 500;
 
   private final BackupServices services;
-  private final Cache points;
   private int running;
 
   public BackupAdminRequests(BackupServices services) {
     this.services = services;
-    this.points = new Cache(services);
   }
 
   /** The broker reads with its own credentials, so only an administrator may name a location. */
@@ -83,12 +83,7 @@ public final class BackupAdminRequests {
         .change(
             CreateRestorePoint.class,
             administrator,
-            (it, _, _) ->
-                Optional.of(
-                    "requested a "
-                        + (it.full() ? "full " : "")
-                        + "restore point"
-                        + (it.takeOver() ? ", taking over the backup" : "")),
+            (it, _, _) -> Optional.of(auditText(it)),
             limited(this::create))
         .read(ListRestorePoints.class, administrator, limited(this::list))
         .read(DescribeRestorePoint.class, administrator, limited(this::describe))
@@ -107,16 +102,16 @@ public final class BackupAdminRequests {
 
   /** Lets the console of this broker read the status. */
   public void registerWith(RequestHandlers peers) {
+    Async<Optional<BackupStatus>> found =
+        status().map(Optional::of).orElse(Optional.empty(), _ -> {});
     peers.register(
         DescribeBackup.class,
-        (_, respond) ->
-            services
-                .home()
-                .execute(() ->
-                    status()
-                        .run(
-                            it -> respond.accept(Optional.of(it)),
-                            _ -> respond.accept(Optional.empty()))));
+        (_, respond) -> services.home().execute(() -> found.run(respond, _ -> {})));
+  }
+
+  private static String auditText(CreateRestorePoint request) {
+    String text = request.full() ? "requested a full restore point" : "requested a restore point";
+    return request.takeOver() ? text + ", taking over the backup" : text;
   }
 
   private static String auditText(RestoreBackup request) {
@@ -130,20 +125,15 @@ public final class BackupAdminRequests {
   }
 
   private <Q, R> AdminHandler<Q, R> handler(Function<Q, Async<R>> step) {
-    return (request, _, done, rejected) ->
-        services
-            .home()
-            .execute(() ->
-                Async.defer(() -> step.apply(request))
-                    .run(
-                        done,
-                        e ->
-                            rejected.accept(
-                                new Denial(
-                                    e.isPermanent()
-                                        ? WireError.INVALID_REQUEST
-                                        : WireError.REQUEST_TIMED_OUT,
-                                    e.text()))));
+    return (request, _, done, rejected) -> {
+      Async<R> response = Async.defer(() -> step.apply(request));
+      services.home().execute(() -> response.run(done, e -> rejected.accept(denial(e))));
+    };
+  }
+
+  private static Denial denial(BackupException e) {
+    return new Denial(
+        e.isPermanent() ? WireError.INVALID_REQUEST : WireError.REQUEST_TIMED_OUT, e.text());
   }
 
   private <Q, R> AdminHandler<Q, R> limited(Function<Q, Async<R>> step) {
@@ -157,14 +147,9 @@ public final class BackupAdminRequests {
   }
 
   private <R> Async<R> toController(BackupRequest<R> request) {
-    return Async.defer(() ->
-        services.request(
-            services
-                .cluster()
-                .controller()
-                .orElseThrow(() -> retriable("The cluster has no controller.")),
-            request,
-            BackupServices.PEER_TIMEOUT_MS));
+    return Async.defer(() -> Async.of(services.cluster().controller()))
+        .map(it -> it.orElseThrow(() -> retriable("The cluster has no controller.")))
+        .then(controller -> services.request(controller, request));
   }
 
   private Async<BackupStatus> status() {
@@ -196,18 +181,12 @@ public final class BackupAdminRequests {
   }
 
   private Async<ListRestorePoints.Response> list(ListRestorePoints request) {
-    String url =
-        valid(
-            request
-                .url()
-                .or(services.settings()::url)
-                .orElseThrow(() ->
-                    permanent("The broker has no backup.url. Specify a location with --from.")));
-    return services.work(
-        Lane.CONTROL,
-        () ->
-            new ListRestorePoints.Response(
-                clusterAt(url).map(List::of).orElseGet(() -> clustersBelow(url))));
+    String missing = "The broker has no backup.url. Specify a location with --from.";
+    Optional<String> given = request.url().or(services.settings()::url);
+    String url = valid(given.orElseThrow(() -> permanent(missing)));
+    return services
+        .work(Lane.CONTROL, () -> clusterAt(url).map(List::of).orElseGet(() -> clustersBelow(url)))
+        .map(ListRestorePoints.Response::new);
   }
 
   private Optional<ClusterBackup> clusterAt(String url) {
@@ -243,42 +222,31 @@ public final class BackupAdminRequests {
   }
 
   private Async<DescribeRestorePoint.Response> describe(DescribeRestorePoint request) {
-    return points
-        .load(valid(request.point()))
-        .map(opened ->
-            new DescribeRestorePoint.Response(
-                opened.point().source().clusterId(),
-                opened.point().timeMs(),
-                Stream.of(RestorePoint.Kind.USER, RestorePoint.Kind.GROUP_OFFSETS)
-                    .flatMap(kind -> opened.topics(kind).stream())
-                    .map(it ->
-                        new BackupAdminRequest.PointTopic(
-                            it.id(),
-                            it.name(),
-                            it.kind() != RestorePoint.Kind.USER,
-                            it.partitions()))
-                    .toList(),
-                opened.notices()));
+    PointRef ref = valid(request.point());
+    return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref)));
+  }
+
+  private static DescribeRestorePoint.Response describe(OpenedPoint opened) {
+    List<PointTopic> topics =
+        Stream.of(Kind.USER, Kind.GROUP_OFFSETS)
+            .flatMap(kind -> opened.topics(kind).stream())
+            .map(it -> new PointTopic(it.id(), it.name(), it.kind() != Kind.USER, it.partitions()))
+            .toList();
+    RestorePoint point = opened.point();
+    return new DescribeRestorePoint.Response(
+        point.source().clusterId(), point.timeMs(), topics, opened.notices());
   }
 
   private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {
-    PartitionId id = request.partition();
-    return points
-        .get(valid(request.point()))
-        .then(opened -> {
-          Chunk last =
-              opened.point().topics().stream()
-                  .filter(it -> it.id().equals(id.topic()) && id.index() >= 0)
-                  .flatMap(it -> it.partitions().stream().skip(id.index()))
-                  .findFirst()
-                  .filter(it -> it.start() <= request.offset() && request.offset() < it.end())
-                  .flatMap(PartitionBackup::last)
-                  .orElseThrow(
-                      () -> permanent("The restore point has no such partition or offset."));
-          return services.withMemory(
-              1,
-              services.work(Lane.READ, () -> verify(opened.bucket(), id, last, request.offset())));
-        });
+    BucketReader bucket = services.reader(valid(request.url()));
+    PartitionBackup rest = request.rest();
+    if (!rest.isWellFormed() || rest.last().isEmpty()) {
+      throw permanent("A restore point has no such offsets.");
+    }
+    return services.withMemory(
+        1,
+        services.work(
+            Lane.READ, () -> verify(bucket, request.partition(), rest.last().get(), rest.start())));
   }
 
   private VerifyRestorePoint.Response verify(
@@ -313,30 +281,21 @@ public final class BackupAdminRequests {
       throw permanent(rejection.get());
     }
     UUID id = services.newId();
-    return points
-        .load(valid(request.point()))
-        .then(opened ->
-            services
-                .work(Lane.CONTROL, () -> RestorePlan.of(services, image, opened, id, options))
-                .then(plan -> {
-                  List<String> names =
-                      plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
-                  var begin =
-                      new BackupChange.BeginRestore(
-                          id,
-                          image.backup().restore().map(RestoreImage::id),
-                          opened.ref(),
-                          options,
-                          opened.point().source(),
-                          plan.notices());
-                  return request.validateOnly()
-                      ? Async.of(
-                          new RestoreBackup.Response(Optional.empty(), names, plan.notices()))
-                      : services
-                          .change(begin)
-                          .map(_ ->
-                              new RestoreBackup.Response(Optional.of(id), names, plan.notices()));
-                }));
+    PointRef ref = valid(request.point());
+    Optional<UUID> previous = image.backup().restore().map(RestoreImage::id);
+    return services
+        .work(
+            Lane.CONTROL,
+            () -> RestorePlan.of(services, image, OpenedPoint.open(services, ref), id, options))
+        .then(plan -> {
+          List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
+          var source = plan.opened().point().source();
+          var begin =
+              new BackupChange.BeginRestore(id, previous, ref, options, source, plan.notices());
+          Optional<UUID> started = Optional.of(id).filter(_ -> !request.validateOnly());
+          return (started.isEmpty() ? Async.DONE : services.change(begin))
+              .map(_ -> new RestoreBackup.Response(started, names, plan.notices()));
+        });
   }
 
   private static Optional<String> rejection(ClusterImage image, RestoreOptions options) {

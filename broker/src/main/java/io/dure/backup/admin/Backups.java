@@ -10,8 +10,9 @@ import io.dure.broker.group.GroupShards;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.txn.TxnShards;
 import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.BackupStatus.Problem;
+import io.dure.model.BackupStatus.Progress;
 import io.dure.model.BackupStatus.Restore;
-import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.DescribeCopies;
 import io.dure.rpc.TypedRequest;
@@ -49,23 +50,16 @@ public final class Backups {
     respond(
         peers, BackupRequest.Describe.class, _ -> schedule.map(it -> it.status(restoreStatus())));
     respond(
-        peers,
-        BackupRequest.TakePoint.class,
-        it ->
-            schedule.map(points ->
-                new BackupAdminRequest.CreateRestorePoint.Response(
-                    services.self(),
-                    points.request(it.request().full(), it.request().takeOver()))));
+        peers, BackupRequest.TakePoint.class, it -> schedule.map(its -> its.request(it.request())));
+    var none = new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false);
     respond(
         peers,
         DescribeCopies.class,
         it ->
-            Optional.of(
-                copies
-                    .filter(own -> own.id().equals(it.restore()))
-                    .map(RestoreCopies::progress)
-                    .orElse(
-                        new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false))));
+            copies
+                .filter(own -> own.id().equals(it.restore()))
+                .map(RestoreCopies::progress)
+                .or(() -> Optional.of(none)));
   }
 
   private <R, Q extends TypedRequest<R>> void respond(
@@ -137,18 +131,10 @@ public final class Backups {
   }
 
   private Optional<Restore> restoreStatus() {
-    return services
-        .image()
-        .backup()
-        .restore()
-        .map(it ->
-            new Restore(
-                it.id(),
-                it.from(),
-                it.options(),
-                it.phase(),
-                it.notices(),
-                coordinator.flatMap(RestoreCoordinator::progress),
-                coordinator.flatMap(RestoreCoordinator::problem)));
+    Optional<Progress> progress = coordinator.flatMap(RestoreCoordinator::progress);
+    Optional<Problem> problem = coordinator.flatMap(RestoreCoordinator::problem);
+    Optional<RestoreImage> restore = services.image().backup().restore();
+    return restore.map(it ->
+        new Restore(it.id(), it.from(), it.options(), it.phase(), it.notices(), progress, problem));
   }
 }

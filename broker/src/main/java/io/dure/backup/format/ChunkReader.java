@@ -56,10 +56,8 @@ public record ChunkReader(
 
   private Chunk find(long offset) {
     long nextFrom = last.from();
-    int limit = FIRST_PAGE;
-    for (String after = Keys.before(partition, last.series(), offset);
-        ;
-        limit = BucketReader.PAGE) {
+    String after = Keys.before(partition, last.series(), offset);
+    for (int limit = FIRST_PAGE; ; limit = BucketReader.PAGE) {
       List<BucketReader.Entry> page =
           bucket.list(Keys.ofSeries(partition, last.series()), after, limit);
       for (Chunk each : valid(page)) {

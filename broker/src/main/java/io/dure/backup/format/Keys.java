@@ -1,5 +1,8 @@
 package io.dure.backup.format;
 
+import static java.util.HexFormat.fromHexDigits;
+import static java.util.HexFormat.fromHexDigitsToLong;
+
 import io.dure.backup.store.BucketReader;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -13,10 +16,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The keys in the backup of one cluster. They are also its index: the newest claim and the newest
@@ -31,6 +36,7 @@ public final class Keys {
   /** Appended to a prefix, follows all of its keys. */
   public static final String LAST = "~";
 
+  private static final HexFormat HEX = HexFormat.of();
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -55,12 +61,8 @@ public final class Keys {
   }
 
   public static String ofSeries(PartitionId partition, ChunkSeries series) {
-    HexFormat hex = HexFormat.of();
-    return ofPartition(partition)
-        + hex.toHexDigits(~series.number())
-        + "-"
-        + hex.toHexDigits(~series.epoch())
-        + "/";
+    String name = HEX.toHexDigits(~series.number()) + "-" + HEX.toHexDigits(~series.epoch());
+    return ofPartition(partition) + name + "/";
   }
 
   /** Returns a key that directly precedes the chunks whose last offset is at least this one. */
@@ -69,17 +71,12 @@ public final class Keys {
   }
 
   public static String ofChunk(PartitionId partition, Chunk chunk) {
-    return ofRange(partition, chunk.series(), chunk.from(), chunk.end())
-        + chunk.epoch()
+    String rest = chunk.epoch() + "_" + chunk.maxTimestampMs() + "_" + chunk.sizeBytes();
+    return before(partition, chunk.series(), chunk.end() - 1)
         + "_"
-        + chunk.maxTimestampMs()
+        + digits(chunk.from())
         + "_"
-        + chunk.sizeBytes();
-  }
-
-  /** Returns the start of the key of a chunk with these offsets. */
-  static String ofRange(PartitionId partition, ChunkSeries series, long from, long end) {
-    return before(partition, series, end - 1) + "_" + digits(from) + "_";
+        + rest;
   }
 
   private static String digits(long offset) {
@@ -88,26 +85,19 @@ public final class Keys {
 
   /** Returns empty for an object that is not a chunk, which the backup then leaves alone. */
   public static Optional<ChunkKey> chunk(String key) {
-    return parse(
-        CHUNK,
-        key,
-        it ->
-            new ChunkKey(
-                new PartitionId(
-                    new TopicId(UUID.fromString(it.group(1))), Integer.parseInt(it.group(2))),
-                new Chunk(
-                    new ChunkSeries(
-                        ~HexFormat.fromHexDigitsToLong(it.group(3)),
-                        ~HexFormat.fromHexDigits(it.group(4))),
-                    Long.parseLong(it.group(6)),
-                    Long.parseLong(it.group(5)) + 1,
-                    Integer.parseInt(it.group(7)),
-                    Long.parseLong(it.group(8)),
-                    Long.parseLong(it.group(9)))));
+    return parse(CHUNK, key, Keys::chunkOf);
+  }
+
+  private static ChunkKey chunkOf(Matcher it) {
+    var topic = new TopicId(UUID.fromString(it.group(1)));
+    var series = new ChunkSeries(~fromHexDigitsToLong(it.group(3)), ~fromHexDigits(it.group(4)));
+    long[] n = IntStream.rangeClosed(5, 9).mapToLong(i -> Long.parseLong(it.group(i))).toArray();
+    var chunk = new Chunk(series, n[1], n[0] + 1, Integer.parseInt(it.group(7)), n[3], n[4]);
+    return new ChunkKey(new PartitionId(topic, Integer.parseInt(it.group(2))), chunk);
   }
 
   public static String ofClaim(long sequence, UUID token) {
-    return CLAIMS + HexFormat.of().toHexDigits(~sequence) + "_" + token;
+    return CLAIMS + HEX.toHexDigits(~sequence) + "_" + token;
   }
 
   /** Returns the newest claim in a backup. */
@@ -119,9 +109,7 @@ public final class Keys {
     return parse(
         CLAIM,
         key,
-        it ->
-            new ClaimKey(
-                ~HexFormat.fromHexDigitsToLong(it.group(1)), UUID.fromString(it.group(2))));
+        it -> new ClaimKey(~fromHexDigitsToLong(it.group(1)), UUID.fromString(it.group(2))));
   }
 
   private static <T> Optional<T> parse(Pattern pattern, String key, Function<Matcher, T> read) {
@@ -135,6 +123,11 @@ public final class Keys {
   /** Returns the key of the marker that distinguishes a purged topic from missing objects. */
   public static String ofPurged(TopicId topic) {
     return PURGED + topic.value();
+  }
+
+  /** Returns the keys of all such markers. */
+  public static Set<String> purged(BucketReader bucket) {
+    return Set.copyOf(bucket.listAll(PURGED).stream().map(BucketReader.Entry::key).toList());
   }
 
   public static String pointName(long timeMs) {

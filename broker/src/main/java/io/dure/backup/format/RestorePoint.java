@@ -94,7 +94,8 @@ public record RestorePoint(
             .orElse(later);
   }
 
-  public void write(Bucket bucket) {
+  /** Stores this point, and returns it. */
+  public RestorePoint write(Bucket bucket) {
     var bytes = new ByteArrayOutputStream();
     var out = new FieldWriter();
     Schema.of(RestorePoint.class).write(this, out);
@@ -105,6 +106,7 @@ public record RestorePoint(
     }
     bucket.put(
         Keys.POINTS + name(), Content.of(Trailer.append(ByteBuffer.wrap(bytes.toByteArray()))));
+    return this;
   }
 
   public static RestorePoint read(BucketReader bucket, long timeMs) {

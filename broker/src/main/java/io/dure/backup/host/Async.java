@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /**
  * A step that begins when it is run, and completes with a value or a {@link BackupException}. The
@@ -28,6 +29,15 @@ public interface Async<T> {
 
   static <T> Async<T> of(T value) {
     return (done, _) -> done.accept(value);
+  }
+
+  static <T> Async<T> failure(BackupException e) {
+    return (_, failed) -> failed.accept(e);
+  }
+
+  /** Returns a step that cannot fail, and completes through a callback. */
+  static <T> Async<T> from(Consumer<Consumer<T>> call) {
+    return (done, _) -> call.accept(done);
   }
 
   /** Returns a step that is determined only when it is run. */
@@ -62,6 +72,10 @@ public interface Async<T> {
     });
   }
 
+  default Async<T> recover(Function<BackupException, Async<T>> next) {
+    return (done, failed) -> run(done, e -> next.apply(e).run(done, failed));
+  }
+
   default Async<T> onFailure(Consumer<BackupException> listener) {
     return (done, failed) -> run(done, listener.andThen(failed));
   }
@@ -79,6 +93,11 @@ public interface Async<T> {
         });
   }
 
+  /** Runs the next step once this one has completed, also if it has failed. */
+  default void andAlways(Runnable next) {
+    run(_ -> next.run(), _ -> next.run());
+  }
+
   /** Runs a step whose outcome does not matter. */
   default void start() {
     run(_ -> {}, _ -> {});
@@ -87,6 +106,12 @@ public interface Async<T> {
   /** Like {@link #each}, for all items at once. */
   static <T> Async<Unit> all(Collection<T> items, Function<T, Async<?>> step) {
     return each(items, Integer.MAX_VALUE, step);
+  }
+
+  /** Like {@link #each}, for groups of this many items. */
+  static <T> Async<Unit> inGroups(
+      List<T> items, int size, int limit, Function<List<T>, Async<?>> step) {
+    return each(items.stream().gather(Gatherers.windowFixed(size)).toList(), limit, step);
   }
 
   /**
@@ -110,9 +135,7 @@ public interface Async<T> {
             while (running < limit && failures.isEmpty() && rest.hasNext()) {
               running++;
               T item = rest.next();
-              DONE.then(_ -> step.apply(item))
-                  .onFailure(failures::add)
-                  .run(_ -> advance(1), _ -> advance(1));
+              DONE.then(_ -> step.apply(item)).onFailure(failures::add).andAlways(() -> advance(1));
             }
             isStarting = false;
             if (running == 0 && failures.isEmpty()) {

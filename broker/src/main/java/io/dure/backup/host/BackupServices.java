@@ -1,5 +1,7 @@
 package io.dure.backup.host;
 
+import static io.dure.backup.host.Async.failure;
+import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.host.Async.Unit;
@@ -95,21 +97,16 @@ public record BackupServices(
 
   /** Returns the URL of this cluster's backup, once the cluster has formed. */
   public Optional<String> ownUrl() {
-    ClusterImage image = cluster.image();
-    return image
+    return image()
         .clusterId()
         .flatMap(_ -> settings.url())
-        .map(it -> it + "/" + image.clusterIdText());
+        .map(it -> it + "/" + image().clusterIdText());
   }
 
   /** Returns the only bucket that this cluster changes. */
   public Bucket own() {
-    return buckets.open(
-        ownUrl()
-            .orElseThrow(() ->
-                BackupException.permanent(
-                    "Broker %d has no backup.url. Start all brokers with the same value."
-                        .formatted(cluster.self().value()))));
+    String problem = "Broker %d has no backup.url. Start all brokers with the same value.";
+    return buckets.open(ownUrl().orElseThrow(() -> permanent(problem.formatted(self().value()))));
   }
 
   public BucketReader reader(String url) {
@@ -184,10 +181,6 @@ public record BackupServices(
     }
   }
 
-  private static <T> Async<T> failure(BackupException e) {
-    return (_, failed) -> failed.accept(e);
-  }
-
   /**
    * Runs a function for each of the partitions that this node leads, on their event loops. The
    * others are absent from the result.
@@ -234,33 +227,22 @@ public record BackupServices(
   }
 
   public String nameOf(PartitionId id) {
-    return cluster
-        .image()
-        .topic(id.topic())
-        .map(it -> it.name() + "-" + id.index())
-        .orElseGet(id::toString);
+    return image().topic(id.topic()).map(it -> it.name() + "-" + id.index()).orElse(id.toString());
+  }
+
+  public <R> Async<R> request(NodeId to, TypedRequest<R> request) {
+    return request(to, request, PEER_TIMEOUT_MS);
   }
 
   public <R> Async<R> request(NodeId to, TypedRequest<R> request, long timeoutMs) {
-    return (done, failed) ->
-        cluster
-            .requests()
-            .request(
-                to,
-                request,
-                cluster.nowMs() + timeoutMs,
-                home,
-                response ->
-                    response.ifPresentOrElse(
-                        done,
-                        () ->
-                            failed.accept(
-                                retriable("Broker %d does not respond.".formatted(to.value())))));
+    return Async.<Optional<R>>from(
+            done -> cluster.requests().request(to, request, nowMs() + timeoutMs, home, done))
+        .map(it -> it.orElseThrow(() -> retriable("Broker " + to.value() + " does not respond.")));
   }
 
   /** Sends a request whose response only reports a problem. */
-  public Async<Unit> step(NodeId to, TypedRequest<Step> request, long timeoutMs) {
-    return request(to, request, timeoutMs).accept(it -> require(it.problem()));
+  public Async<Unit> step(NodeId to, TypedRequest<Step> request) {
+    return request(to, request).accept(it -> require(it.problem()));
   }
 
   public static void require(Optional<String> problem) {
@@ -292,15 +274,10 @@ public record BackupServices(
 
   /** Has the controller commit a change. */
   public Async<Unit> change(BackupChange change) {
+    var request = new BackupRequest.Change(change);
     Async<Optional<Outcome>> sent =
         (done, _) ->
-            cluster
-                .requests()
-                .requestController(
-                    new BackupRequest.Change(change),
-                    cluster.nowMs() + PEER_TIMEOUT_MS,
-                    home,
-                    done);
+            cluster.requests().requestController(request, nowMs() + PEER_TIMEOUT_MS, home, done);
     return sent.accept(response -> {
       Outcome outcome = response.orElseThrow(() -> retriable("The controller does not respond."));
       if (outcome.errorCode() != WireError.NONE.code()) {
@@ -308,15 +285,14 @@ public record BackupServices(
         boolean isStale =
             outcome.errorCode() == WireError.INVALID_UPDATE_VERSION.code()
                 || outcome.errorCode() == WireError.NOT_CONTROLLER.code();
-        throw isStale ? retriable(message) : BackupException.permanent(message);
+        throw isStale ? retriable(message) : permanent(message);
       }
     });
   }
 
   /** Like {@link #change(BackupChange)}, and waits until this broker's image shows it. */
   public Async<Unit> change(BackupChange change, Predicate<BackupImage> isApplied) {
-    return change(change)
-        .then(_ -> until(() -> isApplied.test(cluster.image().backup()), "the metadata"));
+    return change(change).then(_ -> until(() -> isApplied.test(image().backup()), "the metadata"));
   }
 
   public Async<Unit> pause(long ms) {

@@ -1,7 +1,10 @@
 package io.dure.backup.host;
 
+import static java.util.Comparator.comparing;
+
 import io.dure.backup.store.BackupException;
 import io.dure.model.BackupStatus.Problem;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,16 @@ public final class Failures {
       LOG.warn("failed to {} ({} attempts): {}", task, count, e.text());
     }
     return Math.min(maxBackoffMs, FIRST_BACKOFF_MS << Math.min(count - 1, 20));
+  }
+
+  /**
+   * Records the outcome of an attempt with several steps, and returns the backoff if any failed.
+   */
+  public Optional<Long> update(List<BackupException> problems, long wallMs) {
+    if (problems.isEmpty()) {
+      clear();
+    }
+    return problems.stream().max(comparing(BackupException::isPermanent)).map(e -> add(e, wallMs));
   }
 
   public void clear() {

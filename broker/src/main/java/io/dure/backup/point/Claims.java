@@ -1,14 +1,17 @@
 package io.dure.backup.point;
 
+import static io.dure.backup.store.BackupException.permanent;
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Content;
 import io.dure.backup.store.Workers;
+import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.backup.BackupChange;
@@ -58,14 +61,9 @@ final class Claims {
     boolean isForeign =
         newest.filter(it -> own.filter(claim -> claim.knows(it.token())).isEmpty()).isPresent();
     if (isForeign && !takesOver) {
-      throw new BackupException(
-          services.image().backup().claim().equals(own)
-              ? BackupException.Kind.PERMANENT
-              : BackupException.Kind.TRANSIENT,
-          "Another cluster with the same ID has written to "
-              + services.own().urlOf("")
-              + "."
-              + REMEDY);
+      String url = services.own().urlOf("");
+      String text = "Another cluster with the same ID has written to " + url + "." + REMEDY;
+      throw services.image().backup().claim().equals(own) ? permanent(text) : retriable(text);
     }
     // A running original advances its claim within this time, which the copy then finds.
     long waitMs = 2 * services.settings().intervalMs();
@@ -74,7 +72,7 @@ final class Claims {
         && own.filter(it ->
                 Collections.disjoint(it.addresses(), addresses) && wallMs - it.wallMs() < waitMs)
             .isPresent()) {
-      throw BackupException.retriable(
+      throw retriable(
           "All brokers have new addresses, so the backup waits for two intervals in case the original cluster still runs."
               + REMEDY);
     }
@@ -102,16 +100,18 @@ final class Claims {
   /** Commits a claim, stores it in the backup, and lets the brokers upload. */
   Async<Unit> advance(ClusterImage image, BackupClaim claim) {
     Bucket bucket = services.own();
+    List<NodeId> hosts = NodeRoles.replicaHosts(image).stream().filter(image::isLive).toList();
+    var request = new BackupRequest.Authorize(claim.token(), claim.firstSeries());
+    long timeoutMs = services.settings().requestTimeoutMs() + BackupServices.PEER_TIMEOUT_MS;
     return commit(image.backup().claim().map(BackupClaim::token), claim)
         .then(_ -> services.work(Workers.Lane.CONTROL, () -> store(bucket, claim)))
         .then(_ ->
             Async.all(
-                NodeRoles.replicaHosts(image).stream().filter(image::isLive).toList(),
+                hosts,
                 node ->
-                    services.step(
-                        node,
-                        new BackupRequest.Authorize(claim.token(), claim.firstSeries()),
-                        services.settings().requestTimeoutMs() + BackupServices.PEER_TIMEOUT_MS)));
+                    services
+                        .request(node, request, timeoutMs)
+                        .accept(it -> BackupServices.require(it.problem()))));
   }
 
   private static Unit store(Bucket bucket, BackupClaim claim) {

@@ -1,10 +1,11 @@
 package io.dure.backup.point;
 
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
@@ -48,6 +49,7 @@ final class Cut {
   private final BackupServices services;
   private final UUID id;
   private final Map<NodeId, List<PartitionId>> byLeader = new TreeMap<>();
+  private final Map<PartitionId, NodeId> leaders = new HashMap<>();
   private final Map<PartitionId, BackupRequest.Range> ranges = new HashMap<>();
   private final Map<PartitionId, PartitionBackup> stored = new HashMap<>();
   private final Map<NodeId, BackupRequest.Upload.Response> progress = new HashMap<>();
@@ -81,14 +83,13 @@ final class Cut {
   /** Fixes the offsets of the partitions in the image. */
   Async<Unit> take(ClusterImage image) {
     for (PartitionImage partition : partitionsOf(image)) {
-      NodeId leader =
-          partition
-              .leader()
-              .orElseThrow(() ->
-                  BackupException.retriable(
-                      "Partition %s has no leader. See: %s doctor"
-                          .formatted(services.nameOf(partition.id()), ProgramName.DURE)));
-      byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition.id());
+      if (partition.leader().isEmpty()) {
+        String problem = "Partition %s has no leader. See: %s doctor";
+        throw retriable(problem.formatted(services.nameOf(partition.id()), ProgramName.DURE));
+      }
+      byLeader
+          .computeIfAbsent(partition.leader().get(), _ -> new ArrayList<>())
+          .add(partition.id());
     }
     return toAll(node -> new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of())))
         .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
@@ -98,7 +99,7 @@ final class Cut {
   }
 
   private Async<Unit> toAll(Function<NodeId, BackupRequest<BackupRequest.Step>> request) {
-    return onAll(node -> services.step(node, request.apply(node), BackupServices.PEER_TIMEOUT_MS));
+    return onAll(node -> services.step(node, request.apply(node)));
   }
 
   /** The first failure ends the hold on all brokers, without waiting for their responses. */
@@ -108,11 +109,12 @@ final class Cut {
 
   private Async<Unit> release(NodeId node) {
     return services
-        .request(node, new BackupRequest.Release(id), BackupServices.PEER_TIMEOUT_MS)
+        .request(node, new BackupRequest.Release(id))
         .accept(response -> {
           BackupServices.require(response.problem());
           holdMs = Math.max(holdMs, response.holdMs());
           ranges.putAll(response.ranges());
+          response.ranges().keySet().forEach(it -> leaders.put(it, node));
         });
   }
 
@@ -125,13 +127,13 @@ final class Cut {
   Async<Map<PartitionId, PartitionBackup>> upload(
       ClusterImage image, Optional<RestorePoint> previous, ChunkSeries firstSeries) {
     if (!partitionsOf(image).stream().allMatch(it -> ranges.containsKey(it.id()))) {
-      throw BackupException.retriable("Partitions were added while the restore point was taken.");
+      throw retriable("Partitions were added while the restore point was taken.");
     }
     Map<PartitionId, PartitionBackup> before =
         previous.map(RestorePoint::partitions).orElse(Map.of());
     Function<PartitionId, BackupFloor> floors =
         previous.map(RestorePoint::floors).orElse(_ -> BackupFloor.NONE);
-    Map<PartitionId, BackupFloor> wanted = new HashMap<>();
+    Map<NodeId, Map<PartitionId, BackupFloor>> wanted = new HashMap<>();
     for (TopicImage topic : services.backedUpTopics(image)) {
       for (PartitionImage partition : topic.partitions()) {
         BackupRequest.Range range = Objects.requireNonNull(ranges.get(partition.id()));
@@ -145,25 +147,19 @@ final class Cut {
         if (range.start() == range.end() || unchanged.isPresent()) {
           stored.put(partition.id(), new PartitionBackup(range.start(), range.end(), unchanged));
         } else {
-          wanted.put(partition.id(), floor);
+          wanted
+              .computeIfAbsent(leaders.get(partition.id()), _ -> new LinkedHashMap<>())
+              .put(partition.id(), floor);
         }
       }
     }
-    return onAll(
-            node -> {
-              Map<PartitionId, BackupFloor> its = new LinkedHashMap<>();
-              for (PartitionId partition : byLeader.getOrDefault(node, List.of())) {
-                Optional.ofNullable(wanted.get(partition))
-                    .ifPresent(floor -> its.put(partition, floor));
-              }
-              return poll(node, Optional.of(its));
-            })
+    return onAll(node -> poll(node, Optional.of(wanted.getOrDefault(node, Map.of()))))
         .map(_ -> stored);
   }
 
   private Async<Unit> poll(NodeId node, Optional<Map<PartitionId, BackupFloor>> floors) {
     return services
-        .request(node, new BackupRequest.Upload(id, floors), BackupServices.PEER_TIMEOUT_MS)
+        .request(node, new BackupRequest.Upload(id, floors))
         .then(response -> {
           BackupServices.require(response.problem());
           progress.put(node, response);
@@ -176,12 +172,7 @@ final class Cut {
   void abandon() {
     if (!isAbandoned) {
       isAbandoned = true;
-      byLeader
-          .keySet()
-          .forEach(node ->
-              services
-                  .step(node, new BackupRequest.Abandon(id), BackupServices.PEER_TIMEOUT_MS)
-                  .start());
+      byLeader.keySet().forEach(node -> services.step(node, new BackupRequest.Abandon(id)).start());
     }
   }
 }

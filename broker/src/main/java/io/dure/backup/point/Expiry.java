@@ -23,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 
 /**
  * Deletes the expired restore points, then the chunks below their floors, and those of purged
@@ -52,18 +51,13 @@ final class Expiry {
 
   /** Marks the purged topics in the backup, and deletes their chunks. */
   Async<Unit> purge(List<TopicId> topics) {
-    return Async.each(
-            topics,
-            1,
-            topic ->
-                work(
-                        () -> {
-                          bucket.put(Keys.ofPurged(topic), Content.EMPTY);
-                          return purged;
-                        })
-                    .then(_ -> sweep(Keys.ofTopic(topic), "", _ -> false)))
-        .then(_ ->
-            topics.isEmpty() ? Async.DONE : services.change(new BackupChange.ForgetPurged(topics)));
+    Async<Unit> forgotten = services.change(new BackupChange.ForgetPurged(topics));
+    return topics.isEmpty() ? Async.DONE : Async.each(topics, 1, this::purge).then(_ -> forgotten);
+  }
+
+  private Async<Unit> purge(TopicId topic) {
+    return perform(() -> bucket.put(Keys.ofPurged(topic), Content.EMPTY))
+        .then(_ -> sweep(Keys.ofTopic(topic), "", _ -> false));
   }
 
   /**
@@ -82,8 +76,8 @@ final class Expiry {
 
   /** Deletes the chunks that no point needs. */
   Async<Unit> sweep() {
-    return work(() -> bucket.listAll(Keys.PURGED))
-        .accept(markers -> markers.forEach(it -> purged.add(it.key())))
+    return work(() -> Keys.purged(bucket))
+        .accept(purged::addAll)
         .then(_ -> sweep(Keys.LOGS, "", this::isNeeded));
   }
 
@@ -132,14 +126,15 @@ final class Expiry {
   }
 
   private Async<Unit> delete(List<String> keys) {
-    return Async.each(
-        keys.stream().gather(Gatherers.windowFixed(DELETIONS_PER_TASK)).toList(),
-        2,
-        some ->
-            work(() -> {
-              some.forEach(bucket::delete);
-              return some;
-            }));
+    return Async.inGroups(
+        keys, DELETIONS_PER_TASK, 2, it -> perform(() -> it.forEach(bucket::delete)));
+  }
+
+  private Async<Unit> perform(Runnable task) {
+    return work(() -> {
+      task.run();
+      return Unit.UNIT;
+    });
   }
 
   private <T> Async<T> work(Supplier<T> task) {

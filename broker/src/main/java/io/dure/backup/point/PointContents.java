@@ -30,8 +30,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Selects the metadata of a restore point. Blocks while it encrypts the users. */
-final class PointContents {
+/**
+ * Selects the metadata of a restore point. Blocks while it encrypts the users.
+ *
+ * @param beforeCut a topic that was being restored at that time may be incomplete in the cut
+ */
+record PointContents(
+    BackupServices services,
+    ClusterImage beforeCut,
+    ClusterImage image,
+    Map<PartitionId, PartitionBackup> partitions) {
   /** These settings name brokers, racks or files that another cluster does not have. */
   private static final Set<String> LOCAL_SETTINGS =
       Set.of(
@@ -39,30 +47,10 @@ final class PointContents {
           BalanceKeys.DECOMMISSIONED.key(),
           BalanceKeys.LEADER_RACKS.key());
 
-  private final BackupServices services;
-  private final ClusterImage image;
-  private final List<String> notices = new ArrayList<>();
-
-  PointContents(BackupServices services, ClusterImage image) {
-    this.services = services;
-    this.image = image;
-  }
-
-  /**
-   * Returns the point.
-   *
-   * @param beforeCut a topic that was being restored at that time may be incomplete in the cut
-   */
-  RestorePoint of(
-      long timeMs,
-      long previousMs,
-      long holdMs,
-      ClusterImage beforeCut,
-      Map<PartitionId, PartitionBackup> partitions) {
-    List<RestorePoint.Topic> topics =
-        services.backedUpTopics(image).stream()
-            .map(it -> topic(it, beforeCut, partitions))
-            .toList();
+  /** Returns the point. */
+  RestorePoint of(long timeMs, long previousMs, long holdMs) {
+    List<String> notices = new ArrayList<>();
+    var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
     long omitted =
         image.forClients().topics().stream().filter(it -> !it.internal()).count()
             - topics.stream().filter(it -> it.kind() == RestorePoint.Kind.USER).count();
@@ -76,7 +64,7 @@ final class PointContents {
           "Mirrors and their credentials are omitted. Their topics are restored as ordinary topics.");
     }
     List<MetadataRecord> all = image.toRecords();
-    Optional<ByteBuffer> users = users(all);
+    Optional<ByteBuffer> users = users(all, notices);
     return new RestorePoint(
         new BackupChange.Source(
             image.clusterIdText(),
@@ -93,8 +81,7 @@ final class PointContents {
         notices);
   }
 
-  private RestorePoint.Topic topic(
-      TopicImage topic, ClusterImage beforeCut, Map<PartitionId, PartitionBackup> partitions) {
+  private RestorePoint.Topic topic(TopicImage topic) {
     boolean isHidden =
         topic.isDeleted()
             || beforeCut.backup().restoring(topic.id()).isPresent()
@@ -141,7 +128,7 @@ final class PointContents {
     };
   }
 
-  private Optional<ByteBuffer> users(List<MetadataRecord> all) {
+  private Optional<ByteBuffer> users(List<MetadataRecord> all, List<String> notices) {
     int count = image.credentials().users().size();
     Optional<String> secret = services.settings().text(BackupKeys.SECRET);
     if (count > 0 && secret.isEmpty()) {

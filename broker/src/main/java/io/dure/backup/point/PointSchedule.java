@@ -16,6 +16,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.model.BackupStatus;
+import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -67,13 +68,13 @@ public final class PointSchedule {
   }
 
   /** Makes the next point begin now, and returns a time that it will not precede. */
-  public long request(boolean full, boolean takeOver) {
-    wantsFull |= full;
-    wantsTakeOver |= takeOver;
+  public CreateRestorePoint.Response request(CreateRestorePoint request) {
+    wantsFull |= request.full();
+    wantsTakeOver |= request.takeOver();
     requestedMs = Math.max(services.wallMs(), attemptMs + 1);
     dueMs = services.nowMs();
     services.home().execute(this::onTick);
-    return requestedMs;
+    return new CreateRestorePoint.Response(services.self(), requestedMs);
   }
 
   public void onTick() {
@@ -174,22 +175,15 @@ public final class PointSchedule {
     return current
         .take(before)
         .then(_ -> claims.confirm(claim))
-        .then(_ -> {
-          ClusterImage after = services.image();
-          return current
-              .upload(after, listing.newest(), claim.firstSeries())
-              .then(partitions -> {
-                long holdMs = current.holdMs();
-                return services.work(
-                    Lane.CONTROL,
-                    () -> {
-                      RestorePoint point =
-                          new PointContents(services, after)
-                              .of(timeMs, previousMs, holdMs, before, partitions);
-                      point.write(bucket);
-                      return point;
-                    });
-              });
+        .map(_ -> services.image())
+        .then(after ->
+            current
+                .upload(after, listing.newest(), claim.firstSeries())
+                .map(partitions -> new PointContents(services, before, after, partitions)))
+        .then(contents -> {
+          long holdMs = current.holdMs();
+          return services.work(
+              Lane.CONTROL, () -> contents.of(timeMs, previousMs, holdMs).write(bucket));
         })
         .accept(point -> {
           newest = Optional.of(point);
@@ -200,13 +194,8 @@ public final class PointSchedule {
 
   /** A running restore may be reading from this backup. */
   private boolean mayDelete() {
-    return !isClosed
-        && services
-            .image()
-            .backup()
-            .runningRestore()
-            .filter(it -> services.ownUrl().equals(Optional.of(it.from().url())))
-            .isEmpty();
+    Optional<String> read = services.image().backup().runningRestore().map(it -> it.from().url());
+    return !isClosed && !(read.isPresent() && read.equals(services.ownUrl()));
   }
 
   /** Follows a successful attempt, which has just shown that no other cluster writes here. */

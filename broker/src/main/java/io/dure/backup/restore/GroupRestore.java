@@ -21,6 +21,7 @@ import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
+import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest.RestoreGroup;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
@@ -51,10 +52,10 @@ final class GroupRestore {
   private final Map<String, TopicCopy> byStorageName = new HashMap<>();
   private final Set<PartitionId> complete = new HashSet<>();
 
-  GroupRestore(BackupServices services, UUID restore, OpenedPoint opened, RestorePlan plan) {
+  GroupRestore(BackupServices services, UUID restore, RestorePlan plan) {
     this.services = services;
     this.restore = restore;
-    this.opened = opened;
+    this.opened = plan.opened();
     plan.topics().forEach(it -> bySourceId.put(it.sourceId(), it));
     for (RestorePoint.Topic topic : opened.point().topics()) {
       Optional.ofNullable(bySourceId.get(topic.id()))
@@ -84,13 +85,12 @@ final class GroupRestore {
 
   private Async<List<RestoreGroup>> replay(PartitionId id, PartitionBackup shard) {
     var positions = new GroupPositions();
-    return services.withMemory(
-        1,
-        services
-            .work(
-                Lane.READ, () -> ChunkReader.open(opened.bucket(), id, shard.last().orElseThrow()))
-            .then(reader -> replay(reader, shard.start(), positions))
-            .then(_ -> services.work(Lane.READ, () -> requests(positions))));
+    Chunk last = shard.last().orElseThrow();
+    return services
+        .work(Lane.READ, () -> ChunkReader.open(opened.bucket(), id, last))
+        .then(reader ->
+            services.withMemory(1, Async.defer(() -> replay(reader, shard.start(), positions))))
+        .then(_ -> services.work(Lane.READ, () -> requests(positions)));
   }
 
   private Async<Unit> replay(ChunkReader reader, long offset, GroupPositions positions) {
@@ -181,6 +181,6 @@ final class GroupRestore {
             .flatMap(image::partition)
             .flatMap(PartitionImage::leader)
             .orElseThrow(() -> BackupException.retriable("A group coordinator is not available."));
-    return services.step(coordinator, request, BackupServices.PEER_TIMEOUT_MS);
+    return services.step(coordinator, request);
   }
 }

@@ -1,10 +1,13 @@
 package io.dure.backup.restore;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BackupException.Kind;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -17,6 +20,7 @@ import io.dure.model.BackupStatus.Problem;
 import io.dure.model.BackupStatus.Progress;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,11 +28,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -98,47 +100,44 @@ public final class RestoreCoordinator {
 
   private Async<Prepared> prepare() {
     ClusterImage image = services.image();
-    return OpenedPoint.open(services, restore.from())
-        .then(opened ->
-            services
-                .work(
-                    Workers.Lane.CONTROL,
-                    () -> RestorePlan.of(services, image, opened, restore.id(), restore.options()))
-                .map(plan -> {
-                  Map<PartitionId, PartitionBackup> sources = opened.point().partitions();
-                  for (BackupChange.TopicCopy topic : plan.topics()) {
-                    for (int i = 0; i < topic.partitions(); i++) {
-                      PartitionBackup source =
-                          Objects.requireNonNull(sources.get(new PartitionId(topic.sourceId(), i)));
-                      wanted.put(new PartitionId(topic.id(), i), source.end() - source.start());
-                    }
-                  }
-                  prepared =
-                      Optional.of(
-                          new Prepared(
-                              plan, new GroupRestore(services, restore.id(), opened, plan)));
-                  return prepared.get();
-                }));
+    return services
+        .work(
+            Workers.Lane.CONTROL,
+            () ->
+                RestorePlan.of(
+                    services,
+                    image,
+                    OpenedPoint.open(services, restore.from()),
+                    id(),
+                    restore.options()))
+        .map(plan -> {
+          Map<PartitionId, PartitionBackup> sources = plan.opened().point().partitions();
+          for (BackupChange.TopicCopy topic : plan.topics()) {
+            for (int i = 0; i < topic.partitions(); i++) {
+              var source = requireNonNull(sources.get(new PartitionId(topic.sourceId(), i)));
+              wanted.put(new PartitionId(topic.id(), i), source.end() - source.start());
+            }
+          }
+          prepared = Optional.of(new Prepared(plan, new GroupRestore(services, id(), plan)));
+          return prepared.get();
+        });
   }
 
   /** The ACLs precede the topics that they protect. */
   private Async<Unit> createTopics(RestorePlan plan) {
-    return Async.each(
-            plan.records().stream().gather(Gatherers.windowFixed(RECORDS_PER_REQUEST)).toList(),
-            1,
-            some ->
-                services.change(
-                    new BackupChange.RestoreRecords(
-                        restore.id(), some.stream().flatMap(List::stream).toList())))
-        .then(_ ->
-            Async.each(
-                plan.topics().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList(),
-                1,
-                some ->
-                    services.change(
-                        new BackupChange.RestoreTopics(restore.id(), some),
-                        image -> image.restoring(some.getLast().id()).isPresent())))
+    return Async.inGroups(plan.records(), RECORDS_PER_REQUEST, 1, this::addRecords)
+        .then(_ -> Async.inGroups(plan.topics(), TOPICS_PER_REQUEST, 1, this::addTopics))
         .accept(_ -> hasTopics = true);
+  }
+
+  private Async<Unit> addRecords(List<List<ByteBuffer>> units) {
+    List<ByteBuffer> records = units.stream().flatMap(List::stream).toList();
+    return services.change(new BackupChange.RestoreRecords(id(), records));
+  }
+
+  private Async<Unit> addTopics(List<BackupChange.TopicCopy> topics) {
+    var change = new BackupChange.RestoreTopics(id(), topics);
+    return services.change(change, image -> image.restoring(topics.getLast().id()).isPresent());
   }
 
   private Async<Unit> restoreGroups(GroupRestore groups) {
@@ -172,16 +171,11 @@ public final class RestoreCoordinator {
                     .distinct()
                     .toList(),
                 node -> poll(node).orElse(Unit.UNIT, problems::add));
-    step.orElse(Unit.UNIT, problems::add)
-        .run(
-            _ -> {
-              problems.stream()
-                  .max(Comparator.comparing(BackupException::isPermanent))
-                  .ifPresentOrElse(
-                      e -> copyFailures.add(e, services.wallMs()), copyFailures::clear);
-              services.home().schedule(POLL_MS + wanted.size() / 20, this::poll);
-            },
-            _ -> {});
+    step.onFailure(problems::add)
+        .andAlways(() -> {
+          copyFailures.update(problems, services.wallMs());
+          services.home().schedule(POLL_MS + wanted.size() / 20, this::poll);
+        });
   }
 
   /** A topic that an earlier controller has created counts even if it has been purged since. */
@@ -197,34 +191,24 @@ public final class RestoreCoordinator {
 
   private Async<Unit> poll(NodeId node) {
     return services
-        .request(
-            node, new BackupRequest.DescribeCopies(restore.id()), BackupServices.PEER_TIMEOUT_MS)
+        .request(node, new BackupRequest.DescribeCopies(restore.id()))
         .accept(response -> {
           complete.addAll(response.complete());
           response.copied().forEach((id, offsets) -> copied.merge(id, offsets, Math::max));
           if (response.problem().isPresent()) {
-            String text = response.problem().get();
-            throw response.isPermanent()
-                ? BackupException.permanent(text)
-                : BackupException.retriable(text);
+            var kind = response.isPermanent() ? Kind.PERMANENT : Kind.TRANSIENT;
+            throw new BackupException(kind, response.problem().get());
           }
         });
   }
 
   public Optional<Progress> progress() {
+    complete.forEach(id -> copied.put(id, wanted.getOrDefault(id, 0L)));
+    long all = wanted.values().stream().mapToLong(Long::longValue).sum();
+    long done = copied.values().stream().mapToLong(Long::longValue).sum();
     return prepared.map(it ->
         new Progress(
-            it.plan().topics().size(),
-            wanted.size(),
-            complete.size(),
-            wanted.values().stream().mapToLong(Long::longValue).sum(),
-            wanted.entrySet().stream()
-                .mapToLong(each ->
-                    complete.contains(each.getKey())
-                        ? each.getValue()
-                        : copied.getOrDefault(each.getKey(), 0L))
-                .sum(),
-            hasGroups));
+            it.plan().topics().size(), wanted.size(), complete.size(), all, done, hasGroups));
   }
 
   public Optional<Problem> problem() {

@@ -4,6 +4,8 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -72,7 +74,8 @@ public final class RestoreCopies {
 
   private void open() {
     openMs = Long.MAX_VALUE;
-    OpenedPoint.open(services, restore.from())
+    services
+        .work(Workers.Lane.CONTROL, () -> OpenedPoint.open(services, restore.from()))
         .run(
             it -> {
               source = Optional.of(new Source(it.bucket(), it.point().partitions()));
@@ -83,18 +86,12 @@ public final class RestoreCopies {
   }
 
   private Optional<RestoredTopic> topicOf(PartitionId id) {
-    return services
-        .image()
-        .backup()
-        .restoring(id.topic())
-        .filter(it -> it.restore().equals(restore.id()));
+    return services.image().backup().restoring(id.topic()).filter(it -> it.restore().equals(id()));
   }
 
   private Optional<PartitionImage> led(PartitionId id) {
-    return services
-        .image()
-        .partition(id)
-        .filter(it -> it.leader().equals(Optional.of(services.self())));
+    Optional<NodeId> self = Optional.of(services.self());
+    return services.image().partition(id).filter(it -> it.leader().equals(self));
   }
 
   private void startCopies() {
@@ -109,10 +106,8 @@ public final class RestoreCopies {
     Source from = source.orElseThrow();
     PartitionBackup backup = from.partitions().get(new PartitionId(topic.sourceId(), id.index()));
     if (backup == null) {
-      problems.put(
-          id,
-          BackupException.permanent(
-              "The restore point has been replaced by another with the same name."));
+      String problem = "The restore point has been replaced by another with the same name.";
+      problems.put(id, BackupException.permanent(problem));
       return;
     }
     var copy = new PartitionRestore(services, partition, from.bucket(), topic.sourceId(), backup);

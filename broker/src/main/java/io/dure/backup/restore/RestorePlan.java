@@ -10,6 +10,7 @@ import io.dure.backup.host.BackupServices;
 import io.dure.base.TopicId;
 import io.dure.config.BackupKeys;
 import io.dure.config.Scope;
+import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
@@ -41,7 +42,10 @@ import java.util.function.Consumer;
  *     divide: the controller adds credentials only for a user who has none
  */
 public record RestorePlan(
-    List<TopicCopy> topics, List<List<ByteBuffer>> records, List<String> notices) {
+    OpenedPoint opened,
+    List<TopicCopy> topics,
+    List<List<ByteBuffer>> records,
+    List<String> notices) {
   private static final int LISTED_NAMES = 10;
 
   /** Derives the plan. Blocks while it decrypts the users. */
@@ -78,7 +82,7 @@ public record RestorePlan(
           copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice));
     }
     byNotice.forEach((text, names) -> notices.add(text + ": " + listed(names) + "."));
-    return new RestorePlan(topics, records, notices);
+    return new RestorePlan(opened, topics, records, notices);
   }
 
   private static Collection<List<ByteBuffer>> users(
@@ -116,19 +120,15 @@ public record RestorePlan(
     // A different default of this cluster might delete or compact records that the source kept.
     TopicSettings defaults = services.settingsOf(Map.of(), image);
     Map<String, String> settings = new TreeMap<>(point.topicDefaults());
-    settings
-        .entrySet()
-        .removeIf(it ->
-            Settings.find(Scope.TOPIC, it.getKey())
-                .map(setting ->
-                    setting
-                        .normalize(defaults.layers(setting).getFirst().value())
-                        .equals(setting.normalize(it.getValue())))
-                .orElse(true));
+    settings.keySet().removeIf(key -> Settings.find(Scope.TOPIC, key).isEmpty());
+    for (Setting<?> it : Settings.of(Scope.TOPIC)) {
+      String own = it.normalize(defaults.layers(it).getFirst().value());
+      settings.computeIfPresent(
+          it.key(), (_, value) -> it.normalize(value).equals(own) ? null : value);
+    }
     settings.putAll(topic.settings());
-    settings
-        .keySet()
-        .removeAll(List.of(TopicKeys.LEADER_THROTTLED.key(), TopicKeys.FOLLOWER_THROTTLED.key()));
+    settings.remove(TopicKeys.LEADER_THROTTLED.key());
+    settings.remove(TopicKeys.FOLLOWER_THROTTLED.key());
 
     int brokers = NodeRoles.replicaHosts(image).size();
     int replicas = Math.min(topic.replicationFactor(), brokers);

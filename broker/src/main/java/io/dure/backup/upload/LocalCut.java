@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.InternalTopics;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** One broker's part of a cut; see {@link BackupRequest}. Confined to the home event loop. */
 final class LocalCut {
@@ -96,23 +96,21 @@ final class LocalCut {
   /** Returns the longest time for which a shard has held commits. */
   private Async<Long> toShards(TxnCommand command, String problem) {
     long[] longestMs = {0};
-    return Async.all(
-            shards,
-            shard -> {
-              Async<CoordinatorReply<TxnResponse>> sent =
-                  (done, _) -> transactions.submit(shard.index(), command, services.home(), done);
-              return sent.accept(reply -> {
-                if (!(reply
-                    instanceof CoordinatorReply.Answered<TxnResponse>(TxnResponse.Held held))) {
-                  throw services.moved(shard);
-                }
-                if (!held.isIntact()) {
-                  throw BackupException.retriable(problem);
-                }
-                longestMs[0] = Math.max(longestMs[0], held.heldMs());
-              });
-            })
+    LongConsumer longest = ms -> longestMs[0] = Math.max(longestMs[0], ms);
+    return Async.all(shards, it -> toShard(it, command, problem).accept(longest::accept))
         .map(_ -> longestMs[0]);
+  }
+
+  private Async<Long> toShard(PartitionId shard, TxnCommand command, String problem) {
+    Async<CoordinatorReply<TxnResponse>> sent =
+        (done, _) -> transactions.submit(shard.index(), command, services.home(), done);
+    return sent.map(reply -> {
+      if (!(reply instanceof CoordinatorReply.Answered<TxnResponse>(TxnResponse.Held held))) {
+        throw services.moved(shard);
+      }
+      BackupServices.require(Optional.of(problem).filter(_ -> !held.isIntact()));
+      return held.heldMs();
+    });
   }
 
   Async<Unit> readEnds(boolean ofGroups) {
@@ -198,30 +196,19 @@ final class LocalCut {
                   partition, new PartitionBackup(pin.view().start(), end, Optional.of(last)));
               unpin(List.of(partition));
             });
-    return (done, failed) ->
-        attempt.run(
-            done,
-            e -> {
-              if (attempts == 1 || e.isPermanent() || isClosed) {
-                failed.accept(e);
-              } else {
-                services
-                    .pause(RETRY_MS)
-                    .then(_ -> upload(partition, floor, upload, attempts - 1))
-                    .run(done, failed);
-              }
-            });
+    return attempt.recover(e ->
+        attempts == 1 || e.isPermanent() || isClosed
+            ? Async.failure(e)
+            : services.pause(RETRY_MS).then(_ -> upload(partition, floor, upload, attempts - 1)));
   }
 
-  int pendingPartitions() {
-    return reserved.size();
-  }
-
-  long pendingBytes(Function<PartitionId, PartitionUpload> uploads) {
-    return reserved.stream()
-        .mapToLong(it ->
-            pinOf(it).bytesBetween(uploads.apply(it).uploadedEnd(), ends.getOrDefault(it, 0L)))
-        .sum();
+  BackupRequest.Upload.Response progress(Function<PartitionId, PartitionUpload> uploads) {
+    long bytes = 0;
+    for (PartitionId it : reserved) {
+      bytes += pinOf(it).bytesBetween(uploads.apply(it).uploadedEnd(), ends.getOrDefault(it, 0L));
+    }
+    return new BackupRequest.Upload.Response(
+        Optional.empty(), false, reserved.size(), bytes, Map.of());
   }
 
   void onTick() {

@@ -46,7 +46,7 @@ final class PartitionUpload {
   }
 
   boolean mayHaveFullChunk(long highWatermark) {
-    return !isBusy && highWatermark != measuredEnd;
+    return !isBusy && highWatermark >= 0 && highWatermark != measuredEnd;
   }
 
   /** Returns the offset up to which the partition is known to be uploaded, or 0. */
@@ -136,6 +136,7 @@ final class PartitionUpload {
 
   private Async<Optional<ChunkPlan>> plan(UploadedEnd known, Function<BackupLog, Target> target) {
     boolean indexed = usesIndex;
+    int chunkBytes = services.settings().chunkBytes();
     long minNumber = BackupServices.seriesNumber(services.image());
     return services.onLog(
         id,
@@ -143,14 +144,7 @@ final class PartitionUpload {
           if (log.epoch() != known.leaderEpoch()) {
             throw services.moved(id);
           }
-          return ChunkPlan.next(
-              id,
-              log,
-              known,
-              target.apply(log),
-              minNumber,
-              services.settings().chunkBytes(),
-              indexed);
+          return ChunkPlan.next(id, log, known, target.apply(log), minNumber, chunkBytes, indexed);
         });
   }
 

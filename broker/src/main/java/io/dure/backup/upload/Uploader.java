@@ -1,5 +1,7 @@
 package io.dure.backup.upload;
 
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Uploads the partitions that this broker leads: for each cut, and in between whenever one has a
@@ -47,7 +50,6 @@ public final class Uploader {
   private final Failures failures = new Failures("upload records", 30_000);
   private Optional<LocalCut> cut = Optional.empty();
   private Optional<Upload.Response> outcome = Optional.empty();
-  private Runnable onOutcome = () -> {};
   private long contactMs;
   private long authorizedUntilMs = Long.MIN_VALUE;
   private BackupFloor floor = BackupFloor.NONE;
@@ -87,7 +89,7 @@ public final class Uploader {
         .work(Workers.Lane.CONTROL, () -> Keys.newestClaim(bucket))
         .accept(newest -> {
           if (newest.filter(it -> it.token().equals(request.token())).isEmpty()) {
-            throw BackupException.retriable(
+            throw retriable(
                 ("Broker %d does not find the controller's objects in %s. All brokers need the same"
                         + " backup.url, and a directory must be on a file system that they share.")
                     .formatted(services.self().value(), bucket.urlOf("")));
@@ -108,14 +110,11 @@ public final class Uploader {
   }
 
   private LocalCut cutOf(UUID id) {
-    LocalCut current =
-        cut.filter(it -> it.id().equals(id))
-            .orElseThrow(() ->
-                BackupException.retriable(
-                    "Broker %d has abandoned the restore point."
-                        .formatted(services.self().value())));
+    if (cut.filter(it -> it.id().equals(id)).isEmpty()) {
+      throw retriable("Broker " + services.self().value() + " has abandoned the restore point.");
+    }
     contactMs = services.nowMs();
-    return current;
+    return cut.get();
   }
 
   private void endCut() {
@@ -131,38 +130,17 @@ public final class Uploader {
   private Async<Upload.Response> upload(Upload request) {
     LocalCut current = cutOf(request.cut());
     renewAuthorization();
-    request
-        .floors()
-        .ifPresent(floors ->
-            current
-                .upload(floors, this::uploadOf)
-                .run(
-                    complete ->
-                        finish(
-                            current, new Upload.Response(Optional.empty(), true, 0, 0, complete)),
-                    e -> finish(current, failed(Optional.of(e.text())))));
-    Async<Unit> finishedOrDue =
-        (done, _) -> {
-          List<Unit> once = new ArrayList<>(List.of(Unit.UNIT));
-          Runnable respond =
-              () ->
-                  Optional.of(once)
-                      .filter(it -> !it.isEmpty())
-                      .map(List::removeFirst)
-                      .ifPresent(done);
-          onOutcome = respond;
-          services.home().schedule(outcome.isPresent() ? 0 : POLL_MS, respond);
-        };
-    return finishedOrDue.map(_ -> {
-      LocalCut same = cutOf(request.cut());
-      return outcome.orElseGet(() ->
-          new Upload.Response(
-              Optional.empty(),
-              false,
-              same.pendingPartitions(),
-              same.pendingBytes(this::uploadOf),
-              Map.of()));
-    });
+    if (request.floors().isPresent()) {
+      current
+          .upload(request.floors().get(), this::uploadOf)
+          .map(complete -> new Upload.Response(Optional.empty(), true, 0, 0, complete))
+          .run(it -> finish(current, it), e -> finish(current, failed(Optional.of(e.text()))));
+    }
+    long dueMs = services.nowMs() + POLL_MS;
+    return services
+        .until(() -> outcome.isPresent() || services.nowMs() >= dueMs, "the upload")
+        .map(_ -> cutOf(request.cut()))
+        .map(same -> outcome.orElseGet(() -> same.progress(this::uploadOf)));
   }
 
   private static Upload.Response failed(Optional<String> problem) {
@@ -172,7 +150,6 @@ public final class Uploader {
   private void finish(LocalCut finished, Upload.Response response) {
     if (cut.filter(it -> it.id().equals(finished.id())).isPresent()) {
       outcome = Optional.of(response);
-      onOutcome.run();
     }
   }
 
@@ -196,33 +173,25 @@ public final class Uploader {
     boolean[] hasUploaded = {false};
     List<BackupException> problems = new ArrayList<>();
     long wallMs = services.wallMs();
+    Function<Map.Entry<PartitionId, Long>, Async<?>> upload =
+        it ->
+            uploadOf(it.getKey())
+                .uploadFullChunk(it.getValue(), floor, () -> isAllowed(it.getKey()))
+                .accept(uploaded -> hasUploaded[0] |= uploaded)
+                .orElse(Unit.UNIT, problems::add);
     services
         .onLogs(
             led.stream().filter(this::isAllowed).toList(),
             (_, log) -> log.sizeBytes() < chunkBytes ? -1 : log.highWatermark())
-        .then(ends ->
-            Async.each(
-                ends.entrySet().stream()
-                    .filter(it ->
-                        it.getValue() >= 0 && uploadOf(it.getKey()).mayHaveFullChunk(it.getValue()))
-                    .toList(),
-                CONCURRENT_UPLOADS,
-                it ->
-                    uploadOf(it.getKey())
-                        .uploadFullChunk(it.getValue(), floor, () -> isAllowed(it.getKey()))
-                        .accept(uploaded -> hasUploaded[0] |= uploaded)
-                        .orElse(Unit.UNIT, problems::add)))
-        .orElse(Unit.UNIT, problems::add)
-        .run(
-            _ -> {
-              if (problems.isEmpty()) {
-                failures.clear();
-              }
-              long delayMs =
-                  problems.isEmpty() ? TICK_MS : failures.add(problems.getFirst(), wallMs);
-              services.home().schedule(hasUploaded[0] ? 0 : delayMs, this::uploadFullChunks);
-            },
-            _ -> {});
+        .then(ends -> {
+          ends.entrySet().removeIf(it -> !uploadOf(it.getKey()).mayHaveFullChunk(it.getValue()));
+          return Async.each(ends.entrySet(), CONCURRENT_UPLOADS, upload);
+        })
+        .onFailure(problems::add)
+        .andAlways(() -> {
+          long delayMs = failures.update(problems, wallMs).orElse(TICK_MS);
+          services.home().schedule(hasUploaded[0] ? 0 : delayMs, this::uploadFullChunks);
+        });
   }
 
   private void refresh() {

@@ -73,7 +73,8 @@ final class BackupVerifyCommand extends BackupClient {
       throws Exception {
     long offset = partition.start();
     while (offset < partition.end()) {
-      var request = new BackupAdminRequest.VerifyRestorePoint(ref, id, offset);
+      var rest = new PartitionBackup(offset, partition.end(), partition.last());
+      var request = new BackupAdminRequest.VerifyRestorePoint(ref.url(), id, rest);
       var response = await(progress, () -> Optional.of(send(request)));
       progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
       response.damage().ifPresent(damage::add);

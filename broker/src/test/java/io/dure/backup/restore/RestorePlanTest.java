@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.backup.MemoryBuckets;
+import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
@@ -89,7 +90,8 @@ class RestorePlanTest {
             List.of(ByteBuffer.allocate(1)),
             users,
             List.of());
-    var opened = new OpenedPoint(REF, new MemoryBuckets().open(REF.url()), point, purged);
+    var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
+    var opened = new OpenedPoint(new MemoryBuckets().open(REF.url()), point, markers);
     return RestorePlan.of(services, cluster.image(), opened, restore, options);
   }
 
