@@ -1,5 +1,7 @@
 package io.dure.backup.restore;
 
+import static io.dure.backup.store.BackupException.retriable;
+
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
@@ -18,12 +20,15 @@ import io.dure.log.format.TxnMarker;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.CopySeal;
 import io.dure.model.PartitionBackup;
+import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.MirrorLogs.Tail;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Fills one partition from a restore point, in one leader epoch. It continues wherever the log
@@ -38,6 +43,7 @@ final class PartitionRestore {
   private static final long COMMIT_POLL_MS = 20;
 
   private final BackupServices services;
+  private final MirrorLogs logs;
   private final PartitionId id;
   private final int epoch;
   private final BucketReader bucket;
@@ -52,6 +58,7 @@ final class PartitionRestore {
       TopicId sourceTopic,
       PartitionBackup source) {
     this.services = services;
+    this.logs = services.partitions().mirrorLogs();
     this.id = partition.id();
     this.epoch = partition.epoch();
     this.bucket = bucket;
@@ -65,8 +72,7 @@ final class PartitionRestore {
 
   /** Completes when all records are committed, no transaction is open, and the start is durable. */
   Async<Unit> run() {
-    Async<Optional<Tail>> described =
-        (done, _) -> services.partitions().mirrorLogs().describe(id, epoch, services.home(), done);
+    Async<Optional<Tail>> described = (done, _) -> logs.describe(id, epoch, services.home(), done);
     return described.then(found -> {
       Tail tail = found.orElseThrow(() -> services.moved(id));
       end = tail.end();
@@ -86,13 +92,10 @@ final class PartitionRestore {
     }
     long from = Math.max(end, source.start());
     int maxBytes = services.readBytes();
-    return services.withMemory(
-        2,
-        services
-            .work(
-                Lane.READ,
-                () -> ChunkReader.open(bucket, sourceId, source.last().get()).read(from, maxBytes))
-            .then(first -> fillTo(first.from()).then(_ -> copyFrom(first))));
+    Supplier<ChunkReader> reader = () -> ChunkReader.open(bucket, sourceId, source.last().get());
+    Async<ChunkReader.Batches> first =
+        services.work(Lane.READ, () -> reader.get().read(from, maxBytes));
+    return services.withMemory(2, first.then(it -> fillTo(it.from()).then(_ -> copyFrom(it))));
   }
 
   /** Reads the next batches while these are committed. */
@@ -123,19 +126,14 @@ final class PartitionRestore {
   }
 
   private ByteBuffer abortMarkers(List<CopySeal.OpenTransaction> open) {
-    List<ByteBuffer> markers =
-        open.stream()
-            .limit(MARKERS_PER_APPEND)
-            .map(it ->
-                ControlBatch.of(
-                    new TxnMarker(it.producerId(), it.producerEpoch(), 0, false, (short) 0),
-                    services.wallMs()))
-            .toList();
-    ByteBuffer all = ByteBuffer.allocate(markers.stream().mapToInt(ByteBuffer::remaining).sum());
-    for (int i = 0; i < markers.size(); i++) {
-      int at = all.position();
-      BatchFormat.stamp(all.put(markers.get(i)), at, end + i, -1);
+    List<ByteBuffer> markers = new ArrayList<>();
+    for (var it : open.subList(0, Math.min(MARKERS_PER_APPEND, open.size()))) {
+      var abort = new TxnMarker(it.producerId(), it.producerEpoch(), 0, false, (short) 0);
+      markers.add(ControlBatch.of(abort, services.wallMs()));
+      BatchFormat.stamp(markers.getLast(), 0, end + markers.size() - 1, -1);
     }
+    ByteBuffer all = ByteBuffer.allocate(markers.stream().mapToInt(ByteBuffer::remaining).sum());
+    markers.forEach(all::put);
     return all.flip();
   }
 
@@ -158,21 +156,13 @@ final class PartitionRestore {
   }
 
   private Async<Unit> appendRun(ByteBuffer run) {
-    List<String> rejection = new ArrayList<>(1);
+    List<String> reasons = new ArrayList<>(List.of("the records were not committed"));
     Async<Boolean> appended =
         (done, _) ->
-            services
-                .partitions()
-                .mirrorLogs()
-                .append(
-                    id, epoch, run, 0, services.home(), it -> it.ifPresent(rejection::add), done);
+            logs.append(id, epoch, run, 0, services.home(), it -> it.ifPresent(reasons::add), done);
     return appended.accept(isCommitted -> {
       if (!isCommitted) {
-        throw BackupException.retriable(
-            "Cannot write to %s: %s."
-                .formatted(
-                    services.nameOf(id),
-                    rejection.isEmpty() ? "the records were not committed" : rejection.getFirst()));
+        throw retriable("Cannot write to " + services.nameOf(id) + ": " + reasons.getLast() + ".");
       }
     });
   }
@@ -182,11 +172,10 @@ final class PartitionRestore {
       return Async.DONE;
     }
     long deadlineMs = services.nowMs() + BackupServices.PEER_TIMEOUT_MS;
+    Partitions partitions = services.partitions();
     Async<DeleteOutcome> deleted =
         (done, _) ->
-            services
-                .partitions()
-                .deleteRecords(id, source.start(), deadlineMs, services.home(), done);
+            partitions.deleteRecords(id, source.start(), deadlineMs, services.home(), done);
     return deleted.accept(outcome -> {
       if (outcome instanceof DeleteOutcome.Rejected) {
         throw services.moved(id);

@@ -16,7 +16,6 @@ import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareRejection;
 import io.dure.group.share.ShareResponse;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupRequest.RestoreGroup;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.text.PrintableText;
@@ -38,21 +37,18 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
     ClusterImage image = services.image();
     List<OffsetToCommit> offsets = new ArrayList<>();
     Map<PartitionId, Long> starts = new HashMap<>();
-    request
-        .offsets()
-        .forEach((id, it) -> {
-          // A delayed request must not move a group that has resumed.
-          TopicImage topic =
-              image
-                  .backup()
-                  .restoring(id.topic())
-                  .flatMap(_ -> image.topic(id.topic()))
-                  .orElseThrow(() -> retriable("A group coordinator has outdated metadata."));
-          // A consumer that is given a leader epoch of the source would wait for that epoch here.
-          offsets.add(
-              new OffsetToCommit(OffsetKey.of(topic, id.index()), it.offset(), -1, it.metadata()));
-          starts.put(id, it.offset());
-        });
+    for (var entry : request.offsets().entrySet()) {
+      PartitionId id = entry.getKey();
+      // A delayed request must not move a group that has resumed.
+      if (image.backup().restoring(id.topic()).isEmpty()) {
+        throw retriable("A group coordinator has outdated metadata.");
+      }
+      var key = OffsetKey.of(image.topic(id.topic()).orElseThrow(), id.index());
+      // A consumer that is given a leader epoch of the source would wait for that epoch here.
+      offsets.add(
+          new OffsetToCommit(key, entry.getValue().offset(), -1, entry.getValue().metadata()));
+      starts.put(id, entry.getValue().offset());
+    }
     String group = request.groupId();
     Async<Optional<String>> problem =
         request.isShare()
@@ -65,22 +61,14 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
                         : Optional.empty())
             : submit(group, new GroupCommand.CopyOffsets(group, 0, offsets, Set.of()))
                 .map(it -> it.message().filter(_ -> it.error() != WireError.NONE));
-    return problem.accept(it ->
-        BackupServices.require(
-            it.map(text ->
-                "Group '%.200s' cannot be restored: %s"
-                    .formatted(PrintableText.escape(group), text))));
+    String start = "Group '%.200s' cannot be restored: ".formatted(PrintableText.escape(group));
+    return problem.accept(it -> BackupServices.require(it.map(text -> start + text)));
   }
 
   private <R extends GroupResponse> Async<R> submit(String group, GroupCommand<R> command) {
     Async<CoordinatorReply<R>> sent =
         (done, _) -> groups.submit(group, command, services.home(), done);
-    return sent.map(reply ->
-        GroupResponses.either(
-            reply,
-            it -> it,
-            _ -> {
-              throw retriable("A group coordinator is not available.");
-            }));
+    return sent.map(reply -> GroupResponses.either(reply, Optional::of, _ -> Optional.<R>empty()))
+        .map(it -> it.orElseThrow(() -> retriable("A group coordinator is not available.")));
   }
 }

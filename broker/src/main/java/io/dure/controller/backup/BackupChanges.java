@@ -3,20 +3,37 @@ package io.dure.controller.backup;
 import static io.dure.controller.state.CommandJob.decided;
 
 import io.dure.base.TopicId;
+import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
 import io.dure.controller.state.ControllerContext;
+import io.dure.controller.topic.Assignments;
+import io.dure.controller.topic.TopicCreations;
+import io.dure.memory.MemoryBudget;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.backup.RestoredTopic;
+import io.dure.metadata.format.MetadataCodec;
+import io.dure.metadata.format.MetadataFormatException;
+import io.dure.model.BackupStatus;
 import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Decides every {@link BackupChange}. */
 public final class BackupChanges {
-  static final CommandResult DONE = new CommandResult.BackupChanged();
+  private static final CommandResult DONE = new CommandResult.BackupChanged();
+  private static final CommandResult ENDED =
+      rejected(WireError.INVALID_REQUEST, "The restore has already ended.");
 
   private final ControllerContext context;
 
@@ -25,14 +42,13 @@ public final class BackupChanges {
   }
 
   public CommandJob decide(BackupChange change) {
-    var restores = new RestoreChanges(context);
     return switch (change) {
       case BackupChange.Claim c -> decided(claim(c));
       case BackupChange.ForgetPurged c -> decided(forget(c.topics()));
-      case BackupChange.BeginRestore c -> decided(restores.begin(c));
-      case BackupChange.RestoreRecords c -> decided(restores.addRecords(c));
-      case BackupChange.RestoreTopics c -> restores.createTopics(c);
-      case BackupChange.EndRestore c -> restores.end(c);
+      case BackupChange.BeginRestore c -> decided(begin(c));
+      case BackupChange.RestoreRecords c -> decided(addRecords(c));
+      case BackupChange.RestoreTopics c -> createTopics(c);
+      case BackupChange.EndRestore c -> end(c);
     };
   }
 
@@ -52,7 +68,154 @@ public final class BackupChanges {
     return DONE;
   }
 
-  static CommandResult rejected(WireError error, String message) {
+  private Optional<RestoreImage> running(UUID id) {
+    return context.image().backup().runningRestore().filter(it -> it.id().equals(id));
+  }
+
+  private CommandResult begin(BackupChange.BeginRestore change) {
+    Optional<RestoreImage> last = context.image().backup().restore();
+    if (last.filter(it -> it.id().equals(change.id())).isPresent()) {
+      return DONE;
+    }
+    if (last.filter(RestoreImage::isRunning).isPresent()
+        || !last.map(RestoreImage::id).equals(change.previous())) {
+      return rejected(WireError.POLICY_VIOLATION, "Another restore has been started.");
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    long minId =
+        Math.max(context.image().backup().minProducerId(), minProducerId(change.source(), records));
+    if (minId > context.image().nextProducerId()) {
+      records.add(new MetadataRecord.ProducerIdsAllocated(minId));
+    }
+    records.add(
+        new MetadataRecord.RestoreChanged(
+            new RestoreImage(
+                change.id(),
+                change.from(),
+                change.options(),
+                minId,
+                BackupStatus.Phase.RUNNING,
+                change.notices())));
+    context.append(records);
+    return DONE;
+  }
+
+  /**
+   * Returns the ID from which this cluster's producers differ from those of the source. If the
+   * source has mirrored other clusters, only a range of this cluster's own avoids their IDs.
+   */
+  private long minProducerId(BackupChange.Source source, List<MetadataRecord> records) {
+    Optional<ProducerIdRange> range = context.image().mirrors().producerIds();
+    if (range.isEmpty() && source.hasIdRange()) {
+      range = Optional.of(ProducerIdRange.of(context.image().clusterIdText(), source.clusterId()));
+      records.add(new MetadataRecord.ProducerIdRangeSet(range.get()));
+    }
+    return range
+        .filter(it -> !it.contains(source.nextProducerId()))
+        .map(ProducerIdRange::start)
+        .orElse(source.nextProducerId());
+  }
+
+  private CommandResult addRecords(BackupChange.RestoreRecords change) {
+    if (running(change.id()).isEmpty()) {
+      return ENDED;
+    }
+    List<MetadataRecord> records;
+    try {
+      records =
+          change.records().stream()
+              .map(MetadataCodec::decode)
+              .distinct()
+              .filter(this::isMissing)
+              .toList();
+    } catch (MetadataFormatException e) {
+      return rejected(
+          WireError.INVALID_REQUEST, "The point has unreadable metadata: " + e.getMessage());
+    }
+    Optional<CommandResult.Result> rejection =
+        context.memoryRejection(MemoryBudget.Growth.NEW, records);
+    if (rejection.isPresent()) {
+      return new CommandResult.Rejected(rejection.get());
+    }
+    context.append(records);
+    return DONE;
+  }
+
+  /** What this cluster already has takes precedence, so that its operator keeps access. */
+  private boolean isMissing(MetadataRecord record) {
+    ClusterImage image = context.image();
+    return switch (record) {
+      case MetadataRecord.ConfigChanged r -> !image.configs().of(r.resource()).containsKey(r.key());
+      case MetadataRecord.AclCreated r -> !image.acls().contains(r.acl());
+      case MetadataRecord.QuotaChanged r -> !image.quotas().of(r.entity()).containsKey(r.key());
+      case MetadataRecord.ScramCredentialChanged r -> image.credentials().of(r.user()).isEmpty();
+      default -> false;
+    };
+  }
+
+  private CommandJob createTopics(BackupChange.RestoreTopics change) {
+    Optional<RestoreImage> restore = running(change.id());
+    if (restore.isEmpty()) {
+      return decided(ENDED);
+    }
+    return CommandJob.forEach(
+        context,
+        change.topics(),
+        topic -> create(restore.get(), topic),
+        results -> results.stream().filter(it -> !it.equals(DONE)).findFirst().orElse(DONE));
+  }
+
+  private CommandResult create(RestoreImage restore, BackupChange.TopicCopy topic) {
+    if (context.image().topic(topic.id()).isPresent()) {
+      return DONE;
+    }
+    Map<String, Optional<String>> settings = new HashMap<>();
+    topic.settings().forEach((key, value) -> settings.put(key, Optional.of(value)));
+    CommandResult.Result result =
+        new TopicCreations(context, new Assignments(context))
+            .createWith(
+                new Command.NewTopic(
+                    topic.id(),
+                    topic.name(),
+                    topic.partitions(),
+                    topic.replicationFactor(),
+                    List.of(),
+                    settings,
+                    false),
+                new MetadataRecord.TopicRestoredFromBackup(
+                    new RestoredTopic(
+                        topic.id(), topic.sourceId(), restore.id(), restore.minProducerId())));
+    return result.isDone()
+        ? DONE
+        : rejected(
+            result.error(),
+            "Topic '%s' cannot be created: %s"
+                .formatted(topic.name(), result.message().orElse("")));
+  }
+
+  private CommandJob end(BackupChange.EndRestore change) {
+    BackupImage backup = context.image().backup();
+    var phase = change.cancel() ? BackupStatus.Phase.CANCELED : BackupStatus.Phase.FINISHED;
+    Optional<RestoreImage> restore = running(change.id());
+    if (restore.isEmpty()) {
+      boolean isRepeated =
+          backup
+              .restore()
+              .filter(it -> it.id().equals(change.id()) && it.phase() == phase)
+              .isPresent();
+      return decided(isRepeated ? DONE : ENDED);
+    }
+    // One batch, because an incomplete topic must never become available.
+    List<MetadataRecord> records = new ArrayList<>();
+    if (change.cancel()) {
+      backup.restoringTopics().forEach(it -> records.add(new MetadataRecord.TopicDeleted(it.id())));
+    }
+    records.add(new MetadataRecord.RestoreChanged(restore.get().in(phase)));
+    context.append(records);
+    return decided(DONE);
+  }
+
+  private static CommandResult rejected(WireError error, String message) {
     return new CommandResult.Rejected(CommandResult.Result.rejected(error, message));
   }
 }
