@@ -123,7 +123,11 @@ public final class RestoreCopies {
               startCopies();
             },
             e -> {
-              boolean isRepeated = problems.put(id, e) != null;
+              // The first attempt often precedes the opening of the log.
+              boolean isRepeated = retryMs.containsKey(id);
+              if (isRepeated || e.isPermanent()) {
+                problems.put(id, e);
+              }
               retryMs.put(id, services.nowMs() + (isRepeated ? MAX_BACKOFF_MS / 5 : 0));
               startCopies();
             });

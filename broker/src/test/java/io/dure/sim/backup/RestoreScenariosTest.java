@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.InternalTopics;
 import io.dure.controller.api.Command;
+import io.dure.model.BackupStatus;
 import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.partition.api.Partitions;
@@ -113,6 +115,18 @@ class RestoreScenariosTest {
     source.resume();
     assertThat(source.awaitPoint(requestedMs).topic("copy")).isEmpty();
     assertThat(values(source.point(), "copy")).containsExactly("1", "2");
+  }
+
+  @Test
+  void copyThatBeganBeforeItsLogWasOpenIsNoProblem() {
+    StoredPoint point = source.point();
+    source.store.block(Lane.READ::equals);
+    source.restore(point, AS_COPY);
+    source.cluster.runForMs(500);
+
+    BackupStatus status =
+        source.call(() -> source.brokers.call(new BackupAdminRequest.DescribeBackup()));
+    assertThat(status.restore().orElseThrow().problem()).isEmpty();
   }
 
   /** The records of some user would be divided between two requests of equal size. */
