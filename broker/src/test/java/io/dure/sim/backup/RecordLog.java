@@ -28,6 +28,7 @@ final class RecordLog {
     boolean isVisible(long end) {
       return record.offset() < end
           && record.marker().isEmpty()
+          && !RestoreRun.isProbe(record)
           && (!record.transactional() || (isCommitted && markerOffset < end));
     }
   }

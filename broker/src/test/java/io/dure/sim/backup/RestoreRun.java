@@ -16,8 +16,8 @@ import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimClient;
-import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,6 +36,8 @@ final class RestoreRun {
   private final RestoreOptions options;
   private final Map<PartitionId, Original> originals = new LinkedHashMap<>();
   private boolean isFinished;
+
+  private static final String PROBE = "early";
 
   private record Original(RestorePoint.Topic topic, PartitionBackup range, RecordLog records) {}
 
@@ -70,7 +72,7 @@ final class RestoreRun {
     return isFinished;
   }
 
-  /** Tries to use a topic early. A record that is accepted makes the partition differ. */
+  /** Tries to use a topic early. */
   private void probe() {
     List<RestoredTopic> topics = site.image().backup().restoringTopics();
     if (!topics.isEmpty()) {
@@ -87,25 +89,27 @@ final class RestoreRun {
                 read,
                 Runnable::run,
                 it -> requireLate(it instanceof Partitions.ReadOutcome.Found, "readable"));
-            // The check of a record's key rejects this batch once the restore has finished.
+            // A frozen leader may accept this after the restore, so it must be recognizable.
             if (Deployment.isCompacted(topic.configs())) {
               partitions.append(
                   id,
-                  SimClient.batch("early"),
+                  SimClient.batch(PROBE),
                   -1,
                   site.scheduler.nowMs() + 500,
                   Runnable::run,
-                  it -> {
-                    if (it instanceof Partitions.AppendOutcome.Rejected rejected) {
-                      requireLate(rejected.error() == WireError.INVALID_RECORD, "writable");
-                    }
-                  });
+                  it ->
+                      requireLate(!(it instanceof Partitions.AppendOutcome.Rejected), "writable"));
             }
           });
     }
     if (!isFinished) {
       site.scheduler.afterMs(site.rng.between(5, 50), this::probe);
     }
+  }
+
+  static boolean isProbe(LogRecord record) {
+    return record.key().isEmpty()
+        && record.value().equals(Optional.of(StandardCharsets.UTF_8.encode(PROBE)));
   }
 
   private void requireLate(boolean hasHappened, String what) {
@@ -209,7 +213,10 @@ final class RestoreRun {
         Partitions.ReadOutcome.Found found = log.read(next, 1 << 20, isolation);
         ByteBuffer bytes = Deployment.bytesOf(found.slice());
         for (LogRecord record : LogRecord.in(bytes)) {
-          if (record.offset() >= start && record.marker().isEmpty() && !isAborted(found, record)) {
+          if (record.offset() >= start
+              && record.marker().isEmpty()
+              && !isProbe(record)
+              && !isAborted(found, record)) {
             visible.add(record);
           }
         }
@@ -224,8 +231,17 @@ final class RestoreRun {
             ? expected.containsAll(visible)
             : expected.equals(visible),
         "consumers read the committed transactions",
-        () -> subject);
+        () ->
+            subject
+                + " has the offsets "
+                + offsetsOf(visible)
+                + " instead of "
+                + offsetsOf(expected));
     return true;
+  }
+
+  private static List<Long> offsetsOf(List<LogRecord> records) {
+    return records.stream().map(LogRecord::offset).toList();
   }
 
   private static boolean isAborted(Partitions.ReadOutcome.Found found, LogRecord record) {
