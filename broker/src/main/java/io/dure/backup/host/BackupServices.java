@@ -105,8 +105,9 @@ public record BackupServices(
 
   /** Returns the only bucket that this cluster changes. */
   public Bucket own() {
-    String problem = "Broker %d has no backup.url. Start all brokers with the same value.";
-    return buckets.open(ownUrl().orElseThrow(() -> permanent(problem.formatted(self().value()))));
+    String problem = " has no backup.url. Start all brokers with the same value.";
+    return buckets.open(
+        ownUrl().orElseThrow(() -> permanent("Broker " + self().value() + problem)));
   }
 
   public BucketReader reader(String url) {

@@ -1,6 +1,7 @@
 package io.dure.backup.point;
 
 import static io.dure.backup.store.BackupException.retriable;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
@@ -18,7 +19,6 @@ import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
-import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -84,8 +84,8 @@ final class Cut {
   Async<Unit> take(ClusterImage image) {
     for (PartitionImage partition : partitionsOf(image)) {
       if (partition.leader().isEmpty()) {
-        String problem = "Partition %s has no leader. See: %s doctor";
-        throw retriable(problem.formatted(services.nameOf(partition.id()), ProgramName.DURE));
+        String name = services.nameOf(partition.id());
+        throw retriable("Partition %s has no leader. See: %s doctor".formatted(name, DURE));
       }
       byLeader
           .computeIfAbsent(partition.leader().get(), _ -> new ArrayList<>())

@@ -96,7 +96,8 @@ public abstract class BucketContract {
     assertThat(bucket.get("a", 9, 1)).isEqualTo(UTF_8.encode("9"));
     ByteBuffer middle = bucket.get("a", 3, 4);
     assertThat(middle.position()).isZero();
-    assertThat(middle.array()).asString(UTF_8).isEqualTo("3456");
+    assertThat(middle.hasArray()).isTrue();
+    assertThat(middle).isEqualTo(UTF_8.encode("3456"));
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.ScriptedCluster.values;
+import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
@@ -51,7 +51,7 @@ class CutScenariosTest {
     site.resume();
 
     StoredPoint point = site.awaitPoint(requestedMs);
-    assertThat(values(point, "b")).isEqualTo(values(point, "a")).isEmpty();
+    assertThat(valuesIn(point, "b")).isEqualTo(valuesIn(point, "a")).isEmpty();
     assertThat(committed).hasSize(1);
   }
 
@@ -66,7 +66,7 @@ class CutScenariosTest {
     site.resume();
 
     StoredPoint point = site.awaitPoint(requestedMs);
-    assertThat(values(point, "a")).isEqualTo(values(point, "b")).containsExactly("v");
+    assertThat(valuesIn(point, "a")).isEqualTo(valuesIn(point, "b")).containsExactly("v");
   }
 
   @Test
@@ -83,7 +83,7 @@ class CutScenariosTest {
     site.cluster.sim(third).thaw();
 
     StoredPoint point = site.awaitPoint(requestedMs);
-    assertThat(values(point, "b")).isEqualTo(values(point, "a")).containsExactly("v");
+    assertThat(valuesIn(point, "b")).isEqualTo(valuesIn(point, "a")).containsExactly("v");
   }
 
   @Test
@@ -98,7 +98,7 @@ class CutScenariosTest {
     site.resume();
 
     StoredPoint point = site.awaitPoint(requestedMs);
-    assertThat(values(point, "added")).isEqualTo(values(point, "a")).containsExactly("v");
+    assertThat(valuesIn(point, "added")).isEqualTo(valuesIn(point, "a")).containsExactly("v");
   }
 
   @Test
@@ -156,7 +156,7 @@ class CutScenariosTest {
     site.cluster.runForMs(100);
     site.cluster.dropMessages(second, _ -> false);
 
-    assertThat(values(site.awaitPoint(requestedMs), "out")).containsExactly("old", "new");
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "out")).containsExactly("old", "new");
   }
 
   @Test
@@ -168,7 +168,7 @@ class CutScenariosTest {
     site.cluster.runForMs(15_000);
     site.store.block(_ -> false);
 
-    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "2", "3");
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "t")).containsExactly("1", "2", "3");
     assertThat(PointRules.isReleased(site.brokers)).isTrue();
   }
 
@@ -181,7 +181,7 @@ class CutScenariosTest {
     site.cluster.runForMs(1_000);
     site.store.block(_ -> false);
 
-    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1");
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1");
   }
 
   @Test
@@ -199,7 +199,7 @@ class CutScenariosTest {
     site.cluster.runForMs(1_200);
     site.resume();
 
-    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1", large, "1");
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "t")).containsExactly("1", "1", large, "1");
   }
 
   @Test

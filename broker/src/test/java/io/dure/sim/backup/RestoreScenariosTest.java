@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.ScriptedCluster.values;
+import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
@@ -62,7 +62,7 @@ class RestoreScenariosTest {
     assertThat(locate(target, new Partitions.Locate.Earliest())).isEqualTo(1);
     assertThat(locate(target, new Partitions.Locate.Latest(Partitions.Isolation.READ_COMMITTED)))
         .isEqualTo(4);
-    assertThat(values(target.point(), "t")).containsExactly("2");
+    assertThat(valuesIn(target.point(), "t")).containsExactly("2");
     target.create(InternalTopics.TRANSACTIONS, target.node(0));
     assertThat(target.call(() -> target.client.init("txn")).id()).isGreaterThan(producer.id());
   }
@@ -114,7 +114,7 @@ class RestoreScenariosTest {
     source.awaitRestore();
     source.resume();
     assertThat(source.awaitPoint(requestedMs).topic("copy")).isEmpty();
-    assertThat(values(source.point(), "copy")).containsExactly("1", "2");
+    assertThat(valuesIn(source.point(), "copy")).containsExactly("1", "2");
   }
 
   @Test

@@ -276,7 +276,7 @@ final class ScriptedCluster {
   }
 
   /** Returns the values that a {@code read_committed} consumer would get after a restore. */
-  static List<String> values(StoredPoint point, String topic) {
+  static List<String> valuesIn(StoredPoint point, String topic) {
     PartitionBackup range = point.range(topic, 0);
     return point.records(topic, 0).visible(range.start(), range.end()).stream()
         .map(it -> RecordLog.text(it.value()))

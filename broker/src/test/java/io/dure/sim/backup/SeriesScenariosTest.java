@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.ScriptedCluster.values;
+import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.format.Keys;
@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that no longer continue their chunks, and points that expire or arrive late. */
 class SeriesScenariosTest {
-  private static final Predicate<FaultyStore.Change> POINTS =
-      it -> it.isPut() && it.url().contains(Keys.POINTS);
+  private static boolean storesPoint(FaultyStore.Change change) {
+    return change.isPut() && change.url().contains(Keys.POINTS);
+  }
 
   /** A partition whose third replica misses changes, and then wins an unclean election. */
   private static final class StaleReplica {
@@ -75,10 +75,10 @@ class SeriesScenariosTest {
     site.produce("t", Collections.nCopies(count, "k=new").toArray(String[]::new));
 
     site.resume();
-    List<String> after = values(site.point(), "t");
+    List<String> after = valuesIn(site.point(), "t");
     assertThat(after.getFirst()).isEqualTo("common");
     assertThat(after.subList(1, after.size())).isEqualTo(Collections.nCopies(count, "new"));
-    assertThat(values(before, "t")).containsExactly("common", "lost", "lost");
+    assertThat(valuesIn(before, "t")).containsExactly("common", "lost", "lost");
   }
 
   @Test
@@ -88,13 +88,13 @@ class SeriesScenariosTest {
     stale.fallBehind();
     site.deleteRecords("t", 2);
     site.cluster.runForMs(300);
-    site.store.postpone(POINTS);
+    site.store.postpone(SeriesScenariosTest::storesPoint);
     long requestedMs = site.requestPoint();
     site.await("the chunks", site.store::hasPostponed);
     stale.elect();
     site.store.postpone(_ -> false);
 
-    assertThat(values(site.awaitPoint(requestedMs), "t")).containsExactly("1", "2", "3");
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "t")).containsExactly("1", "2", "3");
   }
 
   @Test
@@ -105,7 +105,7 @@ class SeriesScenariosTest {
     site.deleteRecords("t", 3);
     site.cluster.runForMs(300);
 
-    assertThat(values(site.point(), "t")).containsExactly("4");
+    assertThat(valuesIn(site.point(), "t")).containsExactly("4");
   }
 
   @Test
@@ -154,7 +154,7 @@ class SeriesScenariosTest {
     site.point();
     site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.LOGS));
 
-    assertThat(values(site.awaitPoint(site.requestPoint(true, false)), "t")).containsExactly("1");
+    assertThat(valuesIn(site.awaitPoint(site.requestPoint(true, false)), "t")).containsExactly("1");
   }
 
   @Test
@@ -163,7 +163,7 @@ class SeriesScenariosTest {
     site.point();
     site.store.objects().objects.keySet().removeIf(it -> !it.contains(Keys.CLAIMS));
 
-    assertThat(values(site.point(), "t")).containsExactly("1");
+    assertThat(valuesIn(site.point(), "t")).containsExactly("1");
   }
 
   @Test
@@ -182,7 +182,7 @@ class SeriesScenariosTest {
     site.point();
 
     assertThat(site.points()).hasSize(2);
-    assertThat(values(oldest, "t")).containsExactly("3");
+    assertThat(valuesIn(oldest, "t")).containsExactly("3");
     assertThat(chunks(site)).hasSize(2);
   }
 
@@ -196,7 +196,7 @@ class SeriesScenariosTest {
     site.store.deliverPostponed();
 
     assertThat(site.points()).hasSize(2);
-    assertThat(values(site.read(site.points().getFirst()), "t")).containsExactly("1");
+    assertThat(valuesIn(site.read(site.points().getFirst()), "t")).containsExactly("1");
   }
 
   @Test
@@ -215,7 +215,7 @@ class SeriesScenariosTest {
     site.point();
 
     assertThat(site.points().getFirst()).isEqualTo(successor.point().timeMs());
-    assertThat(values(successor, "t")).containsExactly("1");
+    assertThat(valuesIn(successor, "t")).containsExactly("1");
   }
 
   @Test
@@ -225,7 +225,7 @@ class SeriesScenariosTest {
     TopicId topic = site.partition("t").topic();
     site.admin.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ById(topic))));
     assertThat(site.point().topic("t")).isEmpty();
-    assertThat(values(point, "t")).containsExactly("1");
+    assertThat(valuesIn(point, "t")).containsExactly("1");
     Map<String, byte[]> late = new TreeMap<>(site.store.objects().objects);
     late.keySet().removeIf(it -> !it.contains(Keys.LOGS));
     site.admin.purge(topic);
@@ -260,13 +260,13 @@ class SeriesScenariosTest {
     copy.cluster.runForMs(3_000);
     assertThat(changes).isEmpty();
 
-    assertThat(values(copy.awaitPoint(copy.requestPoint(false, true)), "t"))
+    assertThat(valuesIn(copy.awaitPoint(copy.requestPoint(false, true)), "t"))
         .containsExactly("1", "2", large);
   }
 
   /** Lets the request for one point time out, and returns the time at which it was taken. */
   private static long postponePoint(ScriptedCluster site) {
-    site.store.postpone(POINTS);
+    site.store.postpone(SeriesScenariosTest::storesPoint);
     long requestedMs = site.requestPoint();
     site.await("the late point", site.store::hasPostponed);
     site.store.postpone(_ -> false);
