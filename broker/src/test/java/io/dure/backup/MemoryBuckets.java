@@ -21,7 +21,7 @@ public final class MemoryBuckets implements Bucket.Factory {
   public static byte[] bytesOf(Content content) {
     var bytes = new ByteArrayOutputStream();
     try {
-      content.writeTo(Channels.newChannel(bytes));
+      content.writeTo(Channels.newChannel(bytes), bytes);
     } catch (IOException | UncheckedIOException e) {
       throw BackupException.retriable(e.getMessage());
     }

@@ -46,7 +46,7 @@ record DirectoryBucket(String directory) implements Bucket {
         // Removes what a crash has left behind, by the clock of the file system.
         long oldestMs = Files.getLastModifiedTime(temporary).toMillis() - ABANDONED_MS;
         incomplete.toFile().listFiles(it -> it.lastModified() < oldestMs && it.delete());
-        content.writeTo(file);
+        content.writeTo(file, () -> file.force(false));
         file.force(false);
         move(temporary, root, root.resolve(key));
       } finally {
