@@ -18,7 +18,7 @@ public final class BackupKeys {
               string("s3://BUCKET/PREFIX or file:///DIRECTORY")
                   .matching(
                       "\\s*(|s3://[a-zA-Z0-9._-]{3,255}(/[^?#\\p{Cntrl}]{0,700})?|file:///[^\\p{Cntrl}]{1,700})\\s*",
-                      "expected s3://BUCKET/PREFIX or file:///DIRECTORY"))
+                      "not a URL"))
           .text("Enables the continuous backup to this location, which all brokers must share.");
 
   public static final Setting<Long> INTERVAL_MS =
@@ -46,7 +46,7 @@ public final class BackupKeys {
               string("a URL")
                   .matching(
                       "\\s*(|https?://[^\\s@/?#]+(/\\S*)?)\\s*",
-                      "expected https://HOST[:PORT], without credentials"))
+                      "expected http[s]://HOST[:PORT], without credentials"))
           .text("The address of an S3-compatible store other than Amazon's.");
 
   public static final Setting<String> S3_REGION =

@@ -114,4 +114,8 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
       boolean isShare,
       Map<PartitionId, MirrorRequest.CopiedOffset> offsets)
       implements BackupRequest<Step> {}
+
+  /** Tells the active controller that no further restore point may use a series. */
+  @Id(92)
+  record Damaged(PartitionId partition, ChunkSeries series) implements BackupRequest<Step> {}
 }

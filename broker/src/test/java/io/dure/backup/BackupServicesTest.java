@@ -3,7 +3,7 @@ package io.dure.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.TestSettings;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.metadata.MetadataRecord;
@@ -24,7 +24,7 @@ class BackupServicesTest {
         new BackupServices(
             cluster,
             null,
-            BackupSettings.DISABLED,
+            TestSettings.DISABLED,
             BrokerSettings.DEFAULT,
             null,
             null,

@@ -2,7 +2,7 @@ package io.dure.broker;
 
 import io.dure.backup.BackupFeature;
 import io.dure.backup.MemoryBuckets;
-import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.TestSettings;
 import io.dure.backup.store.Workers;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
@@ -123,7 +123,7 @@ final class AuthorizationFixture {
           task.run();
           return () -> {};
         };
-    var backup = BackupSettings.of(Map.of("backup.url", "file:///backup"));
+    var backup = TestSettings.of(Map.of("backup.url", "file:///backup"));
     new Features(
             new ShareFeature(services, handlers),
             new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),

@@ -71,11 +71,20 @@ class BackupCommandIT {
       bytes[100] ^= 1;
       Files.write(damaged, bytes);
       Files.delete(missing);
+      String point = succeeds("backup list").lines().toList().getLast();
 
       assertThat(fails("backup verify"))
           .contains(
-              damaged + " is damaged", missing.getParent().toString(), "is missing", "--full");
-      assertThat(fails("backup restore --topic orders --as b"))
+              damaged + " is damaged",
+              missing.getParent().toString(),
+              "is missing",
+              "other-0: ",
+              "--topic");
+      succeeds("backup create");
+      assertThat(succeeds("backup verify"))
+          .as("the damaged series are replaced")
+          .contains("is intact");
+      assertThat(fails("backup restore --topic orders --as b --point " + point))
           .contains("is missing", "keeps retrying", "--cancel");
       assertThat(fails("backup restore --topic orders --as c")).contains("Another restore");
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");

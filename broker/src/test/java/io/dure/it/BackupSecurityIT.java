@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -112,6 +113,8 @@ class BackupSecurityIT {
         var client = client(target, "admin")) {
       assertThatThrownBy(() -> client.beginRestore(point, RestoreOptions.CLUSTER))
           .hasMessageContaining("--without-users");
+      assertThat(client.call(new BackupAdminRequest.DescribeRestorePoint(point)).notices())
+          .anyMatch(it -> it.contains("cannot decrypt"));
       var withoutUsers = new RestoreOptions(Optional.empty(), Optional.empty(), Map.of(), true);
       assertThat(client.restore(point, withoutUsers)).anyMatch(it -> it.contains("users"));
       assertThat(client.admin().describeUserScramCredentials().all().get())

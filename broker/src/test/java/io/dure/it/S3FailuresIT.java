@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Content;
 import io.dure.backup.store.Stores;
+import io.dure.backup.store.TestSettings;
 import io.dure.base.DiskFile;
 import io.dure.it.S3Proxy.Fault;
 import io.dure.it.S3Proxy.Rejection;
@@ -76,7 +76,7 @@ class S3FailuresIT {
   private static Bucket open(String endpoint, String url, int timeoutMs) {
     var settings =
         Map.of("backup.s3.endpoint.url", endpoint, "backup.request.timeout.ms", "" + timeoutMs);
-    return new Stores(BackupSettings.of(settings)).open(url);
+    return new Stores(TestSettings.of(settings)).open(url);
   }
 
   private Bucket proxied(int timeoutMs) {

@@ -7,6 +7,7 @@ import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Content;
 import io.dure.backup.store.Stores;
+import io.dure.backup.store.TestSettings;
 import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -163,7 +164,7 @@ public final class S3Server implements AutoCloseable {
 
   /** Opens the objects below {@code prefix} in this process. */
   public Bucket open(String prefix) {
-    return new Stores(BackupSettings.of(Map.of("backup.s3.endpoint.url", endpoint())))
+    return new Stores(TestSettings.of(Map.of("backup.s3.endpoint.url", endpoint())))
         .open(url(prefix));
   }
 

@@ -226,27 +226,36 @@ public final class BackupAdminRequests {
     return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref)));
   }
 
-  private static DescribeRestorePoint.Response describe(OpenedPoint opened) {
+  private DescribeRestorePoint.Response describe(OpenedPoint opened) {
     List<PointTopic> topics =
         Stream.of(Kind.USER, Kind.GROUP_OFFSETS)
             .flatMap(kind -> opened.topics(kind).stream())
             .map(it -> new PointTopic(it.id(), it.name(), it.kind() != Kind.USER, it.partitions()))
             .toList();
     RestorePoint point = opened.point();
+    List<String> notices = opened.notices();
+    if (point.users().filter(it -> services.decrypt(it).isEmpty()).isPresent()) {
+      notices.add("This broker's backup.secret cannot decrypt the users.");
+    }
     return new DescribeRestorePoint.Response(
-        point.source().clusterId(), point.timeMs(), topics, opened.notices());
+        point.source().clusterId(), point.timeMs(), topics, notices);
   }
 
   private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {
-    BucketReader bucket = services.reader(valid(request.url()));
+    String url = valid(request.url());
+    PartitionId id = request.partition();
     PartitionBackup rest = request.rest();
-    if (!rest.isWellFormed() || rest.last().isEmpty()) {
-      throw permanent("A restore point has no such offsets.");
-    }
-    return services.withMemory(
-        1,
-        services.work(
-            Lane.READ, () -> verify(bucket, request.partition(), rest.last().get(), rest.start())));
+    Chunk last =
+        rest.last()
+            .filter(_ -> rest.isWellFormed())
+            .orElseThrow(() -> permanent("A restore point has no such offsets."));
+    var read = services.work(Lane.READ, () -> verify(services.reader(url), id, last, rest.start()));
+    return services
+        .withMemory(1, read)
+        .then(it ->
+            it.damage().isPresent() && services.ownUrl().equals(Optional.of(url))
+                ? toController(new BackupRequest.Damaged(id, last.series())).map(_ -> it)
+                : Async.of(it));
   }
 
   private VerifyRestorePoint.Response verify(
@@ -304,14 +313,14 @@ public final class BackupAdminRequests {
       return Optional.of("Another restore is running. See: " + ProgramName.DURE + " backup status");
     }
     if (options.newName().isPresent() && options.topic().isEmpty()) {
-      return Optional.of("A new name requires a topic.");
+      return Optional.of("--as requires --topic.");
     }
     if (options.settings().toString().length() > MAX_SETTINGS_CHARS) {
       return Optional.of("The settings are too long.");
     }
     if (name.isEmpty() && !image.forClients().topics().stream().allMatch(TopicImage::internal)) {
       return Optional.of(
-          "The cluster already has topics. Restore into a new cluster, or restore one topic with --topic and --as.");
+          "The cluster already has topics; backup status shows whether a restore has finished. Restore into a new cluster, or restore one topic with --topic and --as.");
     }
     return FeatureLevel.RELEASE_0_2
         .rejection(image)

@@ -51,6 +51,7 @@ public final class Backups {
         peers, BackupRequest.Describe.class, _ -> schedule.map(it -> it.status(restoreStatus())));
     respond(
         peers, BackupRequest.TakePoint.class, it -> schedule.map(its -> its.request(it.request())));
+    respond(peers, BackupRequest.Damaged.class, it -> schedule.map(its -> its.replace(it)));
     var none = new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false);
     respond(
         peers,

@@ -70,6 +70,12 @@ public record RestorePoint(
       Map<String, String> settings,
       List<PartitionBackup> partitions) {}
 
+  /** Returns the first names of a list, for a notice. */
+  public static String listed(List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(10, names.size())));
+    return names.size() > 10 ? first + " and " + (names.size() - 10) + " more" : first;
+  }
+
   public String name() {
     return Keys.pointName(timeMs);
   }
@@ -111,14 +117,12 @@ public record RestorePoint(
 
   public static RestorePoint read(BucketReader bucket, long timeMs) {
     String key = Keys.POINTS + Keys.pointName(timeMs);
-    BucketReader.Entry entry =
-        bucket
-            .list(Keys.POINTS, Keys.POINTS + Keys.pointName(timeMs - 1), BucketReader.PAGE)
-            .stream()
-            .filter(it -> it.key().equals(key))
-            .findFirst()
-            .orElseThrow(() -> BackupException.missing(bucket.urlOf(key)));
-    RestorePoint point = Trailer.read(bucket, key, entry.sizeBytes(), RestorePoint::decode);
+    var page =
+        bucket.list(Keys.POINTS, Keys.POINTS + Keys.pointName(timeMs - 1), BucketReader.PAGE);
+    var found = page.stream().filter(it -> it.key().equals(key)).findFirst();
+    long sizeBytes =
+        found.orElseThrow(() -> BackupException.missing(bucket.urlOf(key))).sizeBytes();
+    RestorePoint point = Trailer.read(bucket, key, sizeBytes, RestorePoint::decode);
     if (point.timeMs != timeMs
         || point.source.nextProducerId() > Long.MAX_VALUE / 2
         || point.topics.stream().anyMatch(it -> it.partitions().isEmpty())

@@ -35,11 +35,6 @@ public interface Async<T> {
     return (_, failed) -> failed.accept(e);
   }
 
-  /** Returns a step that cannot fail, and completes through a callback. */
-  static <T> Async<T> from(Consumer<Consumer<T>> call) {
-    return (done, _) -> call.accept(done);
-  }
-
   /** Returns a step that is determined only when it is run. */
   static <T> Async<T> defer(Supplier<Async<T>> step) {
     return DONE.then(_ -> step.get());

@@ -4,6 +4,7 @@ import static io.dure.backup.host.Async.failure;
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
+import io.dure.backup.format.Secrets;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
@@ -18,6 +19,7 @@ import io.dure.base.Rng;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
+import io.dure.config.BackupKeys;
 import io.dure.config.TopicKeys;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
@@ -36,6 +38,7 @@ import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -112,6 +115,11 @@ public record BackupServices(
 
   public BucketReader reader(String url) {
     return buckets.open(url);
+  }
+
+  /** Returns empty without the right secret. Blocks. */
+  public Optional<List<ByteBuffer>> decrypt(ByteBuffer users) {
+    return settings.text(BackupKeys.SECRET).flatMap(secret -> Secrets.decrypt(users, secret));
   }
 
   public UUID newId() {
@@ -236,9 +244,10 @@ public record BackupServices(
   }
 
   public <R> Async<R> request(NodeId to, TypedRequest<R> request, long timeoutMs) {
-    return Async.<Optional<R>>from(
-            done -> cluster.requests().request(to, request, nowMs() + timeoutMs, home, done))
-        .map(it -> it.orElseThrow(() -> retriable("Broker " + to.value() + " does not respond.")));
+    Async<Optional<R>> sent =
+        (done, _) -> cluster.requests().request(to, request, nowMs() + timeoutMs, home, done);
+    String problem = "Broker " + to.value() + " does not respond.";
+    return sent.map(it -> it.orElseThrow(() -> retriable(problem)));
   }
 
   /** Sends a request whose response only reports a problem. */

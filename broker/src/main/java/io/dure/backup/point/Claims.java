@@ -67,11 +67,10 @@ final class Claims {
     }
     // A running original advances its claim within this time, which the copy then finds.
     long waitMs = 2 * services.settings().intervalMs();
+    var moved = own.filter(it -> Collections.disjoint(it.addresses(), addresses));
     if (newest.isPresent()
         && !takesOver
-        && own.filter(it ->
-                Collections.disjoint(it.addresses(), addresses) && wallMs - it.wallMs() < waitMs)
-            .isPresent()) {
+        && moved.filter(it -> wallMs - it.wallMs() < waitMs).isPresent()) {
       throw retriable(
           "All brokers have new addresses, so the backup waits for two intervals in case the original cluster still runs."
               + REMEDY);
@@ -81,11 +80,8 @@ final class Claims {
     own.ifPresent(it -> earlier.add(it.token()));
     own.ifPresent(it -> earlier.addAll(it.earlier()));
     boolean keepsSeries = newest.isPresent() && !isForeign && !restarts;
-    long sequence =
-        Math.max(
-                own.map(BackupClaim::sequence).orElse(0L),
-                newest.map(Keys.ClaimKey::sequence).orElse(0L))
-            + 1;
+    long stored = newest.map(Keys.ClaimKey::sequence).orElse(0L);
+    long sequence = Math.max(own.map(BackupClaim::sequence).orElse(0L), stored) + 1;
     return new BackupClaim(
         sequence,
         services.newId(),
@@ -129,15 +125,7 @@ final class Claims {
    * call, and no other controller has begun a point.
    */
   Async<Unit> confirm(BackupClaim claim) {
-    return commit(
-        Optional.of(claim.token()),
-        new BackupClaim(
-            claim.sequence(),
-            claim.token(),
-            claim.earlier(),
-            claim.firstSeries(),
-            claim.addresses(),
-            claim.wallMs() + 1));
+    return commit(Optional.of(claim.token()), claim.at(claim.wallMs() + 1));
   }
 
   private Async<Unit> commit(Optional<UUID> expected, BackupClaim claim) {

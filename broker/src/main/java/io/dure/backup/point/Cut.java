@@ -125,7 +125,10 @@ final class Cut {
    *     partitions, so the cut must have them all
    */
   Async<Map<PartitionId, PartitionBackup>> upload(
-      ClusterImage image, Optional<RestorePoint> previous, ChunkSeries firstSeries) {
+      ClusterImage image,
+      Optional<RestorePoint> previous,
+      ChunkSeries firstSeries,
+      Map<PartitionId, ChunkSeries> afterDamage) {
     if (!partitionsOf(image).stream().allMatch(it -> ranges.containsKey(it.id()))) {
       throw retriable("Partitions were added while the restore point was taken.");
     }
@@ -137,7 +140,11 @@ final class Cut {
     for (TopicImage topic : services.backedUpTopics(image)) {
       for (PartitionImage partition : topic.partitions()) {
         BackupRequest.Range range = Objects.requireNonNull(ranges.get(partition.id()));
-        BackupFloor floor = floors.apply(partition.id()).atLeast(firstSeries);
+        BackupFloor floor =
+            floors
+                .apply(partition.id())
+                .atLeast(firstSeries)
+                .atLeast(afterDamage.getOrDefault(partition.id(), firstSeries));
         Optional<Chunk> unchanged =
             Optional.ofNullable(before.get(partition.id()))
                 .flatMap(PartitionBackup::last)

@@ -1,6 +1,7 @@
 package io.dure.backup.point;
 
 import io.dure.backup.format.RestorePoint;
+import io.dure.backup.format.RestorePoint.Kind;
 import io.dure.backup.format.Secrets;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.PartitionId;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -51,13 +53,14 @@ record PointContents(
   RestorePoint of(long timeMs, long previousMs, long holdMs) {
     List<String> notices = new ArrayList<>();
     var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
-    long omitted =
-        image.forClients().topics().stream().filter(it -> !it.internal()).count()
-            - topics.stream().filter(it -> it.kind() == RestorePoint.Kind.USER).count();
-    if (omitted > 0) {
-      notices.add(
-          "%d topic(s) are omitted, because they have backup.enable=false or were being restored."
-              .formatted(omitted));
+    Set<String> omitted = new TreeSet<>();
+    image.forClients().topics().stream()
+        .filter(it -> !it.internal())
+        .forEach(it -> omitted.add(it.name()));
+    topics.stream().filter(it -> it.kind() == Kind.USER).forEach(it -> omitted.remove(it.name()));
+    if (!omitted.isEmpty()) {
+      String names = RestorePoint.listed(List.copyOf(omitted));
+      notices.add("Omitted, because of backup.enable=false or a running restore: " + names + ".");
     }
     if (!image.mirrors().all().isEmpty()) {
       notices.add(
@@ -91,9 +94,7 @@ record PointContents(
         topic.id(),
         topic.name(),
         topic.storageName(),
-        isHidden
-            ? RestorePoint.Kind.HIDDEN
-            : topic.internal() ? RestorePoint.Kind.GROUP_OFFSETS : RestorePoint.Kind.USER,
+        isHidden ? Kind.HIDDEN : topic.internal() ? Kind.GROUP_OFFSETS : Kind.USER,
         topic.usesDefaultReplicationFactor()
             ? -1
             : Math.max(first.replicas().size(), first.requestedReplicationFactor()),

@@ -1,5 +1,7 @@
 package io.dure.backup.point;
 
+import static java.util.Comparator.naturalOrder;
+
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.Async;
@@ -11,14 +13,20 @@ import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.model.BackupStatus;
+import io.dure.model.ChunkSeries;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
+import io.dure.rpc.BackupRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +46,9 @@ public final class PointSchedule {
   private final Claims claims;
   private final Failures failures;
   private final Failures expiryFailures = new Failures("delete expired objects", 0);
+
+  /** The lowest series that may be used by each partition in which damage was found. */
+  private final Map<PartitionId, ChunkSeries> firstSeries = new HashMap<>();
 
   /** The times of the points in the backup; empty until it has been listed. */
   private Optional<List<Long>> points = Optional.empty();
@@ -75,6 +86,16 @@ public final class PointSchedule {
     dueMs = services.nowMs();
     services.home().execute(this::onTick);
     return new CreateRestorePoint.Response(services.self(), requestedMs);
+  }
+
+  /** Makes the next point begin now, and upload a partition again. */
+  public BackupRequest.Step replace(BackupRequest.Damaged damaged) {
+    if (services.image().partition(damaged.partition()).isPresent()) {
+      var next = new ChunkSeries(damaged.series().number() + 1, 0);
+      firstSeries.merge(damaged.partition(), next, BinaryOperator.maxBy(naturalOrder()));
+      request(new CreateRestorePoint(false, false));
+    }
+    return BackupRequest.Step.DONE;
   }
 
   public void onTick() {
@@ -144,12 +165,11 @@ public final class PointSchedule {
     List<Long> times = Keys.points(bucket);
     for (long timeMs : times.reversed()) {
       try {
-        return new Listing(
-            claim,
-            times,
+        RestorePoint point =
             known
                 .filter(it -> it.timeMs() == timeMs)
-                .or(() -> Optional.of(RestorePoint.read(bucket, timeMs))));
+                .orElseGet(() -> RestorePoint.read(bucket, timeMs));
+        return new Listing(claim, times, Optional.of(point));
       } catch (BackupException e) {
         if (!e.isDamage()) {
           throw e;
@@ -167,10 +187,7 @@ public final class PointSchedule {
     var current = new Cut(services);
     cut = Optional.of(current);
     ClusterImage before = services.image();
-    long timeMs =
-        listing.points().isEmpty()
-            ? attemptMs
-            : Math.max(attemptMs, listing.points().getLast() + 1);
+    long timeMs = listing.points().stream().map(ms -> ms + 1).reduce(attemptMs, Math::max);
     long previousMs = listing.newest().map(RestorePoint::timeMs).orElse(-1L);
     return current
         .take(before)
@@ -178,7 +195,7 @@ public final class PointSchedule {
         .map(_ -> services.image())
         .then(after ->
             current
-                .upload(after, listing.newest(), claim.firstSeries())
+                .upload(after, listing.newest(), claim.firstSeries(), firstSeries)
                 .map(partitions -> new PointContents(services, before, after, partitions)))
         .then(contents -> {
           long holdMs = current.holdMs();
@@ -222,12 +239,8 @@ public final class PointSchedule {
         .then(_ -> expiry.deletePoints(expired))
         .then(_ -> {
           points = points.map(times -> times.stream().filter(ms -> ms >= oldestMs).toList());
-          return nowMs < sweepDueMs
-              ? Async.DONE
-              : expiry
-                  .sweep()
-                  .accept(
-                      _ -> sweepDueMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, retentionMs / 10));
+          long nextMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, retentionMs / 10);
+          return nowMs < sweepDueMs ? Async.DONE : expiry.sweep().accept(_ -> sweepDueMs = nextMs);
         })
         .always(() -> isExpiring = false)
         .run(_ -> expiryFailures.clear(), e -> expiryFailures.add(e, wallMs));

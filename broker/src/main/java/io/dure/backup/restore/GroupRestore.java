@@ -137,11 +137,9 @@ final class GroupRestore {
       if (topic != null
           && offset.matchesTopic(topic.sourceId())
           && partition < topic.partitions()) {
-        groups
-            .computeIfAbsent(group, _ -> new LinkedHashMap<>())
-            .put(
-                new PartitionId(topic.id(), partition),
-                new CopiedOffset(offset.offset(), offset.metadata()));
+        var id = new PartitionId(topic.id(), partition);
+        var copied = new CopiedOffset(offset.offset(), offset.metadata());
+        groups.computeIfAbsent(group, _ -> new LinkedHashMap<>()).put(id, copied);
       }
     });
     List<RestoreGroup> requests = new ArrayList<>();
@@ -151,14 +149,14 @@ final class GroupRestore {
             id -> Optional.ofNullable(bySourceId.get(id)).map(TopicCopy::partitions).orElse(0))
         .forEach((group, starts) -> {
           Map<PartitionId, CopiedOffset> offsets = new LinkedHashMap<>();
-          starts.forEach((id, start) ->
-              offsets.put(
-                  new PartitionId(
-                      Objects.requireNonNull(bySourceId.get(id.topic())).id(), id.index()),
-                  new CopiedOffset(start, "")));
+          starts.forEach((id, start) -> offsets.put(restored(id), new CopiedOffset(start, "")));
           add(requests, group, true, offsets);
         });
     return requests;
+  }
+
+  private PartitionId restored(PartitionId id) {
+    return new PartitionId(Objects.requireNonNull(bySourceId.get(id.topic())).id(), id.index());
   }
 
   private void add(

@@ -47,7 +47,7 @@ public record OpenedPoint(BucketReader bucket, RestorePoint point, Set<String> p
             .toList();
     List<String> all = new ArrayList<>(point.notices());
     if (!names.isEmpty()) {
-      all.add("Purged since the point was taken: " + RestorePlan.listed(names) + ".");
+      all.add("Purged since the point was taken: " + RestorePoint.listed(names) + ".");
     }
     return all;
   }

@@ -1,5 +1,6 @@
 package io.dure.backup.restore;
 
+import static io.dure.broker.topic.TopicCreation.createOffsetsTopic;
 import static java.util.Objects.requireNonNull;
 
 import io.dure.backup.host.Async;
@@ -11,7 +12,7 @@ import io.dure.backup.store.BackupException.Kind;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.topic.TopicCreation;
+import io.dure.broker.request.Cluster;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.BackupChange;
@@ -144,10 +145,11 @@ public final class RestoreCoordinator {
     if (restore.options().topic().isPresent()) {
       return Async.DONE;
     }
+    Cluster cluster = services.cluster();
     Async<Unit> created =
         (done, _) ->
-            TopicCreation.createOffsetsTopic(
-                services.cluster(),
+            createOffsetsTopic(
+                cluster,
                 services.broker(),
                 services.rng(),
                 services.home(),

@@ -126,7 +126,7 @@ public final class RestoreCopies {
               // The first attempt often precedes the opening of the log.
               boolean isRepeated = retryMs.containsKey(id);
               if (isRepeated || e.isPermanent()) {
-                problems.put(id, e);
+                problems.put(id, e.in(services.nameOf(id)));
               }
               retryMs.put(id, services.nowMs() + (isRepeated ? MAX_BACKOFF_MS / 5 : 0));
               startCopies();

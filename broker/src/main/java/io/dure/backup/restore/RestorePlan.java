@@ -1,24 +1,24 @@
 package io.dure.backup.restore;
 
 import static io.dure.backup.store.BackupException.permanent;
+import static io.dure.metadata.format.MetadataCodec.decode;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.dure.backup.format.RestorePoint;
-import io.dure.backup.format.Secrets;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.TopicId;
-import io.dure.config.BackupKeys;
 import io.dure.config.Scope;
+import io.dure.config.SecurityKeys;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
-import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
@@ -46,7 +46,6 @@ public record RestorePlan(
     List<TopicCopy> topics,
     List<List<ByteBuffer>> records,
     List<String> notices) {
-  private static final int LISTED_NAMES = 10;
 
   /** Derives the plan. Blocks while it decrypts the users. */
   public static RestorePlan of(
@@ -65,10 +64,15 @@ public record RestorePlan(
     if (options.topic().isEmpty()) {
       notices.addAll(opened.notices());
       point.records().forEach(it -> records.add(List.of(it)));
+      if (!services.settings().values().get(SecurityKeys.AUTHORIZER)
+          && point.records().stream()
+              .anyMatch(it -> decode(it.duplicate()) instanceof AclCreated)) {
+        notices.add("This cluster has no authorizer, so the restored ACLs protect nothing.");
+      }
       point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
     } else if (selected.isEmpty()) {
       throw permanent(
-          "The restore point %s has no topic '%.250s', or it has been purged. Choose an earlier point: %s backup list"
+          "The restore point %s has no topic '%.250s', or it was excluded or purged. See: %s backup list --point NAME"
               .formatted(
                   point.name(), PrintableText.escape(options.topic().get()), ProgramName.DURE));
     }
@@ -81,7 +85,7 @@ public record RestorePlan(
       topics.add(
           copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice));
     }
-    byNotice.forEach((text, names) -> notices.add(text + ": " + listed(names) + "."));
+    byNotice.forEach((text, names) -> notices.add(text + ": " + RestorePoint.listed(names) + "."));
     return new RestorePlan(opened, topics, records, notices);
   }
 
@@ -92,9 +96,7 @@ public record RestorePlan(
       return List.of();
     }
     return services
-        .settings()
-        .text(BackupKeys.SECRET)
-        .flatMap(secret -> Secrets.decrypt(encrypted, secret))
+        .decrypt(encrypted)
         .map(all ->
             all.stream().collect(groupingBy(RestorePlan::userOf, TreeMap::new, toList())).values())
         .orElseThrow(() ->
@@ -105,7 +107,7 @@ public record RestorePlan(
   }
 
   private static String userOf(ByteBuffer record) {
-    return ((ScramCredentialChanged) MetadataCodec.decode(record.duplicate())).user();
+    return ((ScramCredentialChanged) decode(record.duplicate())).user();
   }
 
   private static TopicCopy copyOf(
@@ -168,12 +170,5 @@ public record RestorePlan(
             UUID.nameUUIDFromBytes((restore + "/" + source).getBytes(StandardCharsets.UTF_8)));
     // As in Kafka, an ID must not look like a command-line option.
     return id.toString().startsWith("-") ? idOf(restore, id) : id;
-  }
-
-  static String listed(List<String> names) {
-    String first = String.join(", ", names.subList(0, Math.min(LISTED_NAMES, names.size())));
-    return names.size() > LISTED_NAMES
-        ? first + " and " + (names.size() - LISTED_NAMES) + " more"
-        : first;
   }
 }

@@ -38,6 +38,11 @@ public final class BackupException extends RuntimeException {
     return new BackupException(Kind.DAMAGE, "The object " + url + " is damaged: " + flaw + ".");
   }
 
+  /** Names the partition of a damaged object, whose key has only an ID. */
+  public BackupException in(String partition) {
+    return isDamage() ? new BackupException(kind, partition + ": " + text()) : this;
+  }
+
   public boolean isPermanent() {
     return kind != Kind.TRANSIENT;
   }

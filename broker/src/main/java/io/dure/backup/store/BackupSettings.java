@@ -2,23 +2,10 @@ package io.dure.backup.store;
 
 import io.dure.config.BackupKeys;
 import io.dure.config.Setting;
-import java.util.Map;
 import java.util.Optional;
 
 /** The startup settings of the backup; see {@link BackupKeys}. */
 public record BackupSettings(Setting.Values values) {
-  public static final BackupSettings DISABLED = of(Map.of());
-
-  /** Returns the settings with these values, by key, and otherwise the defaults. */
-  public static BackupSettings of(Map<String, String> given) {
-    return new BackupSettings(
-        new Setting.Values() {
-          @Override
-          public <V> V get(Setting<V> setting) {
-            return setting.get(given);
-          }
-        });
-  }
 
   /** Returns a text setting, unless it is empty. */
   public Optional<String> text(Setting<String> setting) {

@@ -1,11 +1,12 @@
 package io.dure.backup.store;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A few threads for each lane, which exist only while there is work. They are never interrupted,
@@ -30,14 +31,9 @@ public final class StoreThreads implements Workers {
   private static ThreadPoolExecutor newPool(Lane lane) {
     int threads = lane == Lane.READ ? 8 : 4;
     String name = "backup-" + lane.name().toLowerCase(Locale.ROOT) + "-";
-    var pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name(name, 0).factory());
+    var factory = Thread.ofPlatform().daemon().name(name, 0).factory();
+    var queue = new LinkedBlockingQueue<Runnable>();
+    var pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, SECONDS, queue, factory);
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }

@@ -70,26 +70,17 @@ record ChunkPlan(
         Math.max(
             minNumber, Math.max(uploaded.highest().number(), target.floor().series().number()) + 1);
     SeriesState before =
-        tip.map(it ->
-                new SeriesState(
-                    extended(it.state().history(), local),
-                    it.state().purgedEnd(),
-                    it.state().bytes()))
+        tip.map(Tip::state)
+            .map(it -> new SeriesState(extended(it.history(), local), it.purgedEnd(), it.bytes()))
             .orElse(new SeriesState(local, view.purgedEnd(), 0));
     List<LogView.Extent> extents = view.extents(from, target.end(), chunkBytes, usesIndex);
     if (extents.isEmpty()) {
       throw BackupException.retriable("Records have been removed before they were uploaded.");
     }
+    var series = tip.map(it -> it.chunk().series()).orElse(new ChunkSeries(number, log.epoch()));
+    List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end());
     return Optional.of(
-        new ChunkPlan(
-            id,
-            tip.map(it -> it.chunk().series()).orElse(new ChunkSeries(number, log.epoch())),
-            before,
-            local.start(),
-            from,
-            extents,
-            log.lastStable(),
-            log.abortedIn(from, extents.getLast().end())));
+        new ChunkPlan(id, series, before, local.start(), from, extents, log.lastStable(), aborted));
   }
 
   /** Returns whether the series and the view together form the log, as a restore would need it. */

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Uploads the chunks of one partition, one at a time. Confined to the home event loop. */
 final class PartitionUpload {
@@ -121,12 +122,10 @@ final class PartitionUpload {
         .onLog(id, log -> new Position(log.epoch(), view.apply(log).batchStart()))
         .then(at -> {
           uploaded = uploaded.filter(it -> it.leaderEpoch() == at.epoch());
-          if (uploaded.isPresent()) {
-            return Async.of(uploaded.get());
-          }
           Bucket bucket = services.own();
-          return services.work(
-              Lane.UPLOAD, () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart()));
+          Supplier<UploadedEnd> find =
+              () -> UploadedEnd.find(bucket, id, at.epoch(), at.logStart());
+          return uploaded.map(Async::of).orElse(services.work(Lane.UPLOAD, find));
         })
         .map(found -> {
           uploaded = Optional.of(found);

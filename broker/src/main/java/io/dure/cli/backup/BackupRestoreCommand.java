@@ -118,7 +118,7 @@ final class BackupRestoreCommand extends BackupClient {
   }
 
   private void follow(UUID id) throws Exception {
-    try (var progress = new ProgressLines(messages(), cluster.addressCommands(CONTINUES))) {
+    try (var progress = new ProgressLines(messages(), "the restore continues; see backup status")) {
       Restore ended = await(progress, () -> poll(id, progress));
       if (ended.phase() != Phase.FINISHED) {
         throw failure("the restore was canceled, and its topics were erased");

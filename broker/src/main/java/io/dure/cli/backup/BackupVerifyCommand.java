@@ -1,7 +1,6 @@
 package io.dure.cli.backup;
 
 import static io.dure.text.Json.object;
-import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.PartitionId;
 import io.dure.cli.terminal.Bytes;
@@ -9,6 +8,7 @@ import io.dure.cli.terminal.ProgressLines;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupAdminRequest.PointTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +42,7 @@ final class BackupVerifyCommand extends BackupClient {
         for (int i = 0; i < topic.partitions().size(); i++) {
           var id = new PartitionId(topic.id(), i);
           String label = "reading partition %d of %d".formatted(reads.size() + 1, count);
-          reads.add(
-              threads.submit(
-                  () -> read(ref, id, topic.partitions().get(id.index()), label, progress)));
+          reads.add(threads.submit(() -> read(ref, id, topic, label, progress)));
         }
       }
       for (Future<?> each : reads) {
@@ -54,33 +52,30 @@ final class BackupVerifyCommand extends BackupClient {
       threads.shutdownNow();
       damage.forEach(it -> show("damage", it));
     }
+    point.notices().forEach(it -> show("notice", it));
     String result = damage.isEmpty() ? " is intact; read " : " is damaged; read ";
     cluster.print(
         object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
         "point " + ref.name() + result + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
-          "the point cannot be restored. If it is this cluster's, upload all records again: "
-              + DURE
-              + " backup create --full");
+          "only the other topics can be restored, each with --topic. If the backup is this cluster's, it now uploads the damaged partitions for a new point; verify that one");
     }
     return 0;
   }
 
-  /** Returns the offset that was reached, which is the end unless damage hides the rest. */
+  /** Returns the offset that was reached. */
   private long read(
-      PointRef ref, PartitionId id, PartitionBackup partition, String label, ProgressLines progress)
+      PointRef ref, PartitionId id, PointTopic topic, String label, ProgressLines progress)
       throws Exception {
+    PartitionBackup partition = topic.partitions().get(id.index());
     long offset = partition.start();
     while (offset < partition.end()) {
       var rest = new PartitionBackup(offset, partition.end(), partition.last());
       var request = new BackupAdminRequest.VerifyRestorePoint(ref.url(), id, rest);
       var response = await(progress, () -> Optional.of(send(request)));
       progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
-      response.damage().ifPresent(damage::add);
-      if (response.damage().isPresent() && response.nextOffset() <= offset) {
-        break;
-      }
+      response.damage().ifPresent(it -> damage.add(topic.name() + "-" + id.index() + ": " + it));
       offset = response.nextOffset();
     }
     return offset;

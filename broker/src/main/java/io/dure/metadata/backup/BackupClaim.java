@@ -22,6 +22,10 @@ public record BackupClaim(
     ChunkSeries firstSeries,
     Set<String> addresses,
     long wallMs) {
+  public BackupClaim at(long timeMs) {
+    return new BackupClaim(sequence, token, earlier, firstSeries, addresses, timeMs);
+  }
+
   public boolean knows(UUID other) {
     return token.equals(other) || earlier.contains(other);
   }

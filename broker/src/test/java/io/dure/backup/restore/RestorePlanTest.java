@@ -8,15 +8,22 @@ import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.TestSettings;
 import io.dure.base.Clock;
 import io.dure.base.TopicId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.BrokerSettings;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +41,7 @@ class RestorePlanTest {
   private final FakeCluster cluster = new FakeCluster();
   private UUID restore = new UUID(0, 1);
   private long ageMs;
+  private MetadataRecord record = new MetadataRecord.ProducerIdsAllocated(0);
   private Map<String, String> defaults = Map.of();
   private Optional<ByteBuffer> users = Optional.empty();
   private Set<TopicId> purged = Set.of();
@@ -70,7 +78,7 @@ class RestorePlanTest {
         new BackupServices(
             cluster,
             null,
-            BackupSettings.DISABLED,
+            TestSettings.DISABLED,
             BrokerSettings.DEFAULT,
             null,
             null,
@@ -87,7 +95,7 @@ class RestorePlanTest {
             0,
             List.of(topics),
             defaults,
-            List.of(ByteBuffer.allocate(1)),
+            List.of(ByteBuffer.wrap(MetadataCodec.encode(record))),
             users,
             List.of());
     var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
@@ -122,6 +130,23 @@ class RestorePlanTest {
 
     assertThat(plan.topics()).map(BackupChange.TopicCopy::name).containsExactly("copy");
     assertThat(plan.records()).isEmpty();
+  }
+
+  @Test
+  void aclsWithoutAnAuthorizerAreAnnounced() {
+    record =
+        new MetadataRecord.AclCreated(
+            new Acl(
+                ResourcePattern.prefixed(ResourceType.TOPIC, "a"),
+                "User:b",
+                "*",
+                AclOperation.READ,
+                PermissionType.ALLOW));
+
+    assertThat(plan(RestoreOptions.CLUSTER).notices())
+        .singleElement()
+        .asString()
+        .contains("no authorizer");
   }
 
   @Test

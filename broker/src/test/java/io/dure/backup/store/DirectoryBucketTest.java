@@ -17,7 +17,7 @@ class DirectoryBucketTest extends BucketContract {
 
   @Override
   protected Bucket open(String prefix) {
-    return new Stores(BackupSettings.DISABLED).open("file://" + directory + "/" + prefix);
+    return new Stores(TestSettings.DISABLED).open("file://" + directory + "/" + prefix);
   }
 
   @Test

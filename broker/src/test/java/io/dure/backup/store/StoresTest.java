@@ -33,11 +33,11 @@ class StoresTest {
     Class<?> settings = loader.loadClass(BackupSettings.class.getName());
     Class<?> stores = loader.loadClass(Stores.class.getName());
 
+    Object disabled = loader.loadClass(TestSettings.class.getName()).getField("DISABLED").get(null);
+
     stores
         .getMethod("open", String.class)
-        .invoke(
-            stores.getConstructor(settings).newInstance(settings.getField("DISABLED").get(null)),
-            "s3://bucket/prefix");
+        .invoke(stores.getConstructor(settings).newInstance(disabled), "s3://bucket/prefix");
 
     assertThat(requested)
         .contains(S3Bucket.class.getName())
@@ -46,7 +46,7 @@ class StoresTest {
 
   @Test
   void urlOfAnObjectStartsWithTheUrlOfItsBucket() {
-    var stores = new Stores(BackupSettings.DISABLED);
+    var stores = new Stores(TestSettings.DISABLED);
 
     for (String url : Set.of("s3://bucket", "s3://bucket/a b/c", "file:///a b/c")) {
       assertThat(stores.open(url).urlOf("k/1")).isEqualTo(url + "/k/1");

@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import io.dure.backup.BackupFeature;
 import io.dure.backup.store.BackupSettings;
+import io.dure.backup.store.TestSettings;
 import io.dure.base.Modified;
 import io.dure.config.BackupKeys;
 import io.dure.sim.SimRng;
@@ -39,7 +40,7 @@ record BackupProfile(
 
   CompleteBrokers brokers(SimScheduler scheduler, FaultyStore store, SimRng rng) {
     BackupSettings settings =
-        Modified.of(BackupSettings.of(Map.of(BackupKeys.URL.key(), URL)))
+        Modified.of(TestSettings.of(Map.of(BackupKeys.URL.key(), URL)))
             .with(BackupKeys.INTERVAL_MS, intervalMs)
             .with(BackupKeys.RETENTION_MS, retentionMs)
             .with(BackupKeys.REQUEST_TIMEOUT_MS, requestTimeoutMs)
