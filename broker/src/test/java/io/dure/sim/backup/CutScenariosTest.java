@@ -3,6 +3,7 @@ package io.dure.sim.backup;
 import static io.dure.sim.backup.ScriptedCluster.valuesIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.Keys;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.NodeId;
 import io.dure.broker.request.InternalTopics;
@@ -142,6 +143,57 @@ class CutScenariosTest {
     site.create("out", second, third, controller);
     site.produce("out", "k=old");
     assertDeposedLeaderRepeatsTheCutAt(BackupRequest.Upload.class);
+  }
+
+  @Test
+  void endFromALeaderThatWasDeposedAndElectedAgainRepeatsTheCut() {
+    site.create("out", second, third, controller);
+    site.produce("out", "k=old");
+    site.point();
+    site.pause((_, request) -> request instanceof BackupRequest.ReadEnds);
+    long requestedMs = site.requestPoint();
+    site.awaitPause();
+    site.cluster.dropMessages(second, it -> !(it instanceof PeerMessage.BrokerRequest));
+    site.electFirstOf("out", third, second, controller);
+    site.produce("out", "k=new");
+    site.pause((_, request) -> request instanceof BackupRequest.Release);
+    site.step();
+    site.awaitPause();
+    site.cluster.dropMessages(second, _ -> false);
+    site.cluster.runForMs(1_000);
+    site.electFirstOf("out", second, third, controller);
+    site.cluster.runForMs(200);
+    site.resume();
+
+    assertThat(valuesIn(site.awaitPoint(requestedMs), "out")).containsExactly("old", "new");
+  }
+
+  /** Its metadata might lack a partition that a transaction has written to. */
+  @Test
+  void controllerThatCannotCommitAfterTheCutStoresNoPoint() {
+    site.create("t", second);
+    site.pause((_, request) -> request instanceof BackupRequest.Release);
+    long requestedMs = site.requestPoint();
+    site.awaitPause();
+    site.cluster.dropMessages(controller, it -> !(it instanceof PeerMessage.BrokerRequest));
+    site.resume();
+    site.cluster.runForMs(100);
+
+    assertThat(site.hasPoint(requestedMs)).isFalse();
+  }
+
+  @Test
+  void brokerThatDoesNotFindTheClaimPreventsThePoint() {
+    site.pause((_, request) -> request instanceof BackupRequest.Authorize);
+    long requestedMs = site.requestPoint();
+    site.awaitPause();
+    site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.CLAIMS));
+    site.step();
+    site.cluster.runForMs(1_000);
+    assertThat(site.hasPoint(requestedMs)).isFalse();
+
+    site.resume();
+    site.awaitPoint(requestedMs);
   }
 
   private void assertDeposedLeaderRepeatsTheCutAt(Class<?> step) {

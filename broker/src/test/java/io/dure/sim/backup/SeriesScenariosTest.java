@@ -9,7 +9,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.BackupClaim;
 import io.dure.model.Chunk;
+import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +162,21 @@ class SeriesScenariosTest {
   }
 
   @Test
+  void seriesInWhichVerificationFindsDamageIsReplaced() {
+    ScriptedCluster site = withRecords("k=1");
+    StoredPoint point = site.point();
+    var request =
+        new BackupAdminRequest.VerifyRestorePoint(
+            site.url(), site.partition("t"), point.range("t", 0));
+    site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.LOGS));
+    long verifiedMs = site.wallMs();
+
+    assertThat(site.call(() -> site.brokers.call(request)).damage()).isPresent();
+
+    assertThat(valuesIn(site.awaitPoint(verifiedMs), "t")).containsExactly("1");
+  }
+
+  @Test
   void erasedBackupIsUploadedAgain() {
     ScriptedCluster site = withRecords("k=1");
     site.point();
@@ -262,6 +281,28 @@ class SeriesScenariosTest {
 
     assertThat(valuesIn(copy.awaitPoint(copy.requestPoint(false, true)), "t"))
         .containsExactly("1", "2", large);
+  }
+
+  @Test
+  void clusterWhoseBrokersAllHaveNewAddressesWaitsForTheOriginal() {
+    ScriptedCluster site = withRecords("k=1");
+    BackupClaim own = site.image().backup().claim().orElseThrow();
+    var elsewhere =
+        new BackupClaim(
+            own.sequence(),
+            own.token(),
+            own.earlier(),
+            own.firstSeries(),
+            Set.of("original:9092"),
+            own.wallMs());
+    site.admin.execute(
+        new Command.ChangeBackup(new BackupChange.Claim(Optional.of(own.token()), elsewhere)));
+
+    long requestedMs = site.requestPoint();
+    site.cluster.runForMs(3_000);
+    assertThat(site.hasPoint(requestedMs)).isFalse();
+
+    assertThat(valuesIn(site.awaitPoint(site.requestPoint(false, true)), "t")).containsExactly("1");
   }
 
   /** Lets the request for one point time out, and returns the time at which it was taken. */
