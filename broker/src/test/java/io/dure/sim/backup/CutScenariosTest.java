@@ -175,7 +175,7 @@ class CutScenariosTest {
     site.pause((_, request) -> request instanceof BackupRequest.Release);
     long requestedMs = site.requestPoint();
     site.awaitPause();
-    site.cluster.dropMessages(controller, it -> !(it instanceof PeerMessage.BrokerRequest));
+    site.cluster.dropMessages(controller, it -> !(it instanceof PeerMessage.BrokerResponse));
     site.resume();
     site.cluster.runForMs(100);
 
