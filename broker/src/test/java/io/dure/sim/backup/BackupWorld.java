@@ -38,7 +38,7 @@ final class BackupWorld {
     this.sink = sink;
     rng = new SimRng(seed ^ 0xBAC0B5L);
     profile = BackupProfile.pick(rng);
-    source = new Deployment(newCluster(seed), new MemoryBuckets(), profile, 0, rng.split(), sink);
+    source = new Deployment(newCluster(seed), new MemoryBuckets(), profile, rng.split(), sink);
   }
 
   private FaultyCluster newCluster(long seed) {
@@ -108,13 +108,8 @@ final class BackupWorld {
   private Simulation.Stats restoreCluster(StoredPoint point) {
     source.log(() -> "a new cluster is restored from " + point.point());
     var target =
-        new Deployment(
-            clusterFor(point),
-            point.copy().objects(),
-            profile,
-            source.scheduler.nowMs(),
-            rng.split(),
-            sink);
+        new Deployment(clusterFor(point), point.copy().objects(), profile, rng.split(), sink);
+    target.scheduler.runForMs(source.scheduler.nowMs());
     var restore = new RestoreRun(target, point, RestoreOptions.CLUSTER);
     var rules = new PointRules(target, restore::checkOwnPoint);
     target.cluster.start(target);

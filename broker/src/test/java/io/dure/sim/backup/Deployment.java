@@ -48,25 +48,19 @@ final class Deployment implements FaultyCluster.Listener {
   final BackupProfile profile;
   final SimRng rng;
   private final Trace trace;
-  private final long skewMs;
   private final Map<PartitionId, RecordLog> logs = new HashMap<>();
   private final Set<PartitionId> adopted = new HashSet<>();
   private final List<Runnable> turnChecks = new ArrayList<>();
   private ClusterImage image = ClusterImage.EMPTY;
 
-  /**
-   * @param skewMs the time that has passed on the wall clock before this cluster's virtual time
-   */
   Deployment(
       FaultyCluster cluster,
       MemoryBuckets objects,
       BackupProfile profile,
-      long skewMs,
       SimRng rng,
       Trace.Sink sink) {
     this.cluster = cluster;
     this.profile = profile;
-    this.skewMs = skewMs;
     this.rng = rng;
     scheduler = cluster.scheduler();
     trace = new Trace(scheduler, sink);
@@ -96,7 +90,6 @@ final class Deployment implements FaultyCluster.Listener {
 
   @Override
   public void onStart(SimNode sim, Cluster view) {
-    sim.setClockSkewMs(skewMs);
     brokers.onStart(sim, view);
     sim.node().onImage(_ -> onImage(sim.node().completeImage()));
   }
@@ -183,7 +176,7 @@ final class Deployment implements FaultyCluster.Listener {
   }
 
   long wallMs() {
-    return 1_700_000_000_000L + skewMs + scheduler.nowMs();
+    return 1_700_000_000_000L + scheduler.nowMs();
   }
 
   void send(Command command) {
