@@ -26,7 +26,7 @@ class OutOfFilesTest {
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "ulimit -n 100 && exec \"$@\"",
+                "ulimit -n 140 && exec \"$@\"",
                 "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
