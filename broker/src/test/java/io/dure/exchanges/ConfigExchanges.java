@@ -20,6 +20,7 @@ final class ConfigExchanges {
   private static final Set<String> NOT_RECORDED =
       Set.of(
           "durability",
+          "backup.enable",
           "deletion.protection",
           "restore.window.ms",
           "share.deliver.later.enable",
