@@ -1,10 +1,10 @@
 package io.dure.mirror.copy;
 
 import io.dure.base.Endpoint;
+import io.dure.base.RateLimit;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.FetchQuery;
-import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;

@@ -2,6 +2,7 @@ package io.dure.mirror.copy;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.base.TopicId;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeLoop;
@@ -22,7 +23,6 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.mirror.core.Batches;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.source.MirrorServices;
-import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.ScriptedLink;
 import io.dure.mirror.source.Sources;
 import io.dure.mirror.verify.Verifier;

@@ -2,6 +2,7 @@ package io.dure.mirror.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.RateLimit;
 import org.junit.jupiter.api.Test;
 
 class RateLimitTest {

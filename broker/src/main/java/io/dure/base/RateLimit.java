@@ -1,6 +1,6 @@
-package io.dure.mirror.source;
+package io.dure.base;
 
-/** Limits the rate at which one broker reads from a mirror's source. */
+/** Limits the rate at which one broker transfers bytes. Not thread-safe. */
 public final class RateLimit {
   /** The unused time that is credited, which makes up for late timers. */
   private static final long BURST_MS = 100;
