@@ -9,6 +9,7 @@ import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.CopyStop;
@@ -350,4 +351,7 @@ public sealed interface MetadataRecord {
   /** Follows the creation of a topic by a restore, in the same batch. */
   @Id(70)
   record TopicRestoredFromBackup(RestoredTopic topic) implements Tagged, OfBackup {}
+
+  @Id(71)
+  record RemoteRangeChanged(PartitionId partition, RemoteRange range) implements Tagged, OfBackup {}
 }

@@ -25,6 +25,9 @@ public final class MetadataSize {
   /** Reserved when the partition is created, because its leader's updates cannot be rejected. */
   private static final int MIRRORED_PARTITION_BYTES = 600;
 
+  /** A range with one span and a few epochs. Its changes are never rejected. */
+  private static final int REMOTE_RANGE_BYTES = 1_500;
+
   /** A string is stored in two images, and up to four times in the snapshot buffers. */
   private static final int TEXT_COPIES = 6;
 
@@ -52,6 +55,7 @@ public final class MetadataSize {
       bytes += quotas.values().size() * ofQuota(quotas.entity());
     }
     int ofBackup = image.backup().restored().size() + image.backup().purged().size();
+    bytes += (long) image.backup().remote().size() * REMOTE_RANGE_BYTES;
     return bytes + aclBytes[0] + ofMirrors(image) + (long) ofBackup * ENTRY_BYTES;
   }
 

@@ -1,8 +1,11 @@
 package io.dure.metadata.backup;
 
+import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.RemoteRangeChanged;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.text.ProgramName;
 import java.util.Comparator;
@@ -19,13 +22,22 @@ public record BackupImage(
     Optional<BackupClaim> claim,
     SortedTree<TopicId, TopicId> purged,
     Optional<RestoreImage> restore,
-    SortedTree<TopicId, RestoredTopic> restored) {
+    SortedTree<TopicId, RestoredTopic> restored,
+    SortedTree<PartitionId, RemoteRangeChanged> remote) {
   public static final BackupImage EMPTY =
       new BackupImage(
           Optional.empty(),
           SortedTree.empty(Comparator.<TopicId>naturalOrder()),
           Optional.empty(),
-          SortedTree.empty(Comparator.<TopicId>naturalOrder()));
+          SortedTree.empty(Comparator.<TopicId>naturalOrder()),
+          SortedTree.empty(
+              Comparator.comparing(PartitionId::topic).thenComparingInt(PartitionId::index)));
+
+  public RemoteRange remoteOf(PartitionId id) {
+    return remote.size() == 0
+        ? RemoteRange.NONE
+        : remote.get(id).map(RemoteRangeChanged::range).orElse(RemoteRange.NONE);
+  }
 
   public Optional<RestoreImage> runningRestore() {
     return restore.filter(RestoreImage::isRunning);
@@ -64,22 +76,32 @@ public record BackupImage(
   public BackupImage apply(MetadataRecord.OfBackup record) {
     return switch (record) {
       case MetadataRecord.BackupClaimed r ->
-          new BackupImage(Optional.of(r.claim()), purged, restore, restored);
+          new BackupImage(Optional.of(r.claim()), purged, restore, restored, remote);
       case MetadataRecord.BackupPurgeChanged(TopicId id, boolean isPending) ->
           new BackupImage(
-              claim, isPending ? purged.with(id, id) : purged.without(id), restore, restored);
+              claim,
+              isPending ? purged.with(id, id) : purged.without(id),
+              restore,
+              restored,
+              remote);
       case MetadataRecord.RestoreChanged r ->
-          new BackupImage(claim, purged, Optional.of(r.restore()), restored);
+          new BackupImage(claim, purged, Optional.of(r.restore()), restored, remote);
       case MetadataRecord.TopicRestoredFromBackup(RestoredTopic topic) ->
-          new BackupImage(claim, purged, restore, restored.with(topic.id(), topic));
+          new BackupImage(claim, purged, restore, restored.with(topic.id(), topic), remote);
+      case RemoteRangeChanged r ->
+          new BackupImage(claim, purged, restore, restored, remote.with(r.partition(), r));
     };
   }
 
   /** Drops the state of an erased topic. */
   public BackupImage without(TopicImage erased) {
-    return restored.get(erased.id()).isEmpty()
+    var ranges = remote;
+    for (PartitionImage partition : erased.partitions()) {
+      ranges = ranges.without(partition.id());
+    }
+    return restored.get(erased.id()).isEmpty() && ranges.size() == remote.size()
         ? this
-        : new BackupImage(claim, purged, restore, restored.without(erased.id()));
+        : new BackupImage(claim, purged, restore, restored.without(erased.id()), ranges);
   }
 
   /** Appends the records that rebuild this image. */
@@ -88,5 +110,6 @@ public record BackupImage(
     purged.values().forEach(id -> records.add(new MetadataRecord.BackupPurgeChanged(id, true)));
     restore.ifPresent(it -> records.add(new MetadataRecord.RestoreChanged(it)));
     restored.values().forEach(it -> records.add(new MetadataRecord.TopicRestoredFromBackup(it)));
+    records.addAll(remote.values());
   }
 }

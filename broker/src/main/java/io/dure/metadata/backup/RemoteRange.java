@@ -1,0 +1,132 @@
+package io.dure.metadata.backup;
+
+import io.dure.model.Chunk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The records of a tiered partition that are verified in a bucket, so that they may leave the
+ * disks. They belong to the log only while they reach its local start offset: a deletion beyond
+ * them needs no bucket, and no change of the metadata.
+ *
+ * @param version increases with each change, so that a delayed one is rejected
+ * @param spans consecutive ranges of offsets
+ * @param epochs the leader epochs of these offsets, in ascending order
+ */
+public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
+  public static final RemoteRange NONE = new RemoteRange(0, List.of(), List.of());
+
+  /** Clients learn less precisely where an older epoch has ended. */
+  private static final int MAX_EPOCHS = 200;
+
+  /**
+   * Offsets in one series of chunks. An empty span only keeps that series from expiring.
+   *
+   * @param url the backup that has the chunks. In a restore point, empty for the point's own
+   * @param last a chunk of the series that ends at or after {@code end}
+   * @param sizeBytes the size of the batches
+   * @param maxTimestampMs not below the timestamp of any record
+   */
+  public record Span(
+      String url, Chunk last, long from, long end, long sizeBytes, long maxTimestampMs) {
+    public Span at(String otherUrl) {
+      return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs);
+    }
+
+    /** Returns the part within these offsets, with an estimated size. */
+    Span within(long first, long limit) {
+      long start = Math.clamp(first, from, end);
+      long stop = Math.clamp(limit, start, end);
+      long bytes = (long) ((double) sizeBytes * (stop - start) / Math.max(1, end - from));
+      return new Span(url, last, start, stop, bytes, maxTimestampMs);
+    }
+  }
+
+  public record Epoch(int epoch, long start) {}
+
+  public long end() {
+    return spans.isEmpty() ? -1 : spans.getLast().end();
+  }
+
+  /** Returns the log start offset of both tiers. */
+  public long logStart(long localStart) {
+    return localStart > end() ? localStart : Math.min(localStart, spans.getFirst().from());
+  }
+
+  /** Returns the spans that belong to the log, but are not on its disks. */
+  public List<Span> below(long localStart) {
+    return logStart(localStart) == localStart ? List.of() : endAt(localStart).spans;
+  }
+
+  public long sizeBytes() {
+    return spans.stream().mapToLong(Span::sizeBytes).sum();
+  }
+
+  public long maxTimestampMs() {
+    return spans.stream().mapToLong(Span::maxTimestampMs).max().orElse(-1);
+  }
+
+  public int lastEpoch() {
+    return epochs.isEmpty() ? -1 : epochs.getLast().epoch();
+  }
+
+  /** Returns the next version, without the offsets below {@code start}. */
+  public RemoteRange startAt(long start) {
+    return next(
+        spans.stream()
+            .filter(it -> it.end() > start)
+            .map(it -> it.within(start, it.end()))
+            .toList(),
+        epochs);
+  }
+
+  /** Like {@link #startAt(long)}, given the size of the records that remain. */
+  public RemoteRange startAt(long start, long remainingBytes) {
+    RemoteRange rest = startAt(start);
+    List<Span> kept = new ArrayList<>(rest.spans);
+    if (!kept.isEmpty()) {
+      Span it = kept.getFirst();
+      long bytes = Math.max(0, it.sizeBytes() + remainingBytes - rest.sizeBytes());
+      kept.set(0, new Span(it.url(), it.last(), it.from(), it.end(), bytes, it.maxTimestampMs()));
+    }
+    return next(kept, epochs);
+  }
+
+  /** Returns the next version, without the offsets from {@code end} on. */
+  public RemoteRange endAt(long end) {
+    return next(
+        spans.stream().filter(it -> it.from() < end).map(it -> it.within(0, end)).toList(), epochs);
+  }
+
+  /** Returns the next version, with a span that begins at the end of this one. */
+  public RemoteRange plus(Span added, List<Epoch> itsEpochs) {
+    List<Span> all = new ArrayList<>(spans);
+    Span last = all.isEmpty() ? null : all.getLast();
+    if (last != null
+        && last.url().equals(added.url())
+        && last.last().series().equals(added.last().series())) {
+      long bytes = last.sizeBytes() + added.sizeBytes();
+      long maxMs = Math.max(last.maxTimestampMs(), added.maxTimestampMs());
+      all.set(
+          all.size() - 1,
+          new Span(added.url(), added.last(), last.from(), added.end(), bytes, maxMs));
+    } else {
+      all.add(added);
+    }
+    return next(
+        all,
+        Stream.concat(epochs.stream(), itsEpochs.stream().filter(it -> it.epoch() > lastEpoch()))
+            .toList());
+  }
+
+  private RemoteRange next(List<Span> nextSpans, List<Epoch> all) {
+    if (nextSpans.isEmpty()) {
+      return new RemoteRange(version + 1, List.of(), List.of());
+    }
+    int end = (int) all.stream().filter(it -> it.start() < nextSpans.getLast().end()).count();
+    int first = (int) all.stream().filter(it -> it.start() <= nextSpans.getFirst().from()).count();
+    List<Epoch> kept = all.subList(Math.clamp(Math.max(first - 1, end - MAX_EPOCHS), 0, end), end);
+    return new RemoteRange(version + 1, List.copyOf(nextSpans), List.copyOf(kept));
+  }
+}
