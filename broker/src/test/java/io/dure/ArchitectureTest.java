@@ -68,6 +68,7 @@ class ArchitectureTest {
           "mirror.check",
           "mirror.admin",
           "backup.host",
+          "backup.tier",
           "backup.upload",
           "backup.point",
           "backup.restore",
@@ -229,7 +230,8 @@ class ArchitectureTest {
     allowedDependencies.put("backup.format", union(DATA, Set.of("metadata", "backup.store")));
     String backup = "backup.store backup.format backup.host ";
     feature.accept("backup.host", backup);
-    feature.accept("backup.upload", backup + "txn broker.txn broker.coordinator");
+    feature.accept("backup.upload", backup + "backup.tier txn broker.txn broker.coordinator");
+    feature.accept("backup.tier", backup);
     feature.accept("backup.point", backup);
     feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
     feature.accept(

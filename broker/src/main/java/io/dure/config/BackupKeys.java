@@ -60,6 +60,20 @@ public final class BackupKeys {
           .text(
               "Puts the bucket's name in the path. With auto, this applies if an endpoint is set.");
 
+  public static final Setting<Long> COPY_RATE =
+      KEYS.node(
+              "remote.log.manager.copy.max.bytes.per.second",
+              int64(1, Long.MAX_VALUE),
+              Long.MAX_VALUE)
+          .text("The rate at which each broker uploads tiered topics.");
+
+  public static final Setting<Long> FETCH_RATE =
+      KEYS.node(
+              "remote.log.manager.fetch.max.bytes.per.second",
+              int64(1, Long.MAX_VALUE),
+              Long.MAX_VALUE)
+          .text("The rate at which each broker reads tiered records for consumers.");
+
   public static final Setting<Integer> CHUNK_BYTES =
       KEYS.node("internal.backup.chunk.bytes", int32(1 << 10, 1 << 30).in("bytes"), 64 << 20)
           .with(INTERNAL)

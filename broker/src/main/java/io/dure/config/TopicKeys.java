@@ -118,10 +118,12 @@ public final class TopicKeys {
           .text("The leaders to throttle, as PARTITION:BROKER or *.");
   public static final Setting<Long> LOCAL_RETENTION_BYTES =
       KEYS.topic("local.retention.bytes", int64(-2), -2)
-          .withoutEffect("tiered storage is not supported");
+          .text(
+              "With tiered storage, the size above which records leave the disks; -2 for retention.bytes.");
   public static final Setting<Long> LOCAL_RETENTION_MS =
       KEYS.topic("local.retention.ms", int64(-2), -2)
-          .withoutEffect("tiered storage is not supported");
+          .text(
+              "With tiered storage, the age at which records leave the disks; -2 for retention.ms.");
   public static final Setting<Long> MAX_COMPACTION_LAG_MS =
       KEYS.topic("max.compaction.lag.ms", int64(1), Long.MAX_VALUE)
           .synonym("log.cleaner.max.compaction.lag.ms")
@@ -173,21 +175,21 @@ public final class TopicKeys {
   public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
       KEYS.topic("remote.log.copy.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .withoutEffect("tiered storage is not supported");
+          .text("Stops moving records off the disks. The remote records stay readable.");
   public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
       KEYS.topic("remote.log.delete.on.disable", BOOLEAN, "false")
           .withoutSynonym()
-          .withoutEffect("tiered storage is not supported");
+          .text("Permits disabling tiered storage, which deletes the remote records.");
   public static final Setting<Long> REMOTE_COPY_LAG_BYTES =
       KEYS.topic("remote.copy.lag.bytes", int64(-2), -1)
-          .withoutEffect("tiered storage is not supported");
+          .withoutEffect("records are uploaded by the backup");
   public static final Setting<Long> REMOTE_COPY_LAG_MS =
       KEYS.topic("remote.copy.lag.ms", int64(-2), 0)
-          .withoutEffect("tiered storage is not supported");
+          .withoutEffect("records are uploaded by the backup");
   public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
       KEYS.topic("remote.storage.enable", BOOLEAN, "false")
           .withoutSynonym()
-          .withoutEffect("tiered storage is not supported; the value true is rejected");
+          .text("Enables tiered storage in the location of backup.url.");
   public static final Setting<Long> RESTORE_WINDOW_MS =
       KEYS.topic("restore.window.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 86_400_000)
           .synonym("restore.window.ms")

@@ -24,8 +24,7 @@ final class LogRetention {
    *
    * @param completed the offset below which no queue needs records
    */
-  long retentionStartOffset(long committed, long completed, long wallMs) {
-    Retention retention = logState.settings().retention();
+  long retentionStartOffset(Retention retention, long committed, long completed, long wallMs) {
     long kept = logState.visibleStart();
     if (!retention.isLimited()) {
       return kept;

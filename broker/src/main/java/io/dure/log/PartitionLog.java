@@ -19,6 +19,7 @@ import io.dure.log.segment.Segment;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.segment.UncachedRange;
 import io.dure.log.settings.LogSettings;
+import io.dure.log.settings.Retention;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -463,14 +464,16 @@ public final class PartitionLog implements AutoCloseable {
     return points.isStartPending();
   }
 
-  // ---- retention ----
-
   /**
    * Returns the log start offset required by the retention settings. Only records below {@code
    * committed} (exclusive) expire. If the entire active segment has expired, it is rolled first.
    */
   public long retentionStartOffset(long committed, long completed, long wallMs) {
-    long kept = retention().retentionStartOffset(committed, completed, wallMs);
+    return expiredEnd(settings().retention(), committed, completed, wallMs);
+  }
+
+  public long expiredEnd(Retention limits, long committed, long completed, long wallMs) {
+    long kept = retention().retentionStartOffset(limits, committed, completed, wallMs);
     if (kept == logState.history().end() && logState.active().sizeBytes() > 0) {
       appends().roll();
     }

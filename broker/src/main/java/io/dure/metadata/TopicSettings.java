@@ -195,11 +195,6 @@ public final class TopicSettings {
           "conflict topic config setting min.compaction.lag.ms (%s) > max.compaction.lag.ms (%s)"
               .formatted(minLagMs, maxLagMs));
     }
-    if (get(TopicKeys.REMOTE_STORAGE_ENABLE)) {
-      return Optional.of(
-          "Tiered storage functionality is disabled in the broker. "
-              + "Topic cannot be configured with remote log storage.");
-    }
     if (get(TopicKeys.MIN_INSYNC_REPLICAS) > replicas) {
       return Optional.of(
           "Invalid value "

@@ -9,6 +9,7 @@ import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -62,8 +63,15 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
         String clusterId, long timeMs, List<PointTopic> topics, List<String> notices) {}
   }
 
+  /**
+   * @param remote the tiered records before those of {@code partitions}, by partition
+   */
   record PointTopic(
-      TopicId id, String name, boolean isInternal, List<PartitionBackup> partitions) {}
+      TopicId id,
+      String name,
+      boolean isInternal,
+      List<PartitionBackup> partitions,
+      Map<Integer, List<PartitionBackup.Part>> remote) {}
 
   /**
    * Reads and checks the next part of a partition's objects.

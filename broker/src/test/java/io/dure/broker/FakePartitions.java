@@ -29,6 +29,7 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
+import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -98,6 +99,9 @@ public class FakePartitions implements Partitions {
   public Optional<BackupLog> backupLog(PartitionId partition) {
     return Optional.empty();
   }
+
+  @Override
+  public void setRemoteLogs(RemoteLogs logs) {}
 
   @Override
   public MirrorLogs mirrorLogs() {
@@ -256,7 +260,8 @@ public class FakePartitions implements Partitions {
     }
     LocateOutcome found =
         switch (what) {
-          case Locate.Earliest _ -> new LocateOutcome.Found(0, -1, 0);
+          case Locate.Uploaded _ -> new LocateOutcome.Found(-1, -1, -1);
+          case Locate.Earliest _, Locate.EarliestLocal _ -> new LocateOutcome.Found(0, -1, 0);
           case Locate.Latest(Isolation isolation) ->
               new LocateOutcome.Found(visibleEndOffset(partition, isolation), -1, 5);
           case Locate.MaxTimestamp _ -> new LocateOutcome.Found(end - 1, 1_000 + end - 1, 5);

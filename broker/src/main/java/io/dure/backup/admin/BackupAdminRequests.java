@@ -30,6 +30,7 @@ import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.BackupStatus;
 import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
+import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
@@ -51,7 +52,9 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -146,14 +149,8 @@ public final class BackupAdminRequests {
     });
   }
 
-  private <R> Async<R> toController(BackupRequest<R> request) {
-    return Async.defer(() -> Async.of(services.cluster().controller()))
-        .map(it -> it.orElseThrow(() -> retriable("The cluster has no controller.")))
-        .then(controller -> services.request(controller, request));
-  }
-
   private Async<BackupStatus> status() {
-    return toController(new BackupRequest.Describe());
+    return services.toController(new BackupRequest.Describe());
   }
 
   private Async<CreateRestorePoint.Response> create(CreateRestorePoint request) {
@@ -163,7 +160,7 @@ public final class BackupAdminRequests {
             throw permanent(
                 "The cluster has no backup. Start all brokers with the same backup.url.");
           }
-          return toController(new BackupRequest.TakePoint(request));
+          return services.toController(new BackupRequest.TakePoint(request));
         });
   }
 
@@ -223,14 +220,17 @@ public final class BackupAdminRequests {
 
   private Async<DescribeRestorePoint.Response> describe(DescribeRestorePoint request) {
     PointRef ref = valid(request.point());
-    return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref)));
+    return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref), ref.url()));
   }
 
-  private DescribeRestorePoint.Response describe(OpenedPoint opened) {
+  private DescribeRestorePoint.Response describe(OpenedPoint opened, String url) {
+    var parts = opened.parts(url);
     List<PointTopic> topics =
         Stream.of(Kind.USER, Kind.GROUP_OFFSETS)
             .flatMap(kind -> opened.topics(kind).stream())
-            .map(it -> new PointTopic(it.id(), it.name(), it.kind() != Kind.USER, it.partitions()))
+            .map(it ->
+                new PointTopic(
+                    it.id(), it.name(), it.kind() != Kind.USER, it.partitions(), remote(it, parts)))
             .toList();
     RestorePoint point = opened.point();
     List<String> notices = opened.notices();
@@ -241,25 +241,39 @@ public final class BackupAdminRequests {
         point.source().clusterId(), point.timeMs(), topics, notices);
   }
 
+  private static Map<Integer, List<Part>> remote(
+      RestorePoint.Topic topic, Map<PartitionId, List<Part>> parts) {
+    Map<Integer, List<Part>> remote = new TreeMap<>();
+    for (int i = 0; i < topic.partitions().size(); i++) {
+      List<Part> all = parts.getOrDefault(new PartitionId(topic.id(), i), List.of());
+      if (all.size() > 1) {
+        remote.put(i, all.subList(0, all.size() - 1));
+      }
+    }
+    return remote;
+  }
+
   private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {
     String url = valid(request.url());
     PartitionId id = request.partition();
     PartitionBackup rest = request.rest();
     Chunk last =
         rest.last()
-            .filter(_ -> rest.isWellFormed())
+            .filter(it -> 0 <= rest.start() && rest.start() < rest.end() && rest.end() <= it.end())
             .orElseThrow(() -> permanent("A restore point has no such offsets."));
-    var read = services.work(Lane.READ, () -> verify(services.reader(url), id, last, rest.start()));
+    var read =
+        services.work(
+            Lane.READ, () -> verify(services.reader(url), id, last, rest.start(), rest.end()));
     return services
         .withMemory(1, read)
         .then(it ->
             it.damage().isPresent() && services.ownUrl().equals(Optional.of(url))
-                ? toController(new BackupRequest.Damaged(id, last.series())).map(_ -> it)
+                ? services.reportDamage(id, last.series()).map(_ -> it)
                 : Async.of(it));
   }
 
   private VerifyRestorePoint.Response verify(
-      BucketReader bucket, PartitionId id, Chunk last, long from) {
+      BucketReader bucket, PartitionId id, Chunk last, long from, long end) {
     long deadlineMs = services.nowMs() + VERIFY_MS;
     long next = from;
     long bytes = 0;
@@ -267,11 +281,11 @@ public final class BackupAdminRequests {
     try {
       reader = ChunkReader.open(bucket, id, last);
       do {
-        ChunkReader.Batches batches = reader.read(next, services.readBytes());
+        ChunkReader.Batches batches = reader.read(next, services.readBytes()).upTo(end);
         reader = batches.reader();
         next = batches.end();
         bytes += batches.bytes().remaining();
-      } while (next < last.end() && services.nowMs() < deadlineMs);
+      } while (next < end && services.nowMs() < deadlineMs);
     } catch (BackupException e) {
       if (!e.isDamage()) {
         throw e;

@@ -5,6 +5,7 @@ import io.dure.backup.point.PointSchedule;
 import io.dure.backup.restore.RestoreCoordinator;
 import io.dure.backup.restore.RestoreCopies;
 import io.dure.backup.restore.RestoredGroups;
+import io.dure.backup.tier.Tiers;
 import io.dure.backup.upload.Uploader;
 import io.dure.broker.group.GroupShards;
 import io.dure.broker.request.Cluster;
@@ -41,6 +42,7 @@ public final class Backups {
     this.services = services;
     this.uploader = new Uploader(services, transactions);
     this.groups = new RestoredGroups(services, groups);
+    services.partitions().setRemoteLogs(new Tiers(services, uploader.offloader()));
   }
 
   /** Registers the handlers for the requests of other nodes. */
@@ -80,6 +82,7 @@ public final class Backups {
   public void start() {
     if (services.settings().url().isPresent()) {
       uploader.start();
+      services.home().execute(uploader.offloader()::start);
       services.home().execute(this::startTicking);
     }
     onImage();
@@ -89,6 +92,9 @@ public final class Backups {
   public void onImage() {
     if (services.image().backup().runningRestore().isPresent()) {
       services.home().execute(this::startTicking);
+    }
+    if (services.image().backup().remote().size() > 0) {
+      services.home().execute(uploader.offloader()::start);
     }
   }
 

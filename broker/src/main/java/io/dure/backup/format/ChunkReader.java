@@ -7,9 +7,15 @@ import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.BufferFile;
+import io.dure.log.segment.LogSlice;
 import io.dure.model.Chunk;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A position in a series of chunks, which is read up to the end of {@code last}. Immutable, so that
@@ -33,7 +39,69 @@ public record ChunkReader(
    * @param from the base offset of the first
    * @param reader the position from which to continue
    */
-  public record Batches(ByteBuffer bytes, long from, long end, ChunkReader reader) {}
+  public record Batches(ByteBuffer bytes, long from, long end, ChunkReader reader) {
+    /** Omits the batches that begin at or after this offset, which must exceed {@code from}. */
+    public Batches upTo(long limit) {
+      int at = 0;
+      while (limit < end && at < bytes.limit() && BatchFormat.baseOffset(bytes, at) < limit) {
+        at += sizeAt(at);
+      }
+      return limit >= end || at == bytes.limit()
+          ? this
+          : new Batches(bytes.slice(0, at), from, BatchFormat.baseOffset(bytes, at), reader);
+    }
+
+    private int sizeAt(int at) {
+      return (int) BatchFormat.sizeBytes(bytes, at);
+    }
+
+    /** Returns the first batch with records from this offset on, and as many more as fit. */
+    public LogSlice slice(long offset, int maxBytes) {
+      int first = 0;
+      while (first + sizeAt(first) < bytes.limit()
+          && (BatchFormat.endOffset(bytes, first) <= offset || EmptyBatch.is(bytes, first))) {
+        first += sizeAt(first);
+      }
+      int last = first;
+      for (int at = first + sizeAt(first);
+          at < bytes.limit() && at + sizeAt(at) - first <= maxBytes;
+          at += sizeAt(at)) {
+        last = at;
+      }
+      int size = last + sizeAt(last) - first;
+      return new LogSlice(
+          new BufferFile(bytes),
+          first,
+          size,
+          BatchFormat.baseOffset(bytes, first),
+          BatchFormat.endOffset(bytes, last));
+    }
+
+    public long maxTimestampMs() {
+      long maxMs = -1;
+      for (int at = 0; at < bytes.limit(); at += sizeAt(at)) {
+        maxMs = Math.max(maxMs, BatchFormat.maxTimestamp(bytes, at));
+      }
+      return maxMs;
+    }
+
+    /** Reads the footers up to the first that was written after these transactions had ended. */
+    public List<AbortedTxn> aborted() {
+      Set<AbortedTxn> all = new LinkedHashSet<>(reader.footer.aborted());
+      for (ChunkReader it = reader;
+          it.footer.lastStable() < end && it.chunk.end() < it.last.end(); ) {
+        it = it.at(it.chunk.end());
+        all.addAll(it.footer.aborted());
+      }
+      return all.stream()
+          .filter(it -> it.firstOffset() < end)
+          .sorted(Comparator.comparingLong(AbortedTxn::firstOffset))
+          .toList();
+    }
+  }
+
+  /** A block of a chunk, with the offset after it. */
+  public record Part(long end, int sizeBytes, long maxTimestampMs) {}
 
   public static ChunkReader open(BucketReader bucket, PartitionId partition, Chunk last) {
     ChunkFooter footer = ChunkFooter.read(bucket, partition, last);
@@ -106,12 +174,40 @@ public record ChunkReader(
     return at(offset).readBlocks(offset, maxBytes);
   }
 
+  private int indexOf(long offset) {
+    int index = 0;
+    while (index + 1 < footer.blocks().size()
+        && footer.blocks().get(index + 1).offset() <= offset) {
+      index++;
+    }
+    return index;
+  }
+
+  /** Describes the block with this offset, which must be in the current chunk. */
+  public Part blockAt(long offset) {
+    List<ChunkFooter.Block> blocks = footer.blocks();
+    int i = indexOf(offset);
+    long end = i + 1 < blocks.size() ? blocks.get(i + 1).offset() : chunk.end();
+    return new Part(end, positionOf(i + 1) - positionOf(i), blocks.get(i).maxTimestampMs());
+  }
+
+  /** Skips the chunks whose records are all older, by their keys. Stops at a missing chunk. */
+  public long skipOlder(long offset, long timestampMs) {
+    long next = offset;
+    for (long before = -1; before < next && next < last.end(); ) {
+      before = next;
+      String after = Keys.before(partition, last.series(), next);
+      for (Chunk it :
+          valid(bucket.list(Keys.ofSeries(partition, last.series()), after, BucketReader.PAGE))) {
+        next = contains(it, next) && it.maxTimestampMs() < timestampMs ? it.end() : next;
+      }
+    }
+    return next;
+  }
+
   private Batches readBlocks(long offset, int maxBytes) {
     List<ChunkFooter.Block> blocks = footer.blocks();
-    int first = 0;
-    while (first + 1 < blocks.size() && blocks.get(first + 1).offset() <= offset) {
-      first++;
-    }
+    int first = indexOf(offset);
     int end = first + 1;
     while (end < blocks.size() && positionOf(end + 1) - positionOf(first) <= maxBytes) {
       end++;

@@ -9,7 +9,10 @@ import io.dure.base.TopicId;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.BackupFloor;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
@@ -33,7 +36,7 @@ import java.util.zip.InflaterInputStream;
  * @param nextSeries the lowest number of a series that begins after this point
  * @param holdMs the longest time for which a coordinator held commits
  * @param topicDefaults the cluster's defaults for the settings that decide which records are kept
- * @param records the encoded metadata records of settings, ACLs and quotas
+ * @param records the encoded metadata records of settings, ACLs, quotas and remote ranges
  * @param users the records of users, as {@link Secrets} encrypts them
  * @param notices what the point omits
  */
@@ -90,13 +93,39 @@ public record RestorePoint(
     return all;
   }
 
+  /** Returns the tiered records as of the cut. */
+  public Map<PartitionId, RemoteRange> ranges() {
+    Map<PartitionId, RemoteRange> all = new HashMap<>();
+    for (ByteBuffer record : records) {
+      if (MetadataCodec.decode(record.duplicate())
+          instanceof MetadataRecord.RemoteRangeChanged it) {
+        all.put(it.partition(), it.range());
+      }
+    }
+    return all;
+  }
+
   /** Returns the floors. A partition without chunks in this point needs a later series. */
   public Function<PartitionId, BackupFloor> floors() {
     Map<PartitionId, PartitionBackup> all = partitions();
+    Map<PartitionId, BackupFloor> tiered = new HashMap<>();
+    ranges()
+        .forEach((id, range) ->
+            range.spans().stream()
+                .filter(it -> it.url().isEmpty())
+                .findFirst()
+                .ifPresent(it -> {
+                  long start =
+                      Math.min(it.from(), all.containsKey(id) ? all.get(id).start() : it.from());
+                  tiered.put(id, new BackupFloor(it.last().series(), start));
+                }));
     var later = new BackupFloor(new ChunkSeries(nextSeries, 0), 0);
     return id ->
-        Optional.ofNullable(all.get(id))
-            .flatMap(it -> it.last().map(last -> new BackupFloor(last.series(), it.start())))
+        Optional.ofNullable(tiered.get(id))
+            .or(() ->
+                Optional.ofNullable(all.get(id))
+                    .flatMap(
+                        it -> it.last().map(last -> new BackupFloor(last.series(), it.start()))))
             .orElse(later);
   }
 

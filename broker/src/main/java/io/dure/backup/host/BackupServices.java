@@ -29,6 +29,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupImage;
+import io.dure.model.ChunkSeries;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Step;
 import io.dure.rpc.PeerRequest.Outcome;
@@ -152,6 +153,10 @@ public record BackupServices(
    * Runs a blocking task on another thread. The step fails at a deadline, even if the task hangs.
    */
   public <T> Async<T> work(Workers.Lane lane, Supplier<T> task) {
+    return work(lane, (long) REQUESTS_PER_TASK * settings.requestTimeoutMs(), task);
+  }
+
+  public <T> Async<T> work(Workers.Lane lane, long timeoutMs, Supplier<T> task) {
     return (done, failed) -> {
       // Empty once the step has completed.
       List<Runnable> cleanup = new ArrayList<>(2);
@@ -163,7 +168,6 @@ public record BackupServices(
               result.run(done, failed);
             }
           };
-      long timeoutMs = (long) REQUESTS_PER_TASK * settings.requestTimeoutMs();
       String late = "The backup's store has not responded within %d ms.".formatted(timeoutMs);
       cleanup.add(home.scheduleTimeout(timeoutMs, () -> complete.accept(failure(retriable(late)))));
       cleanup.add(
@@ -250,6 +254,17 @@ public record BackupServices(
     return sent.map(it -> it.orElseThrow(() -> retriable(problem)));
   }
 
+  public <R> Async<R> toController(TypedRequest<R> request) {
+    return Async.defer(() -> Async.of(cluster.controller()))
+        .map(it -> it.orElseThrow(() -> retriable("The cluster has no controller.")))
+        .then(controller -> request(controller, request));
+  }
+
+  /** Has the partition uploaded again, in a new series. */
+  public Async<Step> reportDamage(PartitionId id, ChunkSeries series) {
+    return toController(new BackupRequest.Damaged(id, series));
+  }
+
   /** Sends a request whose response only reports a problem. */
   public Async<Unit> step(NodeId to, TypedRequest<Step> request) {
     return request(to, request).accept(it -> require(it.problem()));
@@ -330,8 +345,16 @@ public record BackupServices(
         .filter(topic ->
             topic.internal()
                 ? topic.name().equals(InternalTopics.OFFSETS)
-                : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP))
+                : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP)
+                    || TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.configs()))
         .toList();
+  }
+
+  public boolean isTiered(PartitionId id) {
+    return image()
+        .topic(id.topic())
+        .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
+        .isPresent();
   }
 
   public TopicSettings settingsOf(Map<String, String> overrides, ClusterImage image) {

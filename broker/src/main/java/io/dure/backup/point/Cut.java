@@ -148,6 +148,7 @@ final class Cut {
         Optional<Chunk> unchanged =
             Optional.ofNullable(before.get(partition.id()))
                 .flatMap(PartitionBackup::last)
+                .filter(_ -> !services.isTiered(partition.id()))
                 .filter(it -> it.end() == range.end() && it.epoch() == range.lastEpoch())
                 .filter(
                     it -> range.start() < range.end() && floor.admits(it.series(), range.start()));

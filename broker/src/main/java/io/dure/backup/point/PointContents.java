@@ -19,6 +19,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.PartitionBackup;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Selects the metadata of a restore point. Blocks while it encrypts the users.
@@ -79,7 +81,10 @@ record PointContents(
         holdMs,
         topics,
         topicDefaults(),
-        encoded(all, PointContents::isPortable),
+        Stream.concat(
+                encoded(all, PointContents::isPortable).stream(),
+                encoded(ranges(), _ -> true).stream())
+            .toList(),
         users,
         notices);
   }
@@ -102,6 +107,21 @@ record PointContents(
         topic.partitions().stream()
             .map(it -> Objects.requireNonNull(partitions.get(it.id())))
             .toList());
+  }
+
+  /** Like the local start offsets, the remote ones precede the offsets of groups. */
+  private List<MetadataRecord> ranges() {
+    List<MetadataRecord> records = new ArrayList<>();
+    for (MetadataRecord.RemoteRangeChanged it : beforeCut.backup().remote().values()) {
+      var spans =
+          it.range().spans().stream()
+              .map(span -> services.ownUrl().equals(Optional.of(span.url())) ? span.at("") : span)
+              .toList();
+      records.add(
+          new MetadataRecord.RemoteRangeChanged(
+              it.partition(), new RemoteRange(0, spans, List.of())));
+    }
+    return records;
   }
 
   private Map<String, String> topicDefaults() {

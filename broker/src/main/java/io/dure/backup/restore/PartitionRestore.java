@@ -8,7 +8,6 @@ import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -20,6 +19,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.CopySeal;
 import io.dure.model.PartitionBackup;
+import io.dure.model.PartitionBackup.Part;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.MirrorLogs.Tail;
 import io.dure.runtime.partition.api.Partitions;
@@ -46,24 +46,22 @@ final class PartitionRestore {
   private final MirrorLogs logs;
   private final PartitionId id;
   private final int epoch;
-  private final BucketReader bucket;
   private final PartitionId sourceId;
+  private final List<Part> parts;
   private final PartitionBackup source;
   private long end;
 
   PartitionRestore(
-      BackupServices services,
-      PartitionImage partition,
-      BucketReader bucket,
-      TopicId sourceTopic,
-      PartitionBackup source) {
+      BackupServices services, PartitionImage partition, TopicId sourceTopic, List<Part> parts) {
     this.services = services;
     this.logs = services.partitions().mirrorLogs();
     this.id = partition.id();
     this.epoch = partition.epoch();
-    this.bucket = bucket;
     this.sourceId = new PartitionId(sourceTopic, id.index());
-    this.source = source;
+    this.parts = parts;
+    this.source =
+        new PartitionBackup(
+            parts.getFirst().offsets().start(), parts.getLast().offsets().end(), Optional.empty());
   }
 
   long copiedOffsets() {
@@ -87,34 +85,38 @@ final class PartitionRestore {
   }
 
   private Async<Unit> copy() {
-    if (source.last().isEmpty()) {
-      return fillTo(source.end());
+    Part part = parts.stream().filter(it -> end < it.offsets().end()).findFirst().orElseThrow();
+    PartitionBackup offsets = part.offsets();
+    if (offsets.last().isEmpty()) {
+      return fillTo(offsets.end());
     }
-    long from = Math.max(end, source.start());
+    long from = Math.max(end, offsets.start());
     int maxBytes = services.readBytes();
-    Supplier<ChunkReader> reader = () -> ChunkReader.open(bucket, sourceId, source.last().get());
+    Supplier<ChunkReader> reader =
+        () -> ChunkReader.open(services.reader(part.url()), sourceId, offsets.last().get());
     Async<ChunkReader.Batches> first =
-        services.work(Lane.READ, () -> reader.get().read(from, maxBytes));
-    return services.withMemory(2, first.then(it -> fillTo(it.from()).then(_ -> copyFrom(it))));
+        services.work(Lane.READ, () -> reader.get().read(from, maxBytes).upTo(offsets.end()));
+    return services.withMemory(
+        2, first.then(it -> fillTo(it.from()).then(_ -> copyFrom(it, offsets.end()))));
   }
 
   /** Reads the next batches while these are committed. */
-  private Async<Unit> copyFrom(ChunkReader.Batches batches) {
+  private Async<Unit> copyFrom(ChunkReader.Batches batches, long limit) {
     if (batches.from() != end) {
       throw BackupException.damaged(
-          bucket.urlOf(Keys.ofChunk(sourceId, batches.reader().chunk())),
+          batches.reader().bucket().urlOf(Keys.ofChunk(sourceId, batches.reader().chunk())),
           "no batch starts at offset " + end);
     }
     List<ChunkReader.Batches> next = new ArrayList<>(1);
     int maxBytes = services.readBytes();
     Async<Unit> read =
-        batches.end() == source.end()
+        batches.end() >= limit
             ? Async.DONE
             : services
-                .work(Lane.READ, () -> batches.reader().read(batches.end(), maxBytes))
+                .work(Lane.READ, () -> batches.reader().read(batches.end(), maxBytes).upTo(limit))
                 .accept(next::add);
     return Async.each(List.of(read, append(batches.bytes())), 2, step -> step)
-        .then(_ -> next.isEmpty() ? Async.DONE : copyFrom(next.getFirst()));
+        .then(_ -> next.isEmpty() ? Async.DONE : copyFrom(next.getFirst(), limit));
   }
 
   /** Covers the offsets before the first record, so that followers need no other protocol. */

@@ -19,7 +19,6 @@ import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.BackupStatus.Problem;
 import io.dure.model.BackupStatus.Progress;
-import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -112,11 +111,13 @@ public final class RestoreCoordinator {
                     id(),
                     restore.options()))
         .map(plan -> {
-          Map<PartitionId, PartitionBackup> sources = plan.opened().point().partitions();
+          var sources = plan.opened().parts(restore.from().url());
           for (BackupChange.TopicCopy topic : plan.topics()) {
             for (int i = 0; i < topic.partitions(); i++) {
               var source = requireNonNull(sources.get(new PartitionId(topic.sourceId(), i)));
-              wanted.put(new PartitionId(topic.id(), i), source.end() - source.start());
+              wanted.put(
+                  new PartitionId(topic.id(), i),
+                  source.getLast().offsets().end() - source.getFirst().offsets().start());
             }
           }
           prepared = Optional.of(new Prepared(plan, new GroupRestore(services, id(), plan)));

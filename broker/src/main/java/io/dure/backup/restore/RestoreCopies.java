@@ -3,7 +3,6 @@ package io.dure.backup.restore;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -43,7 +43,7 @@ public final class RestoreCopies {
   private Optional<Source> source = Optional.empty();
   private long openMs = Long.MIN_VALUE;
 
-  private record Source(BucketReader bucket, Map<PartitionId, PartitionBackup> partitions) {}
+  private record Source(Map<PartitionId, List<PartitionBackup.Part>> partitions) {}
 
   public RestoreCopies(BackupServices services, RestoreImage restore) {
     this.services = services;
@@ -75,10 +75,13 @@ public final class RestoreCopies {
   private void open() {
     openMs = Long.MAX_VALUE;
     services
-        .work(Workers.Lane.CONTROL, () -> OpenedPoint.open(services, restore.from()))
+        .work(
+            Workers.Lane.CONTROL,
+            () ->
+                new Source(OpenedPoint.open(services, restore.from()).parts(restore.from().url())))
         .run(
             it -> {
-              source = Optional.of(new Source(it.bucket(), it.point().partitions()));
+              source = Optional.of(it);
               failures.clear();
               onTick();
             },
@@ -104,13 +107,13 @@ public final class RestoreCopies {
   private void start(RestoredTopic topic, PartitionImage partition) {
     PartitionId id = partition.id();
     Source from = source.orElseThrow();
-    PartitionBackup backup = from.partitions().get(new PartitionId(topic.sourceId(), id.index()));
+    var backup = from.partitions().get(new PartitionId(topic.sourceId(), id.index()));
     if (backup == null) {
       String problem = "The restore point has been replaced by another with the same name.";
       problems.put(id, BackupException.permanent(problem));
       return;
     }
-    var copy = new PartitionRestore(services, partition, from.bucket(), topic.sourceId(), backup);
+    var copy = new PartitionRestore(services, partition, topic.sourceId(), backup);
     running.add(id);
     copies.put(id, copy);
     copy.run()

@@ -143,6 +143,10 @@ public record RestorePlan(
       notice.accept("min.insync.replicas is reduced to the number of replicas");
     }
     settings.putAll(options.settings());
+    if (TopicKeys.REMOTE_STORAGE_ENABLE.get(settings) && services.settings().url().isEmpty()) {
+      settings.remove(TopicKeys.REMOTE_STORAGE_ENABLE.key());
+      notice.accept("Without backup.url, all tiered records are restored to the disks");
+    }
     Map<String, Optional<String>> requested = new LinkedHashMap<>();
     settings.forEach((key, value) -> requested.put(key, Optional.of(value)));
     Optional<String> rejection = TopicSettings.rejection(requested, available);

@@ -9,6 +9,7 @@ import io.dure.base.PartitionId;
 import io.dure.log.LogView;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -54,10 +55,11 @@ record ChunkPlan(
       boolean usesIndex) {
     LogView view = target.view();
     EpochHistory local = view.history(log.epoch(), target.end());
+    RemoteRange remote = log.remoteRange();
     Optional<Tip> tip =
         uploaded
             .tip()
-            .filter(it -> canContinue(it, local, target, log.epoch()))
+            .filter(it -> canContinue(it, local, target, log.epoch(), remote))
             .filter(it ->
                 !(target.mayRestart()
                     && log.isCompacted()
@@ -80,22 +82,35 @@ record ChunkPlan(
     var series = tip.map(it -> it.chunk().series()).orElse(new ChunkSeries(number, log.epoch()));
     List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end());
     return Optional.of(
-        new ChunkPlan(id, series, before, local.start(), from, extents, log.lastStable(), aborted));
+        new ChunkPlan(
+            id,
+            series,
+            before,
+            Math.min(local.start(), remote.logStart(view.start())),
+            from,
+            extents,
+            log.lastStable(),
+            aborted));
   }
 
   /** Returns whether the series and the view together form the log, as a restore would need it. */
-  private static boolean canContinue(Tip tip, EpochHistory local, Target target, int epoch) {
+  private static boolean canContinue(
+      Tip tip, EpochHistory local, Target target, int epoch, RemoteRange remote) {
     Chunk chunk = tip.chunk();
     LogView view = target.view();
     // This fails as well if retention has left a gap.
     boolean isSameHistory = local.epochAt(chunk.end() - 1) == chunk.epoch();
+    boolean isOffloaded =
+        chunk.end() == view.start()
+            && chunk.end() == remote.end()
+            && chunk.equals(remote.spans().getLast().last());
     boolean hasStart = tip.state().history().start() <= view.start();
     // A chunk that lacks a purged tombstone or marker must not follow one with the earlier records.
     long purgedEnd = tip.state().purgedEnd();
     boolean hasTombstones =
         chunk.end() >= Math.max(purgedEnd, view.purgedEnd())
             || (chunk.series().epoch() == epoch && purgedEnd == view.purgedEnd());
-    return isSameHistory
+    return (isSameHistory || isOffloaded)
         && hasStart
         && hasTombstones
         && target.floor().admits(chunk.series(), view.start());

@@ -8,6 +8,7 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.backup.upload.ChunkPlan.Target;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.log.LogView;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 final class PartitionUpload {
   private final BackupServices services;
   private final PartitionId id;
+  private final RateLimit tieredRate;
   private final Queue<Runnable> waiting = new ArrayDeque<>(1);
   private Optional<UploadedEnd> uploaded = Optional.empty();
   private boolean isBusy;
@@ -37,7 +39,8 @@ final class PartitionUpload {
 
   private record Position(int epoch, long logStart) {}
 
-  PartitionUpload(BackupServices services, PartitionId id) {
+  PartitionUpload(BackupServices services, PartitionId id, RateLimit tieredRate) {
+    this.tieredRate = tieredRate;
     this.services = services;
     this.id = id;
   }
@@ -50,9 +53,13 @@ final class PartitionUpload {
     return !isBusy && highWatermark >= 0 && highWatermark != measuredEnd;
   }
 
+  Optional<Chunk> tip() {
+    return uploaded.flatMap(UploadedEnd::tip).map(UploadedEnd.Tip::chunk);
+  }
+
   /** Returns the offset up to which the partition is known to be uploaded, or 0. */
   long uploadedEnd() {
-    return uploaded.flatMap(UploadedEnd::tip).map(it -> it.chunk().end()).orElse(0L);
+    return tip().map(Chunk::end).orElse(0L);
   }
 
   /**
@@ -119,7 +126,13 @@ final class PartitionUpload {
 
   private Async<UploadedEnd> load(Function<BackupLog, LogView> view) {
     return services
-        .onLog(id, log -> new Position(log.epoch(), view.apply(log).batchStart()))
+        .onLog(
+            id,
+            log ->
+                new Position(
+                    log.epoch(),
+                    Math.max(
+                        0, view.apply(log).batchStart() - (log.remoteRange().end() > 0 ? 1 : 0))))
         .then(at -> {
           uploaded = uploaded.filter(it -> it.leaderEpoch() == at.epoch());
           Bucket bucket = services.own();
@@ -158,7 +171,14 @@ final class PartitionUpload {
         .accept(tip -> {
           uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, Optional.of(tip)));
           usesIndex = true;
-        });
+          if (services.isTiered(id)) {
+            tieredRate.onRead(tip.chunk().sizeBytes(), services.nowMs());
+          }
+        })
+        .then(_ ->
+            services.isTiered(id)
+                ? services.pause(tieredRate.delayMs(services.nowMs()))
+                : Async.DONE);
   }
 
   /** Runs on another thread. The cause of a corrupt batch may also be an incorrect index entry. */

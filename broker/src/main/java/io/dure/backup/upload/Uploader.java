@@ -10,10 +10,13 @@ import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers;
+import io.dure.backup.tier.Offloader;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.broker.txn.TxnShards;
+import io.dure.config.BackupKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.BackupFloor;
@@ -48,6 +51,13 @@ public final class Uploader {
   private final TxnShards transactions;
   private final Map<PartitionId, PartitionUpload> uploads = new HashMap<>();
   private final Failures failures = new Failures("upload records", 30_000);
+  private final RateLimit tieredRate;
+  private final Offloader offloader;
+  private Optional<UUID> claim = Optional.empty();
+
+  /** The claim under which the cut has begun. */
+  private Optional<UUID> claimOfCut = Optional.empty();
+
   private Optional<LocalCut> cut = Optional.empty();
   private Optional<Upload.Response> outcome = Optional.empty();
   private long contactMs;
@@ -59,6 +69,14 @@ public final class Uploader {
   public Uploader(BackupServices services, TxnShards transactions) {
     this.services = services;
     this.transactions = transactions;
+    this.tieredRate = new RateLimit(services.settings().values().get(BackupKeys.COPY_RATE));
+    this.offloader =
+        new Offloader(
+            services, id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));
+  }
+
+  public Offloader offloader() {
+    return offloader;
   }
 
   public void registerWith(RequestHandlers peers) {
@@ -94,6 +112,7 @@ public final class Uploader {
                         + " backup.url, and a directory must be on a file system that they share.")
                     .formatted(services.self().value(), bucket.urlOf("")));
           }
+          claim = Optional.of(request.token());
           floor = new BackupFloor(request.firstSeries(), 0);
           renewAuthorization();
         });
@@ -105,6 +124,7 @@ public final class Uploader {
 
   private Async<Unit> pin(BackupRequest.Pin request) {
     endCut();
+    claimOfCut = claim;
     cut = Optional.of(new LocalCut(services, transactions, request));
     return cutOf(request.cut()).pin();
   }
@@ -124,15 +144,18 @@ public final class Uploader {
   }
 
   private PartitionUpload uploadOf(PartitionId partition) {
-    return uploads.computeIfAbsent(partition, id -> new PartitionUpload(services, id));
+    return uploads.computeIfAbsent(partition, id -> new PartitionUpload(services, id, tieredRate));
   }
 
   private Async<Upload.Response> upload(Upload request) {
     LocalCut current = cutOf(request.cut());
     renewAuthorization();
     if (request.floors().isPresent()) {
+      Optional<UUID> token = claimOfCut;
       current
           .upload(request.floors().get(), this::uploadOf)
+          .then(all ->
+              token.map(it -> offloader.onUploaded(it, all)).orElse(Async.DONE).map(_ -> all))
           .map(complete -> new Upload.Response(Optional.empty(), true, 0, 0, complete))
           .run(it -> finish(current, it), e -> finish(current, failed(Optional.of(e.text()))));
     }

@@ -120,7 +120,11 @@ final class FetchResponseBuilder {
           data.setAbortedTransactions(records ? aborted(f) : List.of());
         }
         if (records) {
-          WireRecords.put(data, slice.file(), slice.position(), slice.sizeBytes());
+          slice
+              .remoteBytes()
+              .ifPresentOrElse(
+                  bytes -> WireRecords.put(data, bytes),
+                  () -> WireRecords.put(data, slice.file(), slice.position(), slice.sizeBytes()));
         }
         yield data;
       }

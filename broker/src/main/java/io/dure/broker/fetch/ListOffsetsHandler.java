@@ -128,9 +128,6 @@ public final class ListOffsetsHandler
       into.setErrorCode(WireError.UNSUPPORTED_VERSION.code());
       return;
     }
-    if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
-      return; // tiered storage is not supported, so return offset -1 without an error
-    }
     completionCounter.open();
     partitions.locate(
         new PartitionId(topic.get().id(), index),
@@ -148,7 +145,10 @@ public final class ListOffsetsHandler
       return new Locate.Latest(isolation);
     }
     if (timestamp == EARLIEST || timestamp == EARLIEST_LOCAL) {
-      return new Locate.Earliest();
+      return timestamp == EARLIEST ? new Locate.Earliest() : new Locate.EarliestLocal();
+    }
+    if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
+      return new Locate.Uploaded(timestamp == LATEST_TIERED);
     }
     return timestamp == MAX_TIMESTAMP
         ? new Locate.MaxTimestamp(isolation)

@@ -147,6 +147,11 @@ public final class BackupCommand {
       List<List<Cell>> rows = new ArrayList<>();
       for (var topic : point.topics().stream().filter(it -> !it.isInternal()).toList()) {
         long offsets = topic.partitions().stream().mapToLong(it -> it.end() - it.start()).sum();
+        offsets +=
+            topic.remote().values().stream()
+                .flatMap(List::stream)
+                .mapToLong(it -> it.offsets().end() - it.offsets().start())
+                .sum();
         topics.add(new Topic(topic.name(), topic.partitions().size(), offsets));
         rows.add(
             Stream.of(topic.name(), topic.partitions().size(), offsets).map(Cell::of).toList());

@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.model.PartitionBackup;
+import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
@@ -68,11 +69,21 @@ final class BackupVerifyCommand extends BackupClient {
   private long read(
       PointRef ref, PartitionId id, PointTopic topic, String label, ProgressLines progress)
       throws Exception {
-    PartitionBackup partition = topic.partitions().get(id.index());
+    for (Part part : topic.remote().getOrDefault(id.index(), List.of())) {
+      read(part, id, topic, label, progress);
+    }
+    return read(
+        new Part(ref.url(), topic.partitions().get(id.index())), id, topic, label, progress);
+  }
+
+  private long read(
+      Part part, PartitionId id, PointTopic topic, String label, ProgressLines progress)
+      throws Exception {
+    PartitionBackup partition = part.offsets();
     long offset = partition.start();
     while (offset < partition.end()) {
       var rest = new PartitionBackup(offset, partition.end(), partition.last());
-      var request = new BackupAdminRequest.VerifyRestorePoint(ref.url(), id, rest);
+      var request = new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest);
       var response = await(progress, () -> Optional.of(send(request)));
       progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
       response.damage().ifPresent(it -> damage.add(topic.name() + "-" + id.index() + ": " + it));

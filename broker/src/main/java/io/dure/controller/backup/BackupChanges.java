@@ -2,7 +2,9 @@ package io.dure.controller.backup;
 
 import static io.dure.controller.state.CommandJob.decided;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
@@ -16,6 +18,7 @@ import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.metadata.format.MetadataCodec;
@@ -44,6 +47,7 @@ public final class BackupChanges {
   public CommandJob decide(BackupChange change) {
     return switch (change) {
       case BackupChange.Claim c -> decided(claim(c));
+      case BackupChange.SetRange c -> decided(setRange(c));
       case BackupChange.ForgetPurged c -> decided(forget(c.topics()));
       case BackupChange.BeginRestore c -> decided(begin(c));
       case BackupChange.RestoreRecords c -> decided(addRecords(c));
@@ -60,6 +64,24 @@ public final class BackupChanges {
           WireError.INVALID_UPDATE_VERSION, "Another controller has taken over the backup.");
     }
     context.append(List.of(new MetadataRecord.BackupClaimed(change.claim())));
+    return DONE;
+  }
+
+  private CommandResult setRange(BackupChange.SetRange change) {
+    ClusterImage image = context.image();
+    PartitionId id = change.partition();
+    RemoteRange current = image.backup().remoteOf(id);
+    if (current.equals(change.range())) {
+      return DONE;
+    }
+    Optional<UUID> claim = image.backup().claim().map(BackupClaim::token);
+    if (image.partition(id).filter(it -> it.epoch() == change.leaderEpoch()).isEmpty()
+        || change.range().version() != current.version() + 1
+        || (change.claim().isPresent() && !change.claim().equals(claim))
+        || !TopicKeys.REMOTE_STORAGE_ENABLE.get(image.topic(id.topic()).orElseThrow().configs())) {
+      return rejected(WireError.INVALID_UPDATE_VERSION, "The tiered partition has changed.");
+    }
+    context.append(List.of(new MetadataRecord.RemoteRangeChanged(id, change.range())));
     return DONE;
   }
 

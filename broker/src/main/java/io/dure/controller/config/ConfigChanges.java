@@ -22,6 +22,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.TieredTopics;
 import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -96,7 +97,10 @@ public final class ConfigChanges {
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
     Optional<String> rejectionReason =
         TopicSettings.rejection(after, replicas)
-            .or(() -> context.shareTopics().compactionConflict(changed.after()));
+            .or(() -> context.shareTopics().compactionConflict(changed.after()))
+            .or(() ->
+                TieredTopics.rejection(
+                    context.image(), topic.configs(), context.effectiveSettings(changed.after())));
     if (rejectionReason.isPresent()) {
       return CommandResult.Result.rejected(WireError.INVALID_CONFIG, rejectionReason.get());
     }
@@ -104,6 +108,7 @@ public final class ConfigChanges {
     differences(topic.configs(), changed.after())
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
+    records.addAll(TieredTopics.onChange(context.image(), topic, changed.after()));
     return append(records, context.memoryRejection(Growth.OPERATION, records), validateOnly);
   }
 

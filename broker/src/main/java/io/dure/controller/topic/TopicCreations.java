@@ -13,6 +13,7 @@ import io.dure.controller.state.TopicNames;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.StorageNames;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.TieredTopics;
 import io.dure.security.Author;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -104,6 +105,9 @@ public final class TopicCreations {
     Optional<CommandResult.Result> refusal =
         TopicSettings.rejection(topic.configs(), replicationFactor)
             .or(() -> context.shareTopics().compactionConflict(overrides(topic)))
+            .or(() ->
+                TieredTopics.rejection(
+                    context.image(), Map.of(), context.effectiveSettings(overrides(topic))))
             .map(reason -> CommandResult.Result.rejected(WireError.INVALID_CONFIG, reason))
             .or(() -> assignments.checkPartitionLimit(replicas.size()));
     if (refusal.isPresent()) {

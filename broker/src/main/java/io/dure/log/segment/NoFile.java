@@ -6,7 +6,8 @@ import java.nio.channels.WritableByteChannel;
 
 /** The file of an empty {@link LogSlice}. It has no content and cannot be written. */
 enum NoFile implements DiskFile {
-  INSTANCE;
+  INSTANCE,
+  LOADING;
 
   @Override
   public long size() {

@@ -1,5 +1,6 @@
 package io.dure.metadata.backup;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.model.PointRef;
@@ -74,4 +75,13 @@ public sealed interface BackupChange {
   /** Makes all topics of the restore available at once, or erases them. */
   @Id(6)
   record EndRestore(UUID id, boolean cancel) implements BackupChange {}
+
+  /**
+   * Replaces the previous version of a range, on behalf of the partition's current leader.
+   *
+   * @param claim the token that must still be the cluster's
+   */
+  @Id(7)
+  record SetRange(PartitionId partition, int leaderEpoch, RemoteRange range, Optional<UUID> claim)
+      implements BackupChange {}
 }

@@ -89,6 +89,9 @@ record CopyPart(
             maxBytes,
             readCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED);
     LogSlice slice = found.slice();
+    if (slice.isLoading()) {
+      throw new DiskException("the records are still being loaded from tiered storage");
+    }
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     if (slice.sizeBytes() > 0) {
       slice.file().read(slice.position(), bytes);

@@ -1,9 +1,9 @@
 package io.dure.mirror.verify;
 
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.source.MirrorServices;
-import io.dure.mirror.source.RateLimit;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.Verification;
 import java.util.ArrayDeque;

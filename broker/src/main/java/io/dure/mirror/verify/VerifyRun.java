@@ -1,6 +1,7 @@
 package io.dure.mirror.verify;
 
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.memory.Budget;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
@@ -10,7 +11,6 @@ import io.dure.metadata.MirrorsImage;
 import io.dure.mirror.core.LogComparison;
 import io.dure.mirror.core.UnmatchedKeys;
 import io.dure.mirror.source.MirrorServices;
-import io.dure.mirror.source.RateLimit;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;

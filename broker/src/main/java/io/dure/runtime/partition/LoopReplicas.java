@@ -110,6 +110,10 @@ public final class LoopReplicas {
     return producerAdmission;
   }
 
+  ReplicaServices services() {
+    return services;
+  }
+
   Compactor compactor() {
     return compactor;
   }

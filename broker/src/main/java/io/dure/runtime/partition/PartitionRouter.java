@@ -28,11 +28,13 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.runtime.partition.api.Partitions.TxnWriter;
 import io.dure.runtime.partition.api.Partitions.Watch;
+import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.append.PartitionAppends;
 import io.dure.runtime.partition.append.TransactionalAppends;
 import io.dure.runtime.partition.read.HostedBackupLog;
 import io.dure.runtime.partition.read.HostedLeaderLog;
 import io.dure.runtime.partition.read.PartitionReads;
+import io.dure.runtime.partition.read.TieredLog;
 import io.dure.runtime.partition.replica.CommitWatchers;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
@@ -96,6 +98,11 @@ public final class PartitionRouter implements Partitions {
         .host(partition)
         .filter(
             host -> !host.isClosed() && host.partition().leads() && host.partition().isOpened());
+  }
+
+  @Override
+  public void setRemoteLogs(RemoteLogs logs) {
+    replicasByLoop.forEach(it -> it.loop().execute(() -> it.services().setRemoteLogs(logs)));
   }
 
   @Override
@@ -366,7 +373,9 @@ public final class PartitionRouter implements Partitions {
   }
 
   private void watch(ReplicaHost host, CommitWatchers.Entry entry) {
-    if (entry.isDue(host.partition().highWatermark(), host.lastStable())
+    if (TieredLog.of(host).isRemote(entry.offset())) {
+      TieredLog.of(host).watch(entry.offset(), entry::wake);
+    } else if (entry.isDue(host.partition().highWatermark(), host.lastStable())
         || (!host.partition().leads()
             && !host.clients().leaderChange().isInProgressForDeposedLeader()
             && !metadata.isMinority())) {
@@ -387,7 +396,7 @@ public final class PartitionRouter implements Partitions {
         partition,
         (loop, host) -> {
           if (host.partition().leads()) {
-            host.start().delete(offset, deadlineMs, caller, done);
+            TieredLog.of(host).delete(offset, deadlineMs, caller, done);
           } else {
             Loop.reply(
                 caller, done, new DeleteOutcome.Rejected(WireError.NOT_LEADER_OR_FOLLOWER, -1));

@@ -45,7 +45,7 @@ public final class LogSettingsFactory {
                 topic.get(TopicKeys.SHARE_RETENTION_BYTES))
             : Retention.FOREVER,
         new CompactionSettings(
-            policies.contains("compact"),
+            policies.contains("compact") && !topic.get(TopicKeys.REMOTE_STORAGE_ENABLE),
             topic.get(TopicKeys.MIN_CLEANABLE_DIRTY_RATIO),
             topic.get(TopicKeys.MIN_COMPACTION_LAG_MS),
             topic.get(TopicKeys.MAX_COMPACTION_LAG_MS),

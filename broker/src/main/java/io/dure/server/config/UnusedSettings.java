@@ -32,8 +32,7 @@ final class UnusedSettings {
           + " are acknowledged by a majority";
   private static final String DEFAULT_QUOTAS =
       "quotas are set at runtime; set the default quota with " + DURE + " quota set --user '*'";
-  private static final String NOT_TIERED =
-      "tiered storage is not supported; all records stay on the brokers' local disks";
+  private static final String NOT_TIERED = "tiered storage is available whenever backup.url is set";
 
   private static final Map<String, String> ADVICE =
       Map.ofEntries(

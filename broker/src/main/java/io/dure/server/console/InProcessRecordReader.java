@@ -25,6 +25,9 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class InProcessRecordReader implements LocalRecordReader {
+  /** A read of tiered records that has waited this often is left to time out. */
+  private static final int MAX_LOADS = 500;
+
   private final MemoryBudget budget;
   private final Supplier<Optional<Partitions>> partitions;
 
@@ -109,7 +112,27 @@ public final class InProcessRecordReader implements LocalRecordReader {
   }
 
   private Optional<ReadOutcome> read(PartitionId partition, ReadRequest request) {
-    return waitFor((all, done) -> all.read(partition, request, Runnable::run, done));
+    return waitFor((all, done) -> read(all, partition, request, MAX_LOADS, done));
+  }
+
+  private static void read(
+      Partitions all,
+      PartitionId id,
+      ReadRequest request,
+      int attempts,
+      Consumer<ReadOutcome> done) {
+    all.read(
+        id,
+        request,
+        Runnable::run,
+        outcome -> {
+          if (!(outcome instanceof ReadOutcome.Found found && found.slice().isLoading())) {
+            done.accept(outcome);
+          } else if (attempts > 0) {
+            Runnable again = () -> read(all, id, request, attempts - 1, done);
+            all.watch(id, request.offset(), request.isolation(), Runnable::run, again);
+          }
+        });
   }
 
   private Optional<LogSlice> firstBatch(PartitionId partition, long from) {

@@ -46,6 +46,7 @@ final class BatchIterator {
   private final Isolation isolation;
   private @Nullable Read current;
   private int readBytes = MIN_READ_BYTES;
+  private boolean isLoading;
 
   BatchIterator(LeaderLog log, Isolation isolation) {
     this.log = log;
@@ -58,12 +59,22 @@ final class BatchIterator {
    * @param offset at least the log start offset, and at least the end of the previous batch
    */
   Optional<Batch> seek(long offset) {
+    Optional<Batch> batch = seekLoaded(offset);
+    if (batch.isEmpty() && isLoading) {
+      throw new DiskException("they are still being loaded from tiered storage");
+    }
+    return batch;
+  }
+
+  /** Like {@link #seek}, but also returns empty while a remote batch is being loaded. */
+  Optional<Batch> seekLoaded(long offset) {
     Read read = current;
     if (read == null || offset >= read.slice().end()) {
       boolean continues = read != null && offset == read.slice().end();
       readBytes = continues ? Math.min(2 * readBytes, MAX_READ_BYTES) : MIN_READ_BYTES;
       ReadOutcome.Found found = log.read(offset, readBytes, isolation);
       LogSlice slice = found.slice();
+      isLoading = slice.isLoading();
       if (slice.sizeBytes() == 0) {
         return Optional.empty();
       }

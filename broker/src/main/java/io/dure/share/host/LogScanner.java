@@ -60,7 +60,7 @@ final class LogScanner implements RecordWalk.Reader {
         && isNeeded.getAsBoolean()) {
       long from = window.scanOffset();
       Optional<Batch> batch =
-          from < log.visibleEnd(isolation) ? batches.seek(from) : Optional.empty();
+          from < log.visibleEnd(isolation) ? batches.seekLoaded(from) : Optional.empty();
       if (batch.isEmpty()) {
         return;
       }

@@ -52,7 +52,7 @@ final class SelectedBatches {
     for (OptionalLong next = selection.nextOffset();
         next.isPresent() && subsets.decodedBytes() < MAX_DECODED_BYTES;
         next = selection.nextOffset()) {
-      Optional<Batch> batch = batches.seek(next.getAsLong());
+      Optional<Batch> batch = batches.seekLoaded(next.getAsLong());
       if (batch.isEmpty()
           || (bytes > 0 && bytes + batch.get().slice().sizeBytes() > demand.maxBytes())) {
         break;
@@ -60,7 +60,9 @@ final class SelectedBatches {
       LogSlice slice = batch.get().slice();
       if (selection.take(batch.get().records() == 0 ? slice.end() : slice.from(), slice.end())) {
         bytes += slice.sizeBytes();
-        copy(batch.get(), selection).ifPresentOrElse(parts::add, () -> append(slice));
+        copy(batch.get(), selection)
+            .or(() -> slice.remoteBytes().map(Copy::new))
+            .ifPresentOrElse(parts::add, () -> append(slice));
       }
     }
     return parts;
@@ -90,7 +92,7 @@ final class SelectedBatches {
       LogSlice slice =
           log.read(offset, (int) (minBytes - bytes), Isolation.READ_UNCOMMITTED).slice();
       if (slice.sizeBytes() == 0) {
-        return false;
+        return slice.isLoading();
       }
       bytes += slice.sizeBytes();
       offset = slice.end();

@@ -2,6 +2,8 @@ package io.dure.runtime.partition.api;
 
 import io.dure.log.LogView;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.log.settings.Retention;
+import io.dure.metadata.backup.RemoteRange;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,6 +25,19 @@ public interface BackupLog {
 
   /** Returns the records as of now. */
   LogView view();
+
+  Retention retention();
+
+  RemoteRange remoteRange();
+
+  /** Returns the end of the segments that exceed these limits. */
+  long expiredEnd(Retention limits);
+
+  /**
+   * Deletes the local records that are in the remote range. Returns false, without deleting any, if
+   * the range ends with other records than the log's.
+   */
+  boolean offload();
 
   /** Returns whether the disk is too full to keep the files of a pinned view. */
   boolean isNearlyFull();

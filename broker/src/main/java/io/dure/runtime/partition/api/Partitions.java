@@ -197,6 +197,9 @@ public interface Partitions {
   /** Like {@link #leaderLog}, for the backup. A topic that is being restored has only this log. */
   Optional<BackupLog> backupLog(PartitionId partition);
 
+  /** Provides the remote records of tiered topics. Must be called before clients are served. */
+  void setRemoteLogs(RemoteLogs logs);
+
   /** Returns the interface through which mirrors and restores write. */
   MirrorLogs mirrorLogs();
 
@@ -315,6 +318,12 @@ public interface Partitions {
 
   sealed interface Locate {
     record Earliest() implements Locate {}
+
+    /** The first offset on the leader's disk. */
+    record EarliestLocal() implements Locate {}
+
+    /** The last offset of a tiered partition that is uploaded, or else the first that is not. */
+    record Uploaded(boolean isLast) implements Locate {}
 
     /**
      * The high watermark or the last stable offset. Rejected with OFFSET_NOT_AVAILABLE until the

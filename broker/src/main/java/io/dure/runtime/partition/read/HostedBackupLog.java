@@ -1,11 +1,16 @@
 package io.dure.runtime.partition.read;
 
+import io.dure.base.Clock;
+import io.dure.base.DiskException;
 import io.dure.log.LogView;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.log.settings.Retention;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The {@link BackupLog} of a local replica. */
 public record HostedBackupLog(ReplicaHost host) implements BackupLog {
@@ -37,6 +42,48 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
   @Override
   public LogView view() {
     return host.log().view();
+  }
+
+  @Override
+  public Retention retention() {
+    return host.log().settings().retention();
+  }
+
+  @Override
+  public RemoteRange remoteRange() {
+    return TieredLog.of(host).range();
+  }
+
+  @Override
+  public long expiredEnd(Retention limits) {
+    Clock clock = host.services().context().clock();
+    long wallMs = clock.wallIsPlausible() ? clock.wallMs() : Long.MIN_VALUE;
+    return change(() -> host.log().expiredEnd(limits, highWatermark(), Long.MAX_VALUE, wallMs));
+  }
+
+  @Override
+  public boolean offload() {
+    RemoteRange range = remoteRange();
+    if (range.end() <= host.log().startOffset()) {
+      return true;
+    }
+    if (range.end() > highWatermark()
+        || host.log().history().epochAt(range.end() - 1) != range.lastEpoch()) {
+      return false;
+    }
+    return change(() -> {
+      host.start().moveTo(range.end());
+      return true;
+    });
+  }
+
+  private <T> T change(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (DiskException e) {
+      host.diskFailed(e);
+      throw e;
+    }
   }
 
   @Override

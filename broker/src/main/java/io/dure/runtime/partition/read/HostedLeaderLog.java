@@ -12,7 +12,7 @@ import io.dure.runtime.partition.replica.ReplicaUpkeep;
 public record HostedLeaderLog(ReplicaHost host) implements LeaderLog {
   @Override
   public long startOffset() {
-    return host.log().startOffset();
+    return TieredLog.of(host).start();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.replica.PartitionState;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.wire.WireError;
@@ -60,7 +61,8 @@ public final class PartitionReads {
       case ReadOutcome.Diverged diverged ->
           request.offset() > highWatermark || diverged.common().end() >= highWatermark;
       case ReadOutcome.Rejected rejected ->
-          request.offset() > highWatermark && rejected.error() == WireError.OFFSET_OUT_OF_RANGE;
+          rejected.error() == WireError.OFFSET_OUT_OF_RANGE
+              && (request.offset() > highWatermark || TieredLog.of(host).isStartUnsure());
       case ReadOutcome.Found _, ReadOutcome.PreferredReplica _ -> false;
     };
   }
@@ -78,7 +80,9 @@ public final class PartitionReads {
     if (e.isCorrupt()) {
       host.requestScrub(offset);
     }
-    LOG.error("failed to read partition {} at offset {}: {}", host.id(), offset, e.getMessage());
+    if (offset >= host.log().startOffset()) { // the backup reports the failures of its store
+      LOG.error("failed to read partition {} at offset {}: {}", host.id(), offset, e.getMessage());
+    }
   }
 
   private static ReadOutcome readNow(ReplicaHost host, boolean minority, ReadRequest request) {
@@ -97,7 +101,13 @@ public final class PartitionReads {
     }
     PartitionLog log = host.log();
     if (request.offset() < log.startOffset()) {
-      return rejected(host, WireError.OFFSET_OUT_OF_RANGE);
+      TieredLog tiers = TieredLog.of(host);
+      if (tiers.isTiered() && !tiers.leadsWithRange()) {
+        return rejected(host, WireError.NOT_LEADER_OR_FOLLOWER);
+      }
+      return tiers.isRemote(request.offset())
+          ? found(host, request)
+          : rejected(host, WireError.OFFSET_OUT_OF_RANGE);
     }
     if (request.offset() > host.partition().highWatermark()) {
       // A leader whose epoch is not open yet may not know the latest high watermark.
@@ -120,18 +130,25 @@ public final class PartitionReads {
     return FollowerFetchPolicy.followerFor(host, request)
         .<ReadOutcome>map(follower ->
             new ReadOutcome.PreferredReplica(
-                follower, host.partition().highWatermark(), log.startOffset(), host.lastStable()))
+                follower, host.partition().highWatermark(), start(host), host.lastStable()))
         .orElseGet(() -> found(host, request));
   }
 
   private static ReadOutcome diverged(ReplicaHost host, LogPosition common) {
     return new ReadOutcome.Diverged(
-        common, host.partition().highWatermark(), host.log().startOffset(), host.lastStable());
+        common, host.partition().highWatermark(), start(host), host.lastStable());
   }
 
   static ReadOutcome.Found found(ReplicaHost host, ReadRequest request) {
     PartitionLog log = host.log();
     long lastStable = host.lastStable();
+    if (request.offset() < log.startOffset()) {
+      RemoteLogs.Batches remote = TieredLog.of(host).read(request.offset(), request.maxBytes());
+      List<AbortedTxn> aborted =
+          request.isolation() == Isolation.READ_COMMITTED ? remote.aborted() : List.of();
+      return new ReadOutcome.Found(
+          remote.slice(), host.partition().highWatermark(), start(host), lastStable, aborted);
+    }
     LogSlice slice =
         log.readRecords(
             request.offset(), request.maxBytes(), visibleEnd(host, request.isolation()));
@@ -140,7 +157,11 @@ public final class PartitionReads {
             ? log.abortedIn(Math.max(request.offset(), slice.from()), slice.end())
             : List.of();
     return new ReadOutcome.Found(
-        slice, host.partition().highWatermark(), log.startOffset(), lastStable, aborted);
+        slice, host.partition().highWatermark(), start(host), lastStable, aborted);
+  }
+
+  private static long start(ReplicaHost host) {
+    return TieredLog.of(host).start();
   }
 
   /** Returns the end offset (exclusive) of the records visible to a reader. */
@@ -169,7 +190,7 @@ public final class PartitionReads {
    * the response to {@link Locate.Latest}.
    */
   private static LogPosition endOfEpoch(ReplicaHost host, int epoch) {
-    LogPosition end = host.log().history().endOf(epoch);
+    LogPosition end = TieredLog.of(host).history().endOf(epoch);
     boolean led = host.partition().leads() && host.partition().ledEpoch() == epoch;
     return led ? new LogPosition(epoch, end.end()) : end;
   }
@@ -179,8 +200,7 @@ public final class PartitionReads {
         host.partition().leads()
             ? Optional.of(host.partition().leadership())
             : host.partition().leadershipElsewhere();
-    return new ReadOutcome.Rejected(
-        error, leader, host.log().startOffset(), host.partition().highWatermark());
+    return new ReadOutcome.Rejected(error, leader, start(host), host.partition().highWatermark());
   }
 
   /**
@@ -229,10 +249,25 @@ public final class PartitionReads {
     if (outcome instanceof LocateOutcome.Found found && dependsOnEnd(host, what, found)) {
       host.checkLeadership(newest -> {
         LocateOutcome now = locate(host, minority, what, leaderEpoch);
-        done.accept(newest || now instanceof LocateOutcome.Rejected ? now : notAvailable());
+        withRemote(
+            host,
+            what,
+            newest || now instanceof LocateOutcome.Rejected ? now : notAvailable(),
+            done);
       });
     } else {
-      done.accept(outcome);
+      withRemote(host, what, outcome, done);
+    }
+  }
+
+  private static void withRemote(
+      ReplicaHost host, Locate what, LocateOutcome local, Consumer<LocateOutcome> done) {
+    if (local instanceof LocateOutcome.Found && what instanceof Locate.AtTime at) {
+      TieredLog.of(host).find(at.timestampMs(), false, local, done);
+    } else if (local instanceof LocateOutcome.Found found && what instanceof Locate.MaxTimestamp) {
+      TieredLog.of(host).find(Math.max(0, found.timestampMs()), true, local, done);
+    } else {
+      done.accept(local);
     }
   }
 
@@ -241,9 +276,10 @@ public final class PartitionReads {
     return switch (what) {
       case Locate.Latest _, Locate.MaxTimestamp _ -> true;
       // A newer leader may have a later matching record.
-      case Locate.AtTime _ -> found.offset() < 0;
+      case Locate.AtTime _ -> found.offset() < 0 || TieredLog.of(host).isStartUnsure();
       case Locate.EndOfEpoch(int epoch) -> epoch >= 0 && !isEndFinal(host, epoch);
-      case Locate.Earliest _ -> false;
+      case Locate.Earliest _ -> TieredLog.of(host).isStartUnsure();
+      case Locate.EarliestLocal _, Locate.Uploaded _ -> false;
     };
   }
 
@@ -289,8 +325,18 @@ public final class PartitionReads {
       return new LocateOutcome.Rejected(rejection.get(), host.partition().leadershipElsewhere());
     }
     PartitionLog log = host.log();
+    TieredLog tiers = TieredLog.of(host);
+    if (tiers.isStartUnsure() && !tiers.leadsWithRange()) {
+      return notAvailable();
+    }
     return switch (what) {
-      case Locate.Earliest _ -> found(host, log, log.startOffset(), -1);
+      case Locate.Earliest _ -> found(host, log, tiers.start(), -1);
+      case Locate.EarliestLocal _ -> found(host, log, log.startOffset(), -1);
+      case Locate.Uploaded(boolean isLast) -> {
+        long end = tiers.uploadedEnd();
+        long offset = isLast ? end - 1 : tiers.isTiered() ? Math.max(end, tiers.start()) : -1;
+        yield offset < 0 ? new LocateOutcome.Found(-1, -1, -1) : found(host, log, offset, -1);
+      }
       case Locate.Latest(Isolation isolation) ->
           endUnknown(host)
               ? notAvailable()
@@ -345,7 +391,8 @@ public final class PartitionReads {
    */
   private static LocateOutcome found(
       ReplicaHost host, PartitionLog log, long offset, long timestampMs) {
-    EpochHistory history = log.history();
+    EpochHistory history =
+        offset < log.startOffset() ? TieredLog.of(host).history() : log.history();
     int last = history.lastEpoch() < 0 ? host.partition().image().epoch() : history.lastEpoch();
     int epoch = offset < history.end() ? history.epochAt(offset) : last;
     return new LocateOutcome.Found(offset, timestampMs, epoch);

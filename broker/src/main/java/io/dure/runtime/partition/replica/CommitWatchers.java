@@ -35,6 +35,10 @@ public final class CommitWatchers {
       this.wake = wake;
     }
 
+    public long offset() {
+      return offset;
+    }
+
     public boolean isDue(long highWatermark, long lastStable) {
       return offset < (stable ? lastStable : highWatermark);
     }

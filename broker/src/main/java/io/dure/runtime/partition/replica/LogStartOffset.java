@@ -3,6 +3,7 @@ package io.dure.runtime.partition.replica;
 import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
 import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -146,7 +147,13 @@ public final class LogStartOffset {
   public void applyRetention(long completed) {
     if (groupCommitLog.log().settings().retention().isLimited() && !isReadOnly()) {
       long wallMs = context.clock().wallMs();
-      boolean plausible = context.clock().wallIsPlausible();
+      // Records expire in the order of their offsets, and the remote ones come first.
+      RemoteRange range = metadata.image().backup().remoteOf(partition.image().id());
+      boolean plausible =
+          context.clock().wallIsPlausible()
+              && (range.below(groupCommitLog.log().startOffset()).isEmpty()
+                  || wallMs - range.maxTimestampMs()
+                      > groupCommitLog.log().settings().retention().ms());
       moveTo(
           groupCommitLog
               .log()

@@ -11,12 +11,14 @@ import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.PartitionMetrics;
+import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The services shared by the replicas of one event loop. Accessed only from that loop. */
@@ -35,6 +37,7 @@ public final class ReplicaServices {
   private final MemoryBudget waitingBytes;
   private final FirstWriteQueue<LogDirectory> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
+  private Optional<RemoteLogs> remoteLogs = Optional.empty();
 
   /**
    * The time at which each node last acknowledged new records of any partition that this loop
@@ -81,6 +84,15 @@ public final class ReplicaServices {
   /** Returns the budget for all appends waiting to be committed. */
   public MemoryBudget waitingBytes() {
     return waitingBytes;
+  }
+
+  /** Must be called before the loop serves clients. */
+  public void setRemoteLogs(RemoteLogs logs) {
+    remoteLogs = Optional.of(logs);
+  }
+
+  public RemoteLogs remoteLogs() {
+    return remoteLogs.orElseThrow();
   }
 
   public PartitionMetrics metrics() {
