@@ -102,6 +102,7 @@ public final class Offloader {
   /** Begins the ranges that are needed, with the chunks that a cut under this claim has used. */
   public Async<Unit> onUploaded(UUID claim, Map<PartitionId, PartitionBackup> partitions) {
     refresh();
+    expiryDueMs = Long.MIN_VALUE;
     return services
         .onLogs(led.stream().filter(partitions::containsKey).toList(), this::stateOf)
         .then(states ->

@@ -172,8 +172,9 @@ final class ScriptedCluster {
     for (String record : records) {
       String[] parts = record.split("=", 2);
       Optional<String> value = parts.length == 2 ? Optional.of(parts[1]) : Optional.empty();
-      BatchBuilder batch = Client.add(new BatchBuilder(), parts[0], value, wallMs());
-      call(() -> client.produce(topic, partition(topic), batch, producer));
+      Supplier<BatchBuilder> batch =
+          () -> Client.add(new BatchBuilder(), parts[0], value, wallMs());
+      call(() -> client.produce(topic, partition(topic), batch.get(), producer));
     }
   }
 
