@@ -32,7 +32,7 @@ import javax.tools.ToolProvider;
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  * {@code Simulation: CLASS} selects another simulation than that of its level.
  *
- * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|backup|nodes]
+ * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|backup|tiers|nodes]
  * [--only PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
  */
 public final class SabotageMain {
@@ -55,6 +55,7 @@ public final class SabotageMain {
     QUEUES("queues", "io.dure.sim.queue.QueueSimulation"),
     MIRROR("mirror", "io.dure.sim.mirror.MirrorSimulation"),
     BACKUP("backup", "io.dure.sim.backup.BackupSimulation"),
+    TIERS("tiers", "io.dure.sim.backup.TiersSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String directory;
@@ -184,7 +185,7 @@ public final class SabotageMain {
           switch (level) {
             case CORES -> seeds;
             case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, NODES ->
+            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, TIERS, NODES ->
                 Math.min(seeds, NODE_SEEDS);
           };
       header(patch, "With: ")

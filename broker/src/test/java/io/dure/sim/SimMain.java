@@ -2,6 +2,7 @@ package io.dure.sim;
 
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.backup.BackupSimulation;
+import io.dure.sim.backup.TiersSimulation;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.group.GroupSimulation;
@@ -21,16 +22,16 @@ import java.util.function.BiFunction;
 /**
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
  * {@code --level cores}, {@code nodes}, {@code groups}, {@code queues}, {@code mirror}, {@code
- * backup}, {@code txn} or {@code compaction} selects those of one level, {@code --only NAME} a
- * single one. {@code --seed S} repeats one seed with its trace. {@code --sabotage} runs {@link
- * SabotageMain} with the other options, {@code --sweep} runs {@link SweepMain}, and {@code --sites}
- * {@link SitesMain}. Exit status 1 on a violation.
+ * backup}, {@code tiers}, {@code txn} or {@code compaction} selects those of one level, {@code
+ * --only NAME} a single one. {@code --seed S} repeats one seed with its trace. {@code --sabotage}
+ * runs {@link SabotageMain} with the other options, {@code --sweep} runs {@link SweepMain}, and
+ * {@code --sites} {@link SitesMain}. Exit status 1 on a violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
   private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
-      "--seeds N, --from S, --seed S, --level cores|nodes|groups|queues|mirror|backup|txn|compaction|all, --only NAME";
+      "--seeds N, --from S, --seed S, --level cores|nodes|groups|queues|mirror|backup|tiers|txn|compaction|all, --only NAME";
 
   private record Named(String name, BiFunction<Long, Trace.Sink, Stats> runs)
       implements Simulation {
@@ -99,7 +100,7 @@ public final class SimMain {
               + only
               + " at level "
               + level
-              + "; levels: cores, nodes, groups, queues, mirror, backup, txn, compaction, all");
+              + "; levels: cores, nodes, groups, queues, mirror, backup, tiers, txn, compaction, all");
       return 2;
     }
     int status = 0;
@@ -130,6 +131,9 @@ public final class SimMain {
     }
     if (level.equals("backup") || level.equals("all")) {
       all.add(new BackupSimulation());
+    }
+    if (level.equals("tiers") || level.equals("all")) {
+      all.add(new TiersSimulation());
     }
     if (level.equals("txn") || level.equals("all")) {
       all.add(new TxnSimulation());

@@ -70,6 +70,10 @@ final class RecordLog {
     return entries.values();
   }
 
+  Optional<Entry> at(long offset) {
+    return Optional.ofNullable(entries.get(offset));
+  }
+
   /** Returns the records and markers from {@code from} to {@code to} (exclusive). */
   List<LogRecord> all(long from, long to) {
     return entries.subMap(from, to).values().stream().map(it -> it.record).toList();
