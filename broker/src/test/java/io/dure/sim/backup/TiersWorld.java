@@ -22,7 +22,7 @@ final class TiersWorld {
   /** Few records leave the disks while nodes fail, so for this long only the backup has faults. */
   private static final long STABLE_MS = 1_000;
 
-  private static final long FAULTS_MS = 1_500;
+  private static final long FAULTS_MS = 1_200;
   private static final long FOREVER_MS = 1_000_000_000;
   private static final long LOCAL_BYTES = 300;
 
@@ -44,7 +44,7 @@ final class TiersWorld {
             usual.maxStepMs(),
             usual.faults());
     var cluster = new FaultyCluster(seed, sink, Map.of());
-    if (rng.below(5) > 0) {
+    if (rng.below(8) > 0) {
       cluster.skipReplicaChecks();
     }
     site = new Deployment(cluster, new MemoryBuckets(), profile, rng.split(), sink);
@@ -65,16 +65,17 @@ final class TiersWorld {
     var readers = new TierReaders(site);
     writers.start();
     readers.start(partitions);
-    site.beginBackupFaults();
+    site.scheduler.afterMs(rng.between(0, STABLE_MS), site::beginBackupFaults);
     site.scheduler.runForMs(STABLE_MS);
+    long offloadedEarly = partitions.stream().mapToLong(this::remoteRecords).sum();
     site.cluster.runFaults(FAULTS_MS, writers::stop);
     long loadsDuringFaults = readers.loads();
     site.endBackupFaults();
-    readers.stop();
     site.await(
         "the transactions end",
         () -> partitions.stream().allMatch(it -> it.log.lastStable() == it.log.end()));
     site.await("the records leave all disks", this::isOffloaded);
+    readers.stop();
     long offloaded = partitions.stream().mapToLong(this::remoteRecords).sum();
     awaitExpiry();
     for (TieredPartition partition : partitions) {
@@ -82,13 +83,22 @@ final class TiersWorld {
     }
     return site.cluster.stats(
         Map.of(
-            "records only in the store", offloaded,
-            "chunks deleted", deletedChunks,
-            "reads", readers.reads(),
-            "lookups", readers.lookups(),
-            "loads during faults", loadsDuringFaults,
-            "aborts", writers.aborts(),
-            "deletions", writers.deletions()));
+            "records only in the store",
+            offloaded,
+            "records in the store before nodes fail",
+            offloadedEarly,
+            "chunks deleted",
+            deletedChunks,
+            "reads",
+            readers.reads(),
+            "lookups",
+            readers.lookups(),
+            "loads during faults",
+            loadsDuringFaults,
+            "aborts",
+            writers.aborts(),
+            "deletions",
+            writers.deletions()));
   }
 
   private void create(String name, long retentionMs, String localKey, long localLimit) {
