@@ -3,6 +3,8 @@ package io.dure.sim.backup;
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
 import io.dure.broker.request.InternalTopics;
+import io.dure.log.PartitionLog;
+import io.dure.log.segment.LogSlice;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -23,6 +25,7 @@ final class TiersWorld {
   private static final long STABLE_MS = 1_000;
 
   private static final long FAULTS_MS = 1_200;
+  private static final long TIMEOUT_MS = 40_000;
   private static final long FOREVER_MS = 1_000_000_000;
   private static final long LOCAL_BYTES = 300;
 
@@ -74,7 +77,10 @@ final class TiersWorld {
     site.await(
         "the transactions end",
         () -> partitions.stream().allMatch(it -> it.log.lastStable() == it.log.end()));
-    site.await("the records leave all disks", this::isOffloaded);
+    site.cluster.await(
+        () -> "the records leave all disks: " + oversized(),
+        TIMEOUT_MS,
+        () -> oversized().isEmpty());
     readers.stop();
     long offloaded = partitions.stream().mapToLong(this::remoteRecords).sum();
     awaitExpiry();
@@ -115,21 +121,36 @@ final class TiersWorld {
     partitions.add(new TieredPartition(site, name, 0, retentionMs));
   }
 
-  /** Returns whether no replica has more than its local retention and two segments. */
-  private boolean isOffloaded() {
+  /** Returns the replicas that have more than its local retention and two segments. */
+  private List<String> oversized() {
     long limitBytes = LOCAL_BYTES + 2L * Math.max(600, site.profile.segmentBytes());
-    List<Long> sizes = new ArrayList<>();
+    List<String> found = new ArrayList<>();
     site.brokers
         .alive()
         .forEach(broker ->
             NodeProbe.eachLog(
                 broker.sim().node(),
                 (id, log, _) -> {
-                  if (partitions.stream().anyMatch(it -> it.id.equals(id))) {
-                    sizes.add(log.sizeBytes());
+                  if (partitions.stream().anyMatch(it -> it.id.equals(id))
+                      && log.sizeBytes() > limitBytes
+                      && bytesAfterFirstSegment(log) > limitBytes) {
+                    found.add(
+                        "%s has %d bytes from offset %d to %d, and %s"
+                            .formatted(
+                                broker.sim().id(),
+                                log.sizeBytes(),
+                                log.startOffset(),
+                                log.endOffset(),
+                                site.image().backup().remoteOf(id)));
                   }
                 }));
-    return sizes.stream().allMatch(it -> it <= limitBytes);
+    return found;
+  }
+
+  /** A replica that catches up writes many batches to one segment, which is then too large. */
+  private static long bytesAfterFirstSegment(PartitionLog log) {
+    LogSlice first = log.read(log.startOffset(), 1 << 20, log.endOffset());
+    return log.sizeBytes() - first.position() - first.sizeBytes();
   }
 
   private long remoteRecords(TieredPartition partition) {
