@@ -231,7 +231,8 @@ class ArchitectureTest {
     String backup = "backup.store backup.format backup.host ";
     feature.accept("backup.host", backup);
     feature.accept("backup.upload", backup + "backup.tier txn broker.txn broker.coordinator");
-    feature.accept("backup.tier", backup);
+    feature.accept("backup.tier", backup + "backup.cache");
+    feature.accept("backup.cache", backup);
     feature.accept("backup.point", backup);
     feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
     feature.accept(

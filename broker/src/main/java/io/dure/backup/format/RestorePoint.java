@@ -7,12 +7,14 @@ import io.dure.backup.store.Content;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.FieldWriter;
+import io.dure.codec.Id;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
+import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.BackupFloor;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
@@ -53,6 +55,9 @@ public record RestorePoint(
     List<String> notices) {
   /** Each entry takes several times as much in the metadata, which has a budget. */
   private static final int MAX_ENTRIES = Trailer.MAX_BYTES / 128;
+
+  private static final int RANGE_KIND =
+      MetadataRecord.RemoteRangeChanged.class.getAnnotation(Id.class).value();
 
   public enum Kind {
     USER,
@@ -97,8 +102,10 @@ public record RestorePoint(
   public Map<PartitionId, RemoteRange> ranges() {
     Map<PartitionId, RemoteRange> all = new HashMap<>();
     for (ByteBuffer record : records) {
-      if (MetadataCodec.decode(record.duplicate())
-          instanceof MetadataRecord.RemoteRangeChanged it) {
+      if (record.hasRemaining()
+          && record.get(record.position()) == RANGE_KIND
+          && MetadataCodec.decode(record.duplicate())
+              instanceof MetadataRecord.RemoteRangeChanged it) {
         all.put(it.partition(), it.range());
       }
     }
@@ -169,8 +176,10 @@ public record RestorePoint(
       if (inflated.read() >= 0) {
         throw new IOException("it is too large for the heap");
       }
-      return Schema.of(RestorePoint.class).decode(plain, MAX_ENTRIES);
-    } catch (IOException e) {
+      RestorePoint point = Schema.of(RestorePoint.class).decode(plain, MAX_ENTRIES);
+      point.ranges(); // must not fail later, on an event loop
+      return point;
+    } catch (IOException | MetadataFormatException e) {
       throw new MalformedData(String.valueOf(e.getMessage()));
     }
   }

@@ -1,5 +1,8 @@
 package io.dure.backup.tier;
 
+import static java.util.Objects.requireNonNull;
+
+import io.dure.backup.cache.RemoteCache;
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
@@ -27,13 +30,11 @@ import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import io.dure.runtime.partition.api.BackupLog;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -73,7 +74,7 @@ public final class Offloader {
   private final BackupServices services;
   private final Function<PartitionId, Optional<Chunk>> tips;
   private final Failures failures = new Failures("move records to tiered storage", MAX_BACKOFF_MS);
-  private final Map<PartitionId, Long> uploadedEnds = new ConcurrentHashMap<>();
+  private final RemoteCache cache;
   private ClusterImage image = ClusterImage.EMPTY;
   private List<PartitionId> led = List.of();
   private long expiryDueMs = Long.MIN_VALUE;
@@ -83,13 +84,14 @@ public final class Offloader {
    * @param tips returns the last chunk that this broker knows of a partition
    */
   public Offloader(BackupServices services, Function<PartitionId, Optional<Chunk>> tips) {
+    this.cache = new RemoteCache(services);
     this.services = services;
     this.tips = tips;
   }
 
   /** Callable from any thread. */
-  long uploadedEnd(PartitionId id) {
-    return uploadedEnds.getOrDefault(id, -1L);
+  RemoteCache cache() {
+    return cache;
   }
 
   public void start() {
@@ -104,13 +106,15 @@ public final class Offloader {
     refresh();
     expiryDueMs = Long.MIN_VALUE;
     return services
-        .onLogs(led.stream().filter(partitions::containsKey).toList(), this::stateOf)
+        .onLogs(
+            led.stream().filter(partitions::containsKey).toList(),
+            (id, log) -> stateOf(id, log, requireNonNull(partitions.get(id)).end()))
         .then(states ->
             Async.each(
                 states.values(),
                 CONCURRENT_CHANGES,
                 it ->
-                    begin(it, claim, Objects.requireNonNull(partitions.get(it.id())))
+                    begin(it, claim, requireNonNull(partitions.get(it.id())))
                         .orElse(Unit.UNIT, _ -> {})));
   }
 
@@ -143,12 +147,11 @@ public final class Offloader {
               .filter(it -> it.leader().equals(self))
               .map(PartitionImage::id)
               .toList();
-      uploadedEnds.keySet().retainAll(new HashSet<>(led));
     }
   }
 
-  /** Runs on the partition's event loop. */
-  private State stateOf(PartitionId id, BackupLog log) {
+  /** Runs on the partition's event loop. The active segment is rolled only if it is uploaded. */
+  private State stateOf(PartitionId id, BackupLog log, long uploadedEnd) {
     ClusterImage now = services.image();
     TopicSettings settings =
         services.settingsOf(now.topic(id.topic()).map(TopicImage::configs).orElse(Map.of()), now);
@@ -160,7 +163,7 @@ public final class Offloader {
         && !now.mirrors().isReadOnly(id.topic())) {
       long ms = settings.get(TopicKeys.LOCAL_RETENTION_MS);
       long bytes = settings.get(TopicKeys.LOCAL_RETENTION_BYTES);
-      wanted = log.expiredEnd(new Retention(ms, bytes, 0));
+      wanted = log.expiredEnd(new Retention(ms, bytes, 0), uploadedEnd);
     }
     Retention total =
         CopiedTopics.isReadOnly(now, id.topic()) ? Retention.FOREVER : log.retention();
@@ -178,7 +181,9 @@ public final class Offloader {
 
   private void round() {
     refresh();
-    led.forEach(id -> tips.apply(id).ifPresent(it -> uploadedEnds.put(id, it.end())));
+    Map<PartitionId, Long> ends = new HashMap<>();
+    led.forEach(id -> tips.apply(id).ifPresent(it -> ends.put(id, it.end())));
+    cache.setUploadedEnds(ends);
     long wallMs = services.wallMs();
     boolean expires = services.nowMs() >= expiryDueMs;
     expiryDueMs = expires ? services.nowMs() + services.settings().intervalMs() : expiryDueMs;
@@ -187,14 +192,15 @@ public final class Offloader {
         led.stream().filter(it -> image.backup().remoteOf(it).end() >= 0).toList();
     Async.each(begun, CONCURRENT_READS, id -> step(id, expires).orElse(Unit.UNIT, problems::add))
         .andAlways(() -> {
-          long delayMs = Math.min(ROUND_MS, services.settings().intervalMs());
+          long delayMs = Math.min(ROUND_MS, services.settings().intervalMs()) + begun.size();
           services.home().schedule(failures.update(problems, wallMs).orElse(delayMs), this::round);
         });
   }
 
   /** Repeats while the range changes. A failure to expire records does not keep others on disk. */
   private Async<Unit> step(PartitionId id, boolean expires) {
-    Async<State> current = services.onLog(id, log -> stateOf(id, log));
+    long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
+    Async<State> current = services.onLog(id, log -> stateOf(id, log, uploadedEnd));
     return current
         .then(this::extend)
         .then(hasChanged ->

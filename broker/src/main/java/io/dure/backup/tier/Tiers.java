@@ -1,5 +1,6 @@
 package io.dure.backup.tier;
 
+import io.dure.backup.cache.RemoteCache;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Workers.Lane;
@@ -29,7 +30,7 @@ public final class Tiers implements RemoteLogs {
   public Tiers(BackupServices services, Offloader offloader) {
     this.services = services;
     this.offloader = offloader;
-    this.cache = new RemoteCache(services);
+    this.cache = offloader.cache();
   }
 
   @Override
@@ -92,6 +93,6 @@ public final class Tiers implements RemoteLogs {
 
   @Override
   public long uploadedEnd(PartitionId id) {
-    return offloader.uploadedEnd(id);
+    return cache.uploadedEnd(id);
   }
 }

@@ -30,8 +30,8 @@ public interface BackupLog {
 
   RemoteRange remoteRange();
 
-  /** Returns the end of the segments that exceed these limits. */
-  long expiredEnd(Retention limits);
+  /** Returns the end of the segments below {@code limit} that exceed these limits. */
+  long expiredEnd(Retention limits, long limit);
 
   /**
    * Deletes the local records that are in the remote range. Returns false, without deleting any, if

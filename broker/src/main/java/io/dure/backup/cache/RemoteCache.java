@@ -1,4 +1,4 @@
-package io.dure.backup.tier;
+package io.dure.backup.cache;
 
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.host.Async;
@@ -18,12 +18,13 @@ import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.runtime.partition.api.RemoteLogs.Batches;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** The pieces of chunks that consumers are reading, within the memory budget. Thread-safe. */
-final class RemoteCache {
+public final class RemoteCache {
   /** An unread piece is not evicted for this long, and a failed load is not repeated. */
   private static final long KEPT_MS = 1_000;
 
@@ -64,16 +65,25 @@ final class RemoteCache {
   private final RateLimit rate;
   private final Failures failures = new Failures("read tiered records", 0);
   private final List<Piece> pieces = new ArrayList<>();
+  private Map<PartitionId, Long> uploadedEnds = Map.of();
   private long usedBytes;
   private boolean isTicking;
 
-  RemoteCache(BackupServices services) {
+  public RemoteCache(BackupServices services) {
     this.services = services;
     this.budget = services.memory().of(Budget.BACKUP);
     this.rate = new RateLimit(services.settings().values().get(BackupKeys.FETCH_RATE));
   }
 
-  synchronized Batches read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
+  public synchronized void setUploadedEnds(Map<PartitionId, Long> ends) {
+    uploadedEnds = ends;
+  }
+
+  public synchronized long uploadedEnd(PartitionId id) {
+    return uploadedEnds.getOrDefault(id, -1L);
+  }
+
+  public synchronized Batches read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
     Span span = spans.stream().filter(it -> offset < it.end()).findFirst().orElseThrow();
     long nowMs = services.nowMs();
     // After an unclean election, another series may have other records at the same offsets.
@@ -199,7 +209,7 @@ final class RemoteCache {
     }
   }
 
-  synchronized void watch(PartitionId id, long offset, Runnable wake) {
+  public synchronized void watch(PartitionId id, long offset, Runnable wake) {
     Piece piece = find(id, offset).orElse(null);
     if (piece != null && piece.isLoading && piece.waiters.size() < MAX_WAITERS) {
       piece.waiters.add(wake);
