@@ -13,7 +13,7 @@ class IneffectiveSettingsIT {
   @Test
   void changeSucceedsWithAWarningInTheOutputAndInTheLog(@TempDir Path directory) throws Exception {
     try (var cluster = ClusterFork.start(1, directory)) {
-      cluster.create("first", List.of(1), Map.of("flush.ms", "5", "local.retention.ms", "-2"));
+      cluster.create("first", List.of(1), Map.of("flush.ms", "5", "remote.copy.lag.ms", "0"));
       cluster.create("second", List.of(1), Map.of("flush.ms", "6", "retention.ms", "1000"));
 
       DureProcess.Result set =

@@ -119,7 +119,6 @@ class TopicSettingsTest {
                     Optional.of("5")),
                 3))
         .isPresent();
-    assertThat(rejection("remote.storage.enable", "true")).isPresent();
     assertThat(rejection("min.insync.replicas", "4")).isPresent();
   }
 }

@@ -19,9 +19,11 @@ import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.BackupStatus;
+import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.CopySeal;
 import io.dure.model.CopyStop;
@@ -179,6 +181,19 @@ class MetadataCodecTest {
                   1_000,
                   BackupStatus.Phase.RUNNING,
                   List.of("notice"))),
+          new MetadataRecord.RemoteRangeChanged(
+              new PartitionId(TOPIC, 1),
+              new RemoteRange(
+                  2,
+                  List.of(
+                      new RemoteRange.Span(
+                          "file:///b",
+                          new Chunk(new ChunkSeries(3, 4), 5, 9, 4, 7, 100),
+                          1,
+                          8,
+                          90,
+                          6)),
+                  List.of(new RemoteRange.Epoch(4, 0)))),
           new MetadataRecord.TopicRestoredFromBackup(
               new RestoredTopic(TOPIC, TopicId.METADATA, MIRROR, 1_000)),
           new MetadataRecord.MirroredTopicChanged(

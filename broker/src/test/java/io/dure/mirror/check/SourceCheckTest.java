@@ -257,14 +257,14 @@ class SourceCheckTest {
 
   @Test
   void remedyForAnOmittedSettingDependsOnItsEffectHere() {
-    overrides.putAll(Map.of("remote.storage.enable", "true", "min.insync.replicas", "2", "x", "1"));
+    overrides.putAll(Map.of("flush.ms", "5", "min.insync.replicas", "2", "x", "1"));
 
     assertThat(report().findings())
         .map(SourceReport.Finding::remedy)
         .contains(
             "If the topics need it, set it on the copies.",
             "This cluster does not have this setting.")
-        .anyMatch(it -> it.contains("tiered storage is not supported"));
+        .anyMatch(it -> it.contains("flush.ms has no effect"));
   }
 
   /** Makes the source an authorizer with an ACL that lets Ann read each pattern. */

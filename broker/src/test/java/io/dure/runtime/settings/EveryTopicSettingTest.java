@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that every topic setting of Kafka 4.4 is either applied, rejected with a reason, or
- * documented as having no effect. A new setting fails this test until it is classified.
+ * Tests that every topic setting of Kafka 4.4 is either applied or documented as having no effect.
+ * A new setting fails this test until it is classified.
  */
 class EveryTopicSettingTest {
   /** How a setting is handled. */
@@ -34,9 +33,6 @@ class EveryTopicSettingTest {
 
     /** The named test method verifies the effect. */
     record Tested(String test, String method) implements Handling {}
-
-    /** The value would change behavior and is rejected. */
-    record Rejected(String value) implements Handling {}
 
     /** The setting is accepted but has no effect; its description gives the reason. */
     record NoEffect() implements Handling {}
@@ -89,8 +85,11 @@ class EveryTopicSettingTest {
               "leader.replication.throttled.replicas",
               "ReplicationThrottleTest",
               "brokerThrottlesApplyOnlyToReplicasListedByTopic"),
-          noEffect("local.retention.bytes"),
-          noEffect("local.retention.ms"),
+          tested("local.retention.bytes", "TierScenariosTest", "totalSizeCountsBothTiers"),
+          tested(
+              "local.retention.ms",
+              "TierScenariosTest",
+              "logThatLeavesTheDisksEntirelyKeepsItsSeries"),
           log("max.compaction.lag.ms", "5", "maxCompactionLagOverridesDirtyRatio"),
           tested(
               "max.decompressed.message.bytes",
@@ -114,9 +113,18 @@ class EveryTopicSettingTest {
           log("preallocate", "true", "preallocatedSegmentIsCreatedAtFullSize"),
           noEffect("remote.copy.lag.bytes"),
           noEffect("remote.copy.lag.ms"),
-          noEffect("remote.log.copy.disable"),
-          noEffect("remote.log.delete.on.disable"),
-          rejected("remote.storage.enable", "true"),
+          tested(
+              "remote.log.copy.disable",
+              "TierScenariosTest",
+              "topicThatIsNotCopiedKeepsItsRecordsOnTheDisks"),
+          tested(
+              "remote.log.delete.on.disable",
+              "TierScenariosTest",
+              "disablingRequiresTheDeletionOfTheRemoteRecords"),
+          tested(
+              "remote.storage.enable",
+              "TierScenariosTest",
+              "recordsStayOnTheDisksUntilTheyAreVerified"),
           log("retention.bytes", "5", "retentionBytesDeletesExcessSegments"),
           log("retention.ms", "5", "retentionMsDeletesOldSegments"),
           log("segment.bytes", "2000000", "segmentRollsAtSegmentBytes"),
@@ -143,10 +151,6 @@ class EveryTopicSettingTest {
 
   private static Map.Entry<String, Handling> tested(String name, String test, String method) {
     return Map.entry(name, new Handling.Tested(test, method));
-  }
-
-  private static Map.Entry<String, Handling> rejected(String name, String value) {
-    return Map.entry(name, new Handling.Rejected(value));
   }
 
   private static Map.Entry<String, Handling> noEffect(String name) {
@@ -192,7 +196,7 @@ class EveryTopicSettingTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void settingIsAppliedOrRejectedOrHasNoEffect(String name) {
+  void settingIsAppliedOrHasNoEffect(String name) {
     Setting<?> setting = Settings.find(Scope.TOPIC, name).orElseThrow();
     assertThat(HANDLING).as("the expected handling of " + name).containsKey(name);
     switch (HANDLING.get(name)) {
@@ -205,8 +209,6 @@ class EveryTopicSettingTest {
       }
       case Handling.Tested(String test, String method) ->
           assertThat(sourceOf(test)).contains("void " + method + "(");
-      case Handling.Rejected(String value) ->
-          assertThat(TopicSettings.rejection(Map.of(name, Optional.of(value)), 3)).isPresent();
       case Handling.NoEffect() -> assertThat(setting.noEffect()).isPresent();
     }
   }

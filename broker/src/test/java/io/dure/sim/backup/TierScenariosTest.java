@@ -373,6 +373,24 @@ class TierScenariosTest {
   }
 
   @Test
+  void contradictorySettingsAreRejected() {
+    create();
+    site.configure("t", "retention.ms", "1000");
+    Map<String, String> before = site.image().topic("t").orElseThrow().configs();
+
+    site.configure("t", "cleanup.policy", "compact");
+    site.configure("t", "backup.enable", "false");
+    site.configure("t", "local.retention.ms", "1001");
+    site.configure("t", "local.retention.ms", "-1");
+    site.configure("t", "remote.log.copy.disable", "true");
+    site.cluster.runForMs(50);
+
+    assertThat(site.image().topic("t").orElseThrow().configs())
+        .containsEntry("retention.ms", "1000")
+        .isEqualTo(before);
+  }
+
+  @Test
   void disablingRequiresTheDeletionOfTheRemoteRecords() {
     createOffloaded();
 
