@@ -150,7 +150,7 @@ final class TiersWorld {
   /** A replica that catches up writes many batches to one segment, which is then too large. */
   private static long bytesAfterFirstSegment(PartitionLog log) {
     LogSlice first = log.read(log.startOffset(), 1 << 20, log.endOffset());
-    return log.sizeBytes() - first.position() - first.sizeBytes();
+    return first.sizeBytes() == 0 ? 0 : log.sizeBytes() - first.position() - first.sizeBytes();
   }
 
   private long remoteRecords(TieredPartition partition) {
