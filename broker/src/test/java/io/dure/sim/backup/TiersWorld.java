@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
+import io.dure.base.DiskException;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.PartitionLog;
 import io.dure.log.segment.LogSlice;
@@ -11,6 +12,7 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.sim.SimRng;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,36 +123,47 @@ final class TiersWorld {
     partitions.add(new TieredPartition(site, name, 0, retentionMs));
   }
 
-  /** Returns the replicas that have more than its local retention and two segments. */
+  /**
+   * Returns the partitions whose replicas start at different offsets, or all exceed the local
+   * retention by more than two segments. Only the leader's segments determine the start.
+   */
   private List<String> oversized() {
     long limitBytes = LOCAL_BYTES + 2L * Math.max(600, site.profile.segmentBytes());
     List<String> found = new ArrayList<>();
-    site.brokers
-        .alive()
-        .forEach(broker ->
-            NodeProbe.eachLog(
-                broker.sim().node(),
-                (id, log, _) -> {
-                  if (partitions.stream().anyMatch(it -> it.id.equals(id))
-                      && log.sizeBytes() > limitBytes
-                      && bytesAfterFirstSegment(log) > limitBytes) {
-                    found.add(
-                        "%s has %d bytes from offset %d to %d, and %s"
-                            .formatted(
-                                broker.sim().id(),
-                                log.sizeBytes(),
-                                log.startOffset(),
-                                log.endOffset(),
-                                site.image().backup().remoteOf(id)));
-                  }
-                }));
+    for (TieredPartition partition : partitions) {
+      List<PartitionLog> logs = logsOf(partition);
+      List<Long> starts = logs.stream().map(PartitionLog::startOffset).distinct().toList();
+      if (starts.size() != 1
+          || logs.stream().allMatch(it -> bytesAfterFirstSegment(it) > limitBytes)) {
+        RemoteRange range = site.image().backup().remoteOf(partition.id);
+        found.add("%s starts at %s, with %s".formatted(partition, starts, range));
+      }
+    }
     return found;
+  }
+
+  private List<PartitionLog> logsOf(TieredPartition partition) {
+    List<PartitionLog> logs = new ArrayList<>();
+    for (CompleteBrokers.Broker broker : site.brokers.alive()) {
+      NodeProbe.eachLog(
+          broker.sim().node(),
+          (id, log, _) -> {
+            if (id.equals(partition.id)) {
+              logs.add(log);
+            }
+          });
+    }
+    return logs;
   }
 
   /** A replica that catches up writes many batches to one segment, which is then too large. */
   private static long bytesAfterFirstSegment(PartitionLog log) {
-    LogSlice first = log.read(log.startOffset(), 1 << 20, log.endOffset());
-    return first.sizeBytes() == 0 ? 0 : log.sizeBytes() - first.position() - first.sizeBytes();
+    try {
+      LogSlice first = log.read(log.startOffset(), 1 << 20, log.endOffset());
+      return first.sizeBytes() == 0 ? 0 : log.sizeBytes() - first.position() - first.sizeBytes();
+    } catch (DiskException _) {
+      return Long.MAX_VALUE; // until the replica is repaired
+    }
   }
 
   private long remoteRecords(TieredPartition partition) {
