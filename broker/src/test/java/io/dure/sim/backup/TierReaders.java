@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import io.dure.backup.host.Async;
 import io.dure.backup.store.BackupException;
+import io.dure.base.CheckFailed;
 import io.dure.base.DiskException;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.partition.api.Partitions;
@@ -172,6 +173,11 @@ final class TierReaders {
       }
     } catch (DiskException _) {
       // A consumer would lose its connection, or reject the checksum.
+    } catch (CheckFailed e) {
+      // A process that freezes can outlast the delay with which a deleted segment is closed.
+      if (!String.valueOf(e.getMessage()).endsWith(".log was closed")) {
+        throw e;
+      }
     }
     return new Fetched(outcome, List.of());
   }
