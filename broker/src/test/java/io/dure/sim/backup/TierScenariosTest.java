@@ -18,6 +18,7 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -147,6 +148,25 @@ class TierScenariosTest {
     assertThat(values("t", 0)).containsExactly("0", "1", "2", "3");
     assertThat(offsetOf(new Locate.Earliest())).isZero();
     assertThat(offsetOf(new Locate.EarliestLocal())).isEqualTo(3);
+  }
+
+  @Test
+  void deposedLeaderThatLacksTheRangeDoesNotReportOutOfRange() {
+    create("k=0", "k=1", "k=2", "k=3");
+    site.cluster.dropMessages(
+        leader,
+        it -> !(it instanceof PeerMessage.BrokerRequest || it instanceof PeerMessage.LogStart));
+    site.electFirstOf("t", follower, leader, site.node(0));
+    site.point();
+    site.await("the deletion", () -> localStart(leader) == 3);
+
+    var outcome = new SimClient.Pending<ReadOutcome>();
+    var request = new Partitions.ReadRequest(0, 100, -1, -1, Isolation.READ_UNCOMMITTED);
+    partitionsOf(leader).read(id(), request, Runnable::run, outcome);
+    site.await("the response", outcome::isDone);
+
+    assertThat(((ReadOutcome.Rejected) outcome.get()).error())
+        .isNotEqualTo(WireError.OFFSET_OUT_OF_RANGE);
   }
 
   @Test
