@@ -3,6 +3,7 @@
 import {h, bytes} from '../dom.js';
 import {get} from '../net.js';
 import {t, tn} from '../words.js';
+import {age} from './lag.js';
 import {reloading} from './listing.js';
 import {addPartitions, deleteRecords, deleteTopic} from './topic-actions.js';
 import {display} from './topic-settings.js';
@@ -95,7 +96,11 @@ function facts(topic) {
   const retention = limits.filter(limit => limit !== t('ts_nolimit')).join(', ') || t('ts_nolimit');
   return [
     topic.records !== undefined && tn('rec_records', topic.records),
-    topic.bytes !== undefined && bytes(topic.bytes),
+    topic.remoteBytes === undefined
+      ? topic.bytes !== undefined && bytes(topic.bytes)
+      : t('rec_tiers', {local: bytes(topic.localBytes), remote: bytes(topic.remoteBytes)}),
+    topic.uploadLagMs === 0 && t('rec_uploaded'),
+    topic.uploadLagMs > 0 && t('rec_uploadlag', {age: age(topic.uploadLagMs / 1000)}),
     tn('rec_partitions', topic.partitions),
     policy.includes('compact') && t('rec_compacted'),
     policy.includes('delete') && t('rec_retention', {retention}),

@@ -8,6 +8,7 @@ import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import io.dure.model.TierUsage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,5 +103,25 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   @Id(176)
   record CancelRestore(UUID id) implements BackupAdminRequest<CancelRestore.Response> {
     public record Response() {}
+  }
+
+  /** Requests the usage of the tiered topics among these that the client may describe. */
+  @Id(177)
+  record DescribeTiers(List<String> topics) implements BackupAdminRequest<DescribeTiers.Response> {
+    /**
+     * @param topics by name and partition; omits the partitions whose leaders have not responded
+     */
+    public record Response(Map<String, Map<Integer, TierUsage>> topics) {
+      public Map<Integer, TierUsage> of(String topic) {
+        return topics.getOrDefault(topic, Map.of());
+      }
+
+      /** Returns the total of a topic with this many partitions, unless one of them is missing. */
+      public Optional<TierUsage> total(String topic, int partitions) {
+        return Optional.of(of(topic).values())
+            .filter(it -> it.size() == partitions)
+            .map(TierUsage::total);
+      }
+    }
   }
 }

@@ -118,4 +118,9 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   /** Tells the active controller that no further restore point may use a series. */
   @Id(92)
   record Damaged(PartitionId partition, ChunkSeries series) implements BackupRequest<Step> {}
+
+  /** Requests the usage of the tiered partitions of these topics that the node leads. */
+  @Id(99)
+  record MeasureTiers(List<String> topics)
+      implements BackupRequest<BackupAdminRequest.DescribeTiers.Response> {}
 }

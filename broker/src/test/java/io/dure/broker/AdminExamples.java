@@ -188,6 +188,7 @@ final class AdminExamples {
         of(mirrored(PROMOTE), alter, onCopy(WRITE)),
         of(AdminExamples::cancelPromotion, alter),
         of(AdminExamples::describeBackup, describe),
+        of(AdminExamples::describeTiers, topic(DESCRIBE)).hiding(TOPIC),
         of(AdminExamples::createPoint, alter),
         of(withPoint(new BackupAdminRequest.ListRestorePoints(Optional.empty())), alter),
         of(withPoint(new BackupAdminRequest.DescribeRestorePoint(POINT)), alter),
@@ -226,6 +227,13 @@ final class AdminExamples {
         .register(
             BackupRequest.Describe.class, (_, respond) -> respond.accept(Optional.of(status)));
     return new BackupAdminRequest.DescribeBackup();
+  }
+
+  private static AdminRequest<?> describeTiers(AuthorizationFixture fixture) {
+    TopicId id = fixture.cluster.image().topic(TOPIC).orElseThrow().id();
+    fixture.cluster.write(
+        new MetadataRecord.TopicConfigured(id, "remote.storage.enable", Optional.of("true")));
+    return new BackupAdminRequest.DescribeTiers(List.of(TOPIC));
   }
 
   private static AdminRequest<?> createPoint(AuthorizationFixture fixture) {

@@ -12,6 +12,9 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
+import io.dure.config.TopicKeys;
+import io.dure.model.TierUsage;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
@@ -25,11 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,6 +68,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   /** The overrides by topic. Omits the topics whose settings could not be read. */
   private final Map<String, Map<String, String>> overrides = new HashMap<>();
 
+  private DescribeTiers.Response tiers = new DescribeTiers.Response(Map.of());
+
   @Override
   public RequiredAccess requiredAccess() {
     return RequiredAccess.to(cluster, AclOperation.DESCRIBE, ResourceType.TOPIC, names);
@@ -75,6 +82,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       names = selection.resolve(admin, names);
       List<TopicView> topics = TopicView.read(cluster, admin, names);
       readOverrides(admin);
+      readTiers(topics);
       TerminalOutput output = TerminalOutput.standard();
       if (cluster.json()) {
         output.line(Json.write(topics.stream().map(this::asMap).toList()));
@@ -83,9 +91,22 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       List<TopicView> sorted =
           topics.stream().sorted(Comparator.comparing(TopicView::name)).toList();
       var rows = new ArrayList<List<Cell>>();
-      sorted.forEach(
-          topic -> topic.partitions().forEach(p -> rows.add(asRow(p, topic.statsOf(p)))));
-      output.table(COLUMNS, rows);
+      var columns = new ArrayList<>(COLUMNS);
+      boolean showsTiers = names.stream().anyMatch(this::isTiered);
+      if (showsTiers) {
+        columns.addAll(List.of("REMOTE", "UPLOAD LAG"));
+      }
+      for (TopicView topic : sorted) {
+        for (ClusterView.Partition p : topic.partitions()) {
+          var row = new ArrayList<>(asRow(p, topic.statsOf(p)));
+          if (showsTiers) {
+            row.add(Cell.of(TopicView.sizeText(usageOf(p).map(TierUsage::remoteBytes))));
+            row.add(Cell.of(lagText(usageOf(p))));
+          }
+          rows.add(row);
+        }
+      }
+      output.table(columns, rows);
       sorted.forEach(topic -> printSummary(topic, output));
       return 0;
     } finally {
@@ -105,6 +126,47 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       OptionalDetails.await(each.getValue())
           .ifPresent(config -> overrides.put(each.getKey().name(), overridesIn(config)));
     }
+  }
+
+  /** Sends no request if the settings show that no topic is tiered. */
+  private void readTiers(List<TopicView> topics) throws InterruptedException {
+    List<String> candidates =
+        topics.stream()
+            .filter(it -> !it.stats().isEmpty())
+            .map(TopicView::name)
+            .filter(name -> !overrides.containsKey(name) || isTiered(name))
+            .toList();
+    if (candidates.isEmpty()) {
+      return;
+    }
+    try {
+      tiers =
+          cluster
+              .dureAdmin()
+              .call(new DescribeTiers(candidates), OptionalDetails.timeoutMs(cluster));
+    } catch (ExecutionException | KafkaException _) {
+      // Like the other details, these are optional. Kafka and earlier releases do not have them.
+    }
+  }
+
+  private boolean isTiered(String topic) {
+    return tiers.topics().containsKey(topic)
+        || TopicKeys.REMOTE_STORAGE_ENABLE.get(overrides.getOrDefault(topic, Map.of()));
+  }
+
+  private Optional<TierUsage> usageOf(ClusterView.Partition partition) {
+    return Optional.ofNullable(tiers.of(partition.topic()).get(partition.index()));
+  }
+
+  private static String lagText(Optional<TierUsage> usage) {
+    return usage.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-");
+  }
+
+  private static Map<String, Object> tierFields(Optional<TierUsage> usage) {
+    return object(
+        "localBytes", usage.map(TierUsage::localBytes),
+        "remoteBytes", usage.map(TierUsage::remoteBytes),
+        "uploadLagMs", usage.flatMap(TierUsage::uploadLagMs));
   }
 
   private static Map<String, String> overridesIn(Config config) {
@@ -130,9 +192,15 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                   "end", stats.end(),
                   "bytes", stats.bytes(),
                   "recordsPerSecond", TopicView.perSecond(stats.recent())));
+      if (isTiered(topic.name())) {
+        partitions.get(i).putAll(tierFields(usageOf(topic.partitions().get(i))));
+      }
     }
     Map<String, Object> map = object("name", topic.name(), "partitions", partitions);
     map.putAll(topic.summary());
+    if (isTiered(topic.name())) {
+      map.putAll(tierFields(tiers.total(topic.name(), partitions.size())));
+    }
     map.put("overrides", Optional.ofNullable(overrides.get(topic.name())));
     return map;
   }
@@ -162,6 +230,15 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                 TopicView.text(topic.total(PartitionStats::records)),
                 TopicView.sizeText(topic.total(PartitionStats::bytes)),
                 TopicView.rateText(topic.total(PartitionStats::recent))));
+    if (isTiered(topic.name())) {
+      Optional<TierUsage> total = tiers.total(topic.name(), topic.partitions().size());
+      output.line(
+          "  tiered  local %s  remote %s  upload lag %s"
+              .formatted(
+                  TopicView.sizeText(total.map(TierUsage::localBytes)),
+                  TopicView.sizeText(total.map(TierUsage::remoteBytes)),
+                  lagText(total)));
+    }
     Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
     if (!settings.isEmpty()) {
       output.line(

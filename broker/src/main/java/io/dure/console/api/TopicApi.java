@@ -1,6 +1,7 @@
 package io.dure.console.api;
 
 import io.dure.config.Scope;
+import io.dure.config.TopicKeys;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -12,6 +13,7 @@ import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.TopicStatistics;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -66,6 +68,12 @@ record TopicApi(
     var json = new JsonWriter().begin();
     json.put("records", totals.records()).put("bytes", totals.bytes());
     json.put("partitions", topic.partitions().size());
+    if (TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.configs())) {
+      nodeView
+          .request(nodeView.self(), new DescribeTiers(List.of(topic.name())))
+          .flatMap(it -> it.total(topic.name(), topic.partitions().size()))
+          .ifPresent(json::members);
+    }
     if (shows(AclOperation.DESCRIBE_CONFIGS, topic.name())) {
       reader.settings(Scope.TOPIC, topic.name()).stream()
           .filter(it -> RETENTION.contains(it.name()))

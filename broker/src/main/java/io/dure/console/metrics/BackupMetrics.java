@@ -1,12 +1,19 @@
 package io.dure.console.metrics;
 
+import io.dure.config.TopicKeys;
+import io.dure.console.node.NodeView;
 import io.dure.doctor.BackupCheck;
+import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
+import io.dure.model.TierUsage;
+import io.dure.rpc.BackupRequest.MeasureTiers;
+import java.util.List;
 
-/** The controller's series of the backup and of a running restore. Unknown values have none. */
+/** The series of the backup, a running restore and tiered storage. Unknown values have none. */
 final class BackupMetrics {
   private BackupMetrics() {}
 
+  /** Adds the controller's series. */
   static void add(Series page, BackupStatus status) {
     boolean fails = status.problem().or(status::expiryProblem).isPresent();
     if (status.url().isPresent()) {
@@ -33,5 +40,32 @@ final class BackupMetrics {
           page.gauge(
               "dure_restore_copied_offsets", "Offsets that it has copied", it.copiedOffsets());
         });
+  }
+
+  /** Adds the series of the tiered partitions that this broker leads, if any topic is tiered. */
+  static void addTiers(Series page, NodeView node) {
+    List<String> topics =
+        node.image().topics().stream()
+            .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
+            .map(TopicImage::name)
+            .toList();
+    if (!topics.isEmpty()) {
+      node.request(node.self(), new MeasureTiers(topics))
+          .map(it -> topics.stream().flatMap(name -> it.of(name).values().stream()).toList())
+          .ifPresent(it -> addTiers(page, it));
+    }
+  }
+
+  private static void addTiers(Series page, List<TierUsage> led) {
+    TierUsage total = TierUsage.total(led);
+    page.gauge(
+        "dure_tiered_local_bytes", "Local size of led tiered partitions", total.localBytes());
+    page.gauge("dure_tiered_remote_bytes", "Their size in the bucket", total.remoteBytes());
+    // One partition of unknown age must not hide the others from an alert.
+    long lagMs = led.stream().mapToLong(it -> it.uploadLagMs().orElse(0L)).max().orElse(0);
+    page.gauge(
+        "dure_tiered_upload_lag_seconds",
+        "Age of their oldest record that is not uploaded",
+        lagMs / 1e3);
   }
 }

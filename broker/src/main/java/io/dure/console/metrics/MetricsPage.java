@@ -75,6 +75,7 @@ public final class MetricsPage implements Page {
       partitions(page, nodeView.image());
       metadata(page);
       machine(page);
+      BackupMetrics.addTiers(page, nodeView);
       groups(page);
       controller(page);
     }

@@ -1,0 +1,26 @@
+package io.dure.model;
+
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * Where the records of one or more tiered partitions are, as their leaders report it.
+ *
+ * @param localBytes the size of the leaders' replicas
+ * @param remoteBytes the size of the records that are verified in a bucket and may leave the disks
+ * @param uploadLagMs the age of the oldest record that is not uploaded, by its timestamp; 0 if all
+ *     are uploaded, and empty if it is unknown
+ */
+public record TierUsage(long localBytes, long remoteBytes, Optional<Long> uploadLagMs) {
+  /** Returns the total sizes and the highest age. */
+  public static TierUsage total(Collection<TierUsage> all) {
+    return all.stream().reduce(new TierUsage(0, 0, Optional.of(0L)), TierUsage::plus);
+  }
+
+  private TierUsage plus(TierUsage other) {
+    return new TierUsage(
+        localBytes + other.localBytes,
+        remoteBytes + other.remoteBytes,
+        uploadLagMs.flatMap(own -> other.uploadLagMs.map(its -> Math.max(own, its))));
+  }
+}
