@@ -1,4 +1,4 @@
-// The age of the last restore point, the problems of a backup, and a topic that is being restored.
+// The age of the last restore point, the problems of a backup, a topic that is being restored, and a tiered one.
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -27,6 +27,14 @@ export default async function ({page, broker: plain, startBroker, check, until, 
   await shows(/Age of the last restore point: .*\d/);
   await shows('No problems found');
   await capture('healthy');
+
+  await broker.dure(['topic', 'create', 'tiered', '-p', '1', '--config', 'remote.storage.enable=true']);
+  await page.goto(broker.url + '/#/topics/tiered');
+  await shows(/local, .* remote · all records uploaded/);
+  await broker.dure(['produce', 'tiered'], 'a\n');
+  await shows(/upload lag .*\d/);
+  await capture('tiered');
+  await page.goto(broker.url + '/#/overview');
 
   const cluster = fs.readdirSync(store).find((name) => !name.startsWith('.'));
   fs.rmSync(path.join(store, cluster, 'log'), {recursive: true});

@@ -65,15 +65,13 @@ class TierUsageIT {
       assertThat(total(client).flatMap(TierUsage::uploadLagMs).orElseThrow())
           .isBetween(5 * HOUR_MS, 6 * HOUR_MS);
       assertThat(describe(cluster, "orders", "plain"))
-          .containsPattern("RECORDS/S +REMOTE +UPLOAD LAG")
-          .containsPattern("orders-0 .*B +1h")
-          .containsPattern("plain-0 .* - +-")
           .containsPattern("tiered  local \\d.*B  remote \\d.*B  upload lag 5h")
           .containsOnlyOnce("tiered");
       assertThat(describe(cluster, "orders", "-o", "json"))
+          .containsPattern("\"uploadLagMs\": ?3\\d{6}\\D")
           .containsPattern(
               "\"localBytes\": ?\\d+,\\s*\"remoteBytes\": ?[1-9]\\d+,\\s*\"uploadLagMs\": ?18\\d{6}");
-      assertThat(describe(cluster, "plain")).doesNotContain("REMOTE", "tiered");
+      assertThat(describe(cluster, "plain")).doesNotContain("tiered");
       assertThat(describe(cluster, "plain", "-o", "json")).doesNotContain("remoteBytes");
       assertThat(get(cluster, 1, "/api/topic/summary?topic=orders"))
           .containsPattern(

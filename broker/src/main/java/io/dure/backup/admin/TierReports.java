@@ -1,5 +1,7 @@
 package io.dure.backup.admin;
 
+import static io.dure.security.AclOperation.DESCRIBE;
+
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
@@ -10,8 +12,6 @@ import io.dure.broker.operation.Permission;
 import io.dure.config.TopicKeys;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.segment.LogSlice;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
@@ -21,12 +21,14 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.peer.RequestHandlers;
-import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -36,87 +38,55 @@ public record TierReports(BackupServices services) {
   private static final long TIMEOUT_MS = 1_500;
 
   private static final int CONCURRENT_PARTITIONS = 64;
+  private static final DescribeTiers.Response NONE = new DescribeTiers.Response(Map.of());
 
   public void register(Operations table, RequestHandlers peers) {
     table.read(
         DescribeTiers.class,
-        Permission.topic(AclOperation.DESCRIBE),
+        Permission.topic(DESCRIBE),
         (request, context, done, _) -> {
-          List<String> allowed =
-              request.topics().stream()
-                  .filter(
-                      it -> context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, it))
-                  .toList();
-          services.home().execute(() -> describe(allowed, done));
+          List<String> names = new ArrayList<>(request.topics());
+          names.removeIf(it -> !context.access().allows(DESCRIBE, ResourceType.TOPIC, it));
+          services.home().execute(() -> describe(names).run(done, _ -> done.accept(NONE)));
         });
-    peers.register(
-        DescribeTiers.class,
-        (request, respond) ->
-            services
-                .home()
-                .execute(() -> describe(request.topics(), it -> respond.accept(Optional.of(it)))));
-    peers.register(
-        MeasureTiers.class,
-        (request, respond) ->
-            services
-                .home()
-                .execute(() -> measure(request.topics(), it -> respond.accept(Optional.of(it)))));
+    services.serve(peers, DescribeTiers.class, it -> describe(it.topics()), _ -> NONE);
+    services.serve(peers, MeasureTiers.class, it -> measure(it.topics()), _ -> NONE);
   }
 
-  /** Returns an empty entry for each of these topics that is tiered. */
-  private static Map<String, Map<Integer, TierUsage>> tiered(
-      ClusterImage image, List<String> names) {
-    Map<String, Map<Integer, TierUsage>> topics = new TreeMap<>();
-    names.stream()
-        .flatMap(name -> image.topic(name).stream())
+  private List<TopicImage> tiered(List<String> names) {
+    return names.stream()
+        .distinct()
+        .flatMap(name -> services.image().topic(name).stream())
         .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
-        .forEach(it -> topics.put(it.name(), new TreeMap<>()));
-    return topics;
+        .toList();
   }
 
-  private static List<PartitionImage> partitionsOf(ClusterImage image, String topic) {
-    return image.topic(topic).map(TopicImage::partitions).orElse(List.of());
-  }
-
-  private void describe(List<String> names, Consumer<DescribeTiers.Response> done) {
-    ClusterImage image = services.image();
-    Map<String, Map<Integer, TierUsage>> topics = tiered(image, names);
+  private Async<DescribeTiers.Response> describe(List<String> names) {
+    Map<String, Map<Integer, TierUsage>> topics = new TreeMap<>();
+    Set<NodeId> leaders = new LinkedHashSet<>();
+    for (TopicImage topic : tiered(names)) {
+      topics.put(topic.name(), new TreeMap<>());
+      topic.partitions().forEach(it -> it.leader().ifPresent(leaders::add));
+    }
     var request = new MeasureTiers(List.copyOf(topics.keySet()));
-    List<NodeId> leaders =
-        topics.keySet().stream()
-            .flatMap(name -> partitionsOf(image, name).stream())
-            .flatMap(it -> it.leader().stream())
-            .distinct()
-            .toList();
-    Async.all(
+    Consumer<DescribeTiers.Response> add = it -> topics.forEach((k, all) -> all.putAll(it.of(k)));
+    return Async.all(
             leaders,
-            leader ->
-                services
-                    .request(leader, request, TIMEOUT_MS)
-                    .accept(it -> topics.forEach((name, all) -> all.putAll(it.of(name))))
-                    .orElse(Unit.UNIT, _ -> {}))
-        .andAlways(() -> done.accept(new DescribeTiers.Response(topics)));
+            it -> services.request(it, request, TIMEOUT_MS).orElse(NONE, _ -> {}).accept(add))
+        .map(_ -> new DescribeTiers.Response(topics));
   }
 
-  private void measure(List<String> names, Consumer<DescribeTiers.Response> done) {
-    ClusterImage image = services.image();
-    Map<String, Map<Integer, TierUsage>> topics = tiered(image, names);
-    record Led(PartitionId id, Map<Integer, TierUsage> results) {}
-    List<Led> led =
-        topics.entrySet().stream()
-            .flatMap(topic ->
-                partitionsOf(image, topic.getKey()).stream()
-                    .filter(it -> it.leader().equals(Optional.of(services.self())))
-                    .map(it -> new Led(it.id(), topic.getValue())))
-            .toList();
-    Async.each(
-            led,
-            CONCURRENT_PARTITIONS,
-            it ->
-                usage(it.id())
-                    .accept(usage -> it.results().put(it.id().index(), usage))
-                    .orElse(Unit.UNIT, _ -> {}))
-        .andAlways(() -> done.accept(new DescribeTiers.Response(topics)));
+  private Async<DescribeTiers.Response> measure(List<String> names) {
+    Map<String, Map<Integer, TierUsage>> topics = new TreeMap<>();
+    List<Async<Unit>> steps = new ArrayList<>();
+    for (TopicImage topic : tiered(names)) {
+      Map<Integer, TierUsage> led = topics.computeIfAbsent(topic.name(), _ -> new TreeMap<>());
+      topic.partitions().stream()
+          .filter(it -> it.leader().equals(Optional.of(services.self())))
+          .forEach(it -> steps.add(usage(it.id()).accept(its -> led.put(it.id().index(), its))));
+    }
+    return Async.each(steps, CONCURRENT_PARTITIONS, it -> it.orElse(Unit.UNIT, _ -> {}))
+        .map(_ -> new DescribeTiers.Response(topics));
   }
 
   private Async<TierUsage> usage(PartitionId id) {

@@ -91,22 +91,9 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       List<TopicView> sorted =
           topics.stream().sorted(Comparator.comparing(TopicView::name)).toList();
       var rows = new ArrayList<List<Cell>>();
-      var columns = new ArrayList<>(COLUMNS);
-      boolean showsTiers = names.stream().anyMatch(this::isTiered);
-      if (showsTiers) {
-        columns.addAll(List.of("REMOTE", "UPLOAD LAG"));
-      }
-      for (TopicView topic : sorted) {
-        for (ClusterView.Partition p : topic.partitions()) {
-          var row = new ArrayList<>(asRow(p, topic.statsOf(p)));
-          if (showsTiers) {
-            row.add(Cell.of(TopicView.sizeText(usageOf(p).map(TierUsage::remoteBytes))));
-            row.add(Cell.of(lagText(usageOf(p))));
-          }
-          rows.add(row);
-        }
-      }
-      output.table(columns, rows);
+      sorted.forEach(
+          topic -> topic.partitions().forEach(p -> rows.add(asRow(p, topic.statsOf(p)))));
+      output.table(COLUMNS, rows);
       sorted.forEach(topic -> printSummary(topic, output));
       return 0;
     } finally {
@@ -136,14 +123,11 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
             .map(TopicView::name)
             .filter(name -> !overrides.containsKey(name) || isTiered(name))
             .toList();
-    if (candidates.isEmpty()) {
-      return;
-    }
+    int timeoutMs = OptionalDetails.timeoutMs(cluster);
     try {
-      tiers =
-          cluster
-              .dureAdmin()
-              .call(new DescribeTiers(candidates), OptionalDetails.timeoutMs(cluster));
+      if (!candidates.isEmpty()) {
+        tiers = cluster.dureAdmin().call(new DescribeTiers(candidates), timeoutMs);
+      }
     } catch (ExecutionException | KafkaException _) {
       // Like the other details, these are optional. Kafka and earlier releases do not have them.
     }
@@ -152,14 +136,6 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   private boolean isTiered(String topic) {
     return tiers.topics().containsKey(topic)
         || TopicKeys.REMOTE_STORAGE_ENABLE.get(overrides.getOrDefault(topic, Map.of()));
-  }
-
-  private Optional<TierUsage> usageOf(ClusterView.Partition partition) {
-    return Optional.ofNullable(tiers.of(partition.topic()).get(partition.index()));
-  }
-
-  private static String lagText(Optional<TierUsage> usage) {
-    return usage.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-");
   }
 
   private static Map<String, Object> tierFields(Optional<TierUsage> usage) {
@@ -193,7 +169,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                   "bytes", stats.bytes(),
                   "recordsPerSecond", TopicView.perSecond(stats.recent())));
       if (isTiered(topic.name())) {
-        partitions.get(i).putAll(tierFields(usageOf(topic.partitions().get(i))));
+        TierUsage usage = tiers.of(topic.name()).get(topic.partitions().get(i).index());
+        partitions.get(i).putAll(tierFields(Optional.ofNullable(usage)));
       }
     }
     Map<String, Object> map = object("name", topic.name(), "partitions", partitions);
@@ -237,7 +214,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
               .formatted(
                   TopicView.sizeText(total.map(TierUsage::localBytes)),
                   TopicView.sizeText(total.map(TierUsage::remoteBytes)),
-                  lagText(total)));
+                  total.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-")));
     }
     Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
     if (!settings.isEmpty()) {

@@ -58,14 +58,10 @@ final class BackupMetrics {
 
   private static void addTiers(Series page, List<TierUsage> led) {
     TierUsage total = TierUsage.total(led);
-    page.gauge(
-        "dure_tiered_local_bytes", "Local size of led tiered partitions", total.localBytes());
+    page.gauge("dure_tiered_local_bytes", "Size of led tiered logs on disk", total.localBytes());
     page.gauge("dure_tiered_remote_bytes", "Their size in the bucket", total.remoteBytes());
     // One partition of unknown age must not hide the others from an alert.
     long lagMs = led.stream().mapToLong(it -> it.uploadLagMs().orElse(0L)).max().orElse(0);
-    page.gauge(
-        "dure_tiered_upload_lag_seconds",
-        "Age of their oldest record that is not uploaded",
-        lagMs / 1e3);
+    page.gauge("dure_tiered_upload_lag_seconds", "Oldest record not yet uploaded", lagMs / 1e3);
   }
 }
