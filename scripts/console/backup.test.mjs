@@ -28,7 +28,7 @@ export default async function ({page, broker: plain, startBroker, check, until, 
   await shows('No problems found');
   await capture('healthy');
 
-  await broker.dure(['topic', 'create', 'tiered', '-p', '1', '--config', 'remote.storage.enable=true']);
+  await broker.dure(['topic', 'create', 'tiered', '-p', '1', '-c', 'remote.storage.enable=true']);
   await page.goto(broker.url + '/#/topics/tiered');
   await shows(/local, .* remote · all records uploaded/);
   await broker.dure(['produce', 'tiered'], 'a\n');
