@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.it.BackupClient.Row;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -28,6 +32,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -43,6 +48,7 @@ class TieredStorageIT {
   private static final String[] SETTINGS = {
     "backup.interval.ms=1000", "log.retention.check.interval.ms=500"
   };
+  private static final String[] EXPIRING = {SETTINGS[0], SETTINGS[1], "backup.retention.ms=3000"};
   private static final Map<String, String> TIERED =
       Map.of(
           "remote.storage.enable", "true",
@@ -110,6 +116,8 @@ class TieredStorageIT {
     assertThat(all.getFirst().value()).isEqualTo("committed");
     assertThat(all.subList(1, RECORDS - 1)).isEqualTo(rows(2, RECORDS));
     assertThat(all.subList(RECORDS - 1, all.size())).isEqualTo(rows(RECORDS + 2, 2 * RECORDS));
+    client.set(GROUP, "cashiers", "share.isolation.level", "read_committed");
+    assertThat(readAsQueue("cashiers", payments, 2 * RECORDS)).isEqualTo(all);
     try (var uncommitted = consumer(client)) {
       uncommitted.assign(List.of(payments));
       uncommitted.seek(payments, 0);
@@ -208,28 +216,33 @@ class TieredStorageIT {
   @Test
   void shareConsumerGetsEveryRecordOfBothTiers() throws Exception {
     TopicPartition jobs = offloaded(client, "jobs");
-    client.set(GROUP, "workers", "share.auto.offset.reset", "earliest");
+    assertThat(readAsQueue("workers", jobs, RECORDS)).isEqualTo(rows(0, RECORDS));
+  }
+
+  private static List<Row> readAsQueue(String group, TopicPartition partition, long end)
+      throws Exception {
+    client.set(GROUP, group, "share.auto.offset.reset", "earliest");
     List<Row> rows = new ArrayList<>();
     try (var consumer =
         new KafkaShareConsumer<>(
-            client.settings(Map.of("group.id", "workers")),
+            client.settings(Map.of("group.id", group)),
             new StringDeserializer(),
             new StringDeserializer())) {
-      consumer.subscribe(List.of(jobs.topic()));
+      consumer.subscribe(List.of(partition.topic()));
       eventually()
           .until(() -> {
             consumer.poll(POLL).forEach(it -> rows.add(rowOf(it)));
-            return !rows.isEmpty() && rows.getLast().offset() == RECORDS - 1;
+            return !rows.isEmpty() && rows.getLast().offset() == end - 1;
           });
     }
-    assertThat(rows).isEqualTo(rows(0, RECORDS));
+    return rows;
   }
 
   @Test
   void deleteRecordsMovesTheStartWithinAndBeyondTheRemotePart() throws Exception {
     TopicPartition trimmed = offloaded(client, "trimmed");
 
-    assertThat(deleteBefore(trimmed, 503)).isEqualTo(503);
+    assertThat(deleteBefore(client, trimmed, 503)).isEqualTo(503);
 
     assertThat(offset(client, trimmed, OffsetSpec.earliest())).isEqualTo(503);
     assertThat(offset(client, trimmed, OffsetSpec.forTimestamp(0))).isEqualTo(503);
@@ -239,15 +252,16 @@ class TieredStorageIT {
       consumer.seek(trimmed, 502);
       assertThatThrownBy(() -> poll(consumer, 1)).isInstanceOf(OffsetOutOfRangeException.class);
     }
-    assertThat(deleteBefore(trimmed, 100)).isEqualTo(503);
-    assertThat(deleteBefore(trimmed, RECORDS - 3)).isEqualTo(RECORDS - 3);
+    assertThat(deleteBefore(client, trimmed, 100)).isEqualTo(503);
+    assertThat(deleteBefore(client, trimmed, RECORDS - 3)).isEqualTo(RECORDS - 3);
     assertThat(read(client, trimmed)).isEqualTo(rows(RECORDS - 3, RECORDS));
     write(client, trimmed, rows(RECORDS, 2 * RECORDS));
     awaitLocalStart(client, trimmed, RECORDS + REMOTE);
     assertThat(read(client, trimmed)).isEqualTo(rows(RECORDS - 3, 2 * RECORDS));
   }
 
-  private static long deleteBefore(TopicPartition partition, long offset) throws Exception {
+  private static long deleteBefore(BackupClient client, TopicPartition partition, long offset)
+      throws Exception {
     var request = Map.of(partition, RecordsToDelete.beforeOffset(offset));
     return client
         .admin()
@@ -365,6 +379,153 @@ class TieredStorageIT {
     }
   }
 
+  @Test
+  void everyReplicaDropsItsSegmentsAndRecordsSurviveFailoverAndReplacedDisk() throws Exception {
+    String[] settings = {
+      SETTINGS[0],
+      SETTINGS[1],
+      "broker.rack=r{node}",
+      "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector"
+    };
+    try (ClusterFork three = directory.start(3, "three", settings);
+        var own = new BackupClient(three)) {
+      own.takePoint();
+      TopicPartition replicated = offloaded(own, "replicated");
+      for (int node = 1; node <= 3; node++) {
+        awaitOnlyTailOnDisk(three.data(node), replicated);
+        try (var consumer = consumer(own, Map.of("client.rack", "r" + node))) {
+          consumer.assign(List.of(replicated));
+          consumer.seek(replicated, 0);
+          assertThat(poll(consumer, RECORDS)).isEqualTo(rows(0, RECORDS));
+        }
+      }
+
+      int leader = leaderOf(own, replicated);
+      three.broker(leader).kill();
+      assertThat(read(own, replicated)).isEqualTo(rows(0, RECORDS));
+      write(own, replicated, rows(RECORDS, 2 * RECORDS));
+      awaitLocalStart(own, replicated, RECORDS + REMOTE);
+      ReplicaFiles.delete(logOf(three.data(leader), replicated));
+      three.broker(leader).restart();
+
+      eventually()
+          .ignoreExceptions()
+          .until(() -> {
+            own.admin().electLeaders(ElectionType.PREFERRED, Set.of(replicated)).all().get();
+            return leaderOf(own, replicated) == leader;
+          });
+      assertThat(ReplicaFiles.values(logOf(three.data(leader), replicated)))
+          .hasSizeLessThanOrEqualTo(RECORDS - REMOTE);
+      assertThat(read(own, replicated)).isEqualTo(rows(0, 2 * RECORDS));
+      write(own, replicated, rows(2 * RECORDS, 3 * RECORDS));
+      awaitLocalStart(own, replicated, 2 * RECORDS + REMOTE);
+      assertThat(read(own, replicated)).isEqualTo(rows(0, 3 * RECORDS));
+    }
+  }
+
+  @Test
+  void expiryOfPointsKeepsTheRecordsOfLiveRestoredAndUndeletedTopics() throws Exception {
+    try (ClusterFork expiring = directory.start(1, "expiring", EXPIRING);
+        var own = new BackupClient(expiring)) {
+      own.takePoint();
+      TopicPartition original = offloaded(own, "original");
+      TopicPartition undeleted = offloaded(own, "undeleted");
+      own.admin().deleteTopics(List.of("undeleted")).all().get();
+      awaitExpiry(own);
+      assertThat(read(own, original)).isEqualTo(rows(0, RECORDS));
+      run(expiring, "topic restore undeleted");
+      assertThat(read(own, undeleted)).isEqualTo(rows(0, RECORDS));
+
+      own.restore(own.takePoint(), BackupClient.topicAs("original", "copy"));
+      List<Path> chunks = BackupDirectory.chunks(own.takePoint().url(), own.id("original"));
+      run(expiring, "topic delete original --purge");
+      awaitExpiry(own);
+      assertThat(read(own, new TopicPartition("copy", 0))).isEqualTo(rows(0, RECORDS));
+
+      run(expiring, "topic delete copy --purge");
+      eventually().untilAsserted(() -> assertThat(chunks).isNotEmpty().noneMatch(Files::exists));
+    }
+  }
+
+  /** Waits until the chunks of records that are deleted now have left the store. */
+  private static void awaitExpiry(BackupClient client) throws Exception {
+    TopicPartition witness = offloaded(client, "witness-" + UUID.randomUUID());
+    Path chunk =
+        BackupDirectory.chunks(client.takePoint().url(), client.id(witness.topic())).getLast();
+    write(client, witness, rows(RECORDS, 2 * RECORDS));
+    awaitLocalStart(client, witness, RECORDS + REMOTE);
+    deleteBefore(client, witness, RECORDS + 500);
+    eventually().until(() -> !Files.exists(chunk));
+    assertThat(read(client, witness)).isEqualTo(rows(RECORDS + 500, 2 * RECORDS));
+  }
+
+  @Test
+  void restoredClusterReadsBothTiersAndLeavesTheSourceBackupUnchanged() throws Exception {
+    PointRef point;
+    TopicPartition history;
+    try (ClusterFork source = directory.start(1, "source", SETTINGS);
+        var own = new BackupClient(source)) {
+      own.takePoint();
+      history = offloaded(own, "history");
+      point = own.takePoint();
+    }
+    var before = BackupDirectory.contents(BackupDirectory.of(point.url()));
+
+    PointRef second;
+    try (ClusterFork target = directory.start(1, "target", EXPIRING);
+        var own = new BackupClient(target)) {
+      own.restore(point, RestoreOptions.CLUSTER);
+      assertThat(read(own, history)).isEqualTo(rows(0, RECORDS));
+      write(own, history, rows(RECORDS, 2 * RECORDS));
+      awaitLocalStart(own, history, RECORDS + REMOTE);
+      deleteBefore(own, history, 503);
+      awaitExpiry(own);
+      assertThat(read(own, history)).isEqualTo(rows(503, 2 * RECORDS));
+      assertThat(run(target, "backup verify")).contains("is intact");
+      second = own.takePoint();
+    }
+    assertThat(BackupDirectory.contents(BackupDirectory.of(point.url()))).isEqualTo(before);
+
+    try (ClusterFork third = directory.start(1, "third", SETTINGS);
+        var own = new BackupClient(third)) {
+      own.restore(second, RestoreOptions.CLUSTER);
+      assertThat(read(own, history)).isEqualTo(rows(503, 2 * RECORDS));
+    }
+  }
+
+  @Test
+  void manyPartitionsWithLargeBatchesLeaveTheDiskByAge() throws Exception {
+    int partitions = 24;
+    int each = 200;
+    String[] settings = {SETTINGS[0], SETTINGS[1], "backup.url=file://" + directory.store()};
+    try (ClusterFork large = ClusterFork.start(1, directory.directory("large"), settings);
+        var own = new BackupClient(large)) {
+      own.takePoint();
+      own.create(
+          "large", partitions, Map.of("remote.storage.enable", "true", "local.retention.ms", "1"));
+      try (var producer = own.producer(Map.of("batch.size", 900_000, "linger.ms", 100))) {
+        for (int i = 0; i < partitions * each; i++) {
+          var _ = producer.send(new ProducerRecord<>("large", i % partitions, "key", padded(i)));
+        }
+      }
+      for (int partition = 0; partition < partitions; partition++) {
+        awaitLocalStart(own, new TopicPartition("large", partition), each);
+      }
+
+      Map<Integer, List<Row>> rows = own.read("large");
+      for (int partition = 0; partition < partitions; partition++) {
+        assertThat(rows.get(partition).size()).isEqualTo(each);
+        for (Row row : rows.get(partition)) {
+          assertThat(row.value().equals(padded(row.offset() * partitions + partition))).isTrue();
+        }
+      }
+    }
+  }
+
+  private static String padded(long number) {
+    return number + "x".repeat(30_000);
+  }
+
   private static int leaderOf(BackupClient client, TopicPartition partition) throws Exception {
     var topics = client.admin().describeTopics(List.of(partition.topic())).allTopicNames().get();
     var leader = topics.get(partition.topic()).partitions().getFirst().leader();
@@ -437,10 +598,13 @@ class TieredStorageIT {
 
   /** Returns a consumer that throws if an offset is out of range. */
   private static KafkaConsumer<String, String> consumer(BackupClient client) {
-    return new KafkaConsumer<>(
-        client.settings(Map.of("auto.offset.reset", "none")),
-        new StringDeserializer(),
-        new StringDeserializer());
+    return consumer(client, Map.of());
+  }
+
+  private static KafkaConsumer<String, String> consumer(BackupClient client, Map<String, ?> more) {
+    Map<String, Object> settings = client.settings(more);
+    settings.put("auto.offset.reset", "none");
+    return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
   private static List<Row> poll(KafkaConsumer<String, String> consumer, int least) {
