@@ -8,8 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.it.BackupClient.Row;
+import io.dure.it.S3Proxy.Fault;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads topics whose older records are only in a directory backup, with Kafka's clients. */
+/** Reads topics whose older records are only in a backup, with Kafka's clients. */
 @Tag("soak")
 class TieredStorageIT {
   private static final String[] SETTINGS = {
@@ -70,7 +74,7 @@ class TieredStorageIT {
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
     directory = new BackupDirectory(root);
-    cluster = directory.start(1, "shared", SETTINGS);
+    cluster = directory.start(1, "shared", SETTINGS[0], SETTINGS[1], "console=127.0.0.1:0");
     client = new BackupClient(cluster);
     client.takePoint();
   }
@@ -524,6 +528,127 @@ class TieredStorageIT {
 
   private static String padded(long number) {
     return number + "x".repeat(30_000);
+  }
+
+  @Test
+  void stalledS3StoreDelaysOnlyRemoteReadsAndFaultyOneLosesNothing() throws Exception {
+    try (S3Server server = S3Server.start(directory.directory("seaweed"));
+        var proxy = new S3Proxy(server);
+        ClusterFork remote =
+            directory.start(
+                1,
+                "s3",
+                SETTINGS[0],
+                SETTINGS[1],
+                "backup.request.timeout.ms=2000",
+                proxy.settings("tiers")[0],
+                proxy.settings("tiers")[1]);
+        var own = new BackupClient(remote);
+        var consumer = consumer(own)) {
+      own.takePoint();
+      TopicPartition stalled = offloaded(own, "stalled");
+      TopicPartition fresh = create(own, "fresh");
+
+      proxy.always(Fault.STALL);
+      consumer.assign(List.of(stalled, fresh));
+      consumer.seek(stalled, 0);
+      consumer.seek(fresh, 0);
+      var lookup = own.admin().listOffsets(Map.of(stalled, OffsetSpec.forTimestamp(timeOf(55))));
+      write(own, fresh, rows(0, RECORDS));
+      assertThat(poll(consumer, RECORDS)).isEqualTo(rows(0, RECORDS));
+      eventually()
+          .until(() -> {
+            assertThat(consumer.poll(POLL)).isEmpty();
+            return remote.broker(1).logTail().contains("read tiered records");
+          });
+      assertThat(offset(own, fresh, OffsetSpec.earliestLocal())).isZero();
+
+      proxy.sometimes(1, 0.1, List.of(Fault.UNAVAILABLE, Fault.DISCONNECT, Fault.CUT_RESPONSE));
+      assertThat(poll(consumer, RECORDS)).isEqualTo(rows(0, RECORDS));
+      assertThat(lookup.partitionResult(stalled).get().offset()).isEqualTo(55);
+      proxy.always(Fault.NONE);
+      awaitLocalStart(own, fresh, REMOTE);
+      assertThat(read(own, fresh)).isEqualTo(rows(0, RECORDS));
+    }
+  }
+
+  @Test
+  void consumerAtTheLocalStartIsNeverOutOfRangeWhileItMoves() throws Exception {
+    TopicPartition moving = offloaded(client, "moving");
+    int end = RECORDS;
+    try (var consumer = consumer(client)) {
+      consumer.assign(List.of(moving));
+      for (int round = 0; round < 4; round++, end += RECORDS) {
+        long start = offset(client, moving, OffsetSpec.earliestLocal());
+        long least = end + REMOTE;
+        write(client, moving, rows(end, end + RECORDS));
+        eventually()
+            .until(() -> {
+              boolean hasMoved = offset(client, moving, OffsetSpec.earliestLocal()) >= least;
+              consumer.seek(moving, start);
+              List<Row> rows = poll(consumer, 1);
+              assertThat(rows).isEqualTo(rows((int) start, (int) start + rows.size()));
+              assertThat(offset(client, moving, OffsetSpec.earliest())).isZero();
+              return hasMoved;
+            });
+      }
+    }
+  }
+
+  @Test
+  void consoleReadsAndSearchesRemoteRecords() throws Exception {
+    offloaded(client, "shown");
+
+    assertThat(page("topic=shown&from=earliest&limit=2"))
+        .contains("\"stored\":" + RECORDS, "\"offset\":0,", "\"offset\":1,");
+    assertThat(page("topic=shown&from=earliest&find=v999")).contains("\"offset\":999,");
+  }
+
+  private static String page(String query) throws IOException {
+    URI uri = URI.create(cluster.broker(1).console() + "/api/records?" + query);
+    try (var body = uri.toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void damagedRemoteRecordIsReportedAndNeitherDeliveredNorSkipped() throws Exception {
+    try (ClusterFork damaged = directory.start(1, "damaged", SETTINGS);
+        var own = new BackupClient(damaged);
+        var consumer = consumer(own)) {
+      own.takePoint();
+      TopicPartition rotten = offloaded(own, "rotten");
+      Path store = BackupDirectory.of(own.takePoint().url()).resolve("log");
+      Path chunk = ReplicaFiles.filesContaining(store, "v999").getFirst();
+      String intact = Files.readString(chunk, StandardCharsets.ISO_8859_1);
+      Files.writeString(chunk, intact.replace("v999", "w999"), StandardCharsets.ISO_8859_1);
+
+      List<Row> rows = new ArrayList<>();
+      consumer.assign(List.of(rotten));
+      consumer.seek(rotten, 0);
+      eventually()
+          .until(() -> {
+            consumer.poll(POLL).forEach(it -> rows.add(rowOf(it)));
+            return damaged.broker(1).logTail().contains("read tiered records");
+          });
+      assertThat(rows).hasSizeLessThan(1_000);
+      assertVerifyNames(damaged, chunk);
+      write(own, rotten, rows(RECORDS, 2 * RECORDS));
+      awaitLocalStart(own, rotten, RECORDS + REMOTE);
+      own.takePoint();
+      assertVerifyNames(damaged, chunk);
+
+      Files.writeString(chunk, intact, StandardCharsets.ISO_8859_1);
+      rows.addAll(poll(consumer, 2 * RECORDS - rows.size()));
+      assertThat(rows).isEqualTo(rows(0, 2 * RECORDS));
+      assertThat(run(damaged, "backup verify")).contains("is intact");
+    }
+  }
+
+  private static void assertVerifyNames(ClusterFork on, Path chunk) throws Exception {
+    var result = DureProcess.runWithDefaultTimeout(on.bootstrap(), "", "backup", "verify");
+    assertThat(result.out() + result.errors()).contains(chunk.getFileName().toString());
+    assertThat(result.status()).isEqualTo(1);
   }
 
   private static int leaderOf(BackupClient client, TopicPartition partition) throws Exception {
