@@ -73,7 +73,7 @@ record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
             return found.offset() < 0;
           }
 
-          /** A reader that starts here misses no record. */
+          // A reader that starts here misses no record.
           @Override
           public boolean unreadable(long first, long end) {
             found = new TimedOffset(Math.max(first, from), timestampMs);
