@@ -174,7 +174,7 @@ final class TierReaders {
     } catch (DiskException _) {
       // A consumer would lose its connection, or reject the checksum.
     } catch (CheckFailed e) {
-      // A process that freezes can outlast the delay with which a deleted segment is closed.
+      // A reassignment can close the log between the read and its response.
       if (!String.valueOf(e.getMessage()).endsWith(".log was closed")) {
         throw e;
       }
