@@ -580,7 +580,7 @@ class TieredStorageIT {
       consumer.assign(List.of(moving));
       for (int round = 0; round < 4; round++, end += RECORDS) {
         long start = offset(client, moving, OffsetSpec.earliestLocal());
-        long least = end + REMOTE;
+        long least = (long) end + REMOTE;
         write(client, moving, rows(end, end + RECORDS));
         eventually()
             .until(() -> {
