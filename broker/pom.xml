@@ -305,7 +305,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Test JVMs are short-lived, so use the compiler and collector that start fastest. -->
-          <argLine>-XX:+UseSerialGC ${test.jit} -Xmx1500m --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jit} -Xmx2500m --enable-native-access=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
             <sim.seeds>${sim.seeds}</sim.seeds>
           </systemPropertyVariables>
