@@ -102,6 +102,8 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
   /** Returns the next version, with a span that begins at the end of this one. */
   public RemoteRange plus(Span added, List<Epoch> itsEpochs) {
     List<Span> all = new ArrayList<>(spans);
+    // The added span takes over from an empty one, which retention could never pass.
+    all.removeIf(it -> it.from() == it.end());
     Span last = all.isEmpty() ? null : all.getLast();
     if (last != null
         && last.url().equals(added.url())

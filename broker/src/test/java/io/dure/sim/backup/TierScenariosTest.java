@@ -234,6 +234,20 @@ class TierScenariosTest {
   }
 
   @Test
+  void recordsExpireIfTheSeriesThatBeganTheRangeWasReplaced() {
+    create("k=0", "k=1", "k=2");
+    site.point();
+    removeChunks();
+    site.await("the new upload", () -> localStart(leader) == 2);
+
+    site.configure("t", "retention.bytes", Long.toString(range().sizeBytes() / 2));
+    site.point();
+
+    site.await("the expiry", () -> offsetOf(new Locate.Earliest()) == 2);
+    assertThat(values("t", 2)).containsExactly("2");
+  }
+
+  @Test
   void totalSizeCountsBothTiers() {
     create("k=0", "k=1");
     offload(1);
