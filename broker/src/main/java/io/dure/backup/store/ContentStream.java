@@ -29,7 +29,8 @@ final class ContentStream extends InputStream {
 
   @Override
   public int read() {
-    throw new UnsupportedOperationException("only the buffer reads this stream");
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
   }
 
   @Override
