@@ -76,6 +76,10 @@ public record TopicImage(
     return commitQuorum(configs, replicas);
   }
 
+  public boolean isTiered() {
+    return TopicKeys.REMOTE_STORAGE_ENABLE.get(configs);
+  }
+
   static int commitQuorum(Map<String, String> configs, int replicas) {
     int wanted = TopicKeys.MIN_INSYNC_REPLICAS.get(configs);
     return Math.min(replicas, Math.max(replicas / 2 + 1, wanted));

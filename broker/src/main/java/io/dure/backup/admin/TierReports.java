@@ -9,7 +9,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
-import io.dure.config.TopicKeys;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.TopicImage;
@@ -57,7 +56,7 @@ public record TierReports(BackupServices services) {
     return names.stream()
         .distinct()
         .flatMap(name -> services.image().topic(name).stream())
-        .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
+        .filter(TopicImage::isTiered)
         .toList();
   }
 

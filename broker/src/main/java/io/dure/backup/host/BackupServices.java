@@ -345,16 +345,12 @@ public record BackupServices(
         .filter(topic ->
             topic.internal()
                 ? topic.name().equals(InternalTopics.OFFSETS)
-                : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP)
-                    || TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.configs()))
+                : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP) || topic.isTiered())
         .toList();
   }
 
   public boolean isTiered(PartitionId id) {
-    return image()
-        .topic(id.topic())
-        .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
-        .isPresent();
+    return image().topic(id.topic()).filter(TopicImage::isTiered).isPresent();
   }
 
   public TopicSettings settingsOf(Map<String, String> overrides, ClusterImage image) {

@@ -142,7 +142,7 @@ public final class Offloader {
       Optional<NodeId> self = Optional.of(services.self());
       led =
           image.forClients().topics().stream()
-              .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
+              .filter(TopicImage::isTiered)
               .flatMap(it -> it.partitions().stream())
               .filter(it -> it.leader().equals(self))
               .map(PartitionImage::id)

@@ -1,7 +1,6 @@
 package io.dure.console.api;
 
 import io.dure.config.Scope;
-import io.dure.config.TopicKeys;
 import io.dure.console.access.UserPermissions;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -68,7 +67,7 @@ record TopicApi(
     var json = new JsonWriter().begin();
     json.put("records", totals.records()).put("bytes", totals.bytes());
     json.put("partitions", topic.partitions().size());
-    if (TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.configs())) {
+    if (topic.isTiered()) {
       nodeView
           .request(nodeView.self(), new DescribeTiers(List.of(topic.name())))
           .flatMap(it -> it.total(topic.name(), topic.partitions().size()))

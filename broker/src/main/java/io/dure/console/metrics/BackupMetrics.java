@@ -1,6 +1,5 @@
 package io.dure.console.metrics;
 
-import io.dure.config.TopicKeys;
 import io.dure.console.node.NodeView;
 import io.dure.doctor.BackupCheck;
 import io.dure.metadata.TopicImage;
@@ -45,10 +44,7 @@ final class BackupMetrics {
   /** Adds the series of the tiered partitions that this broker leads, if any topic is tiered. */
   static void addTiers(Series page, NodeView node) {
     List<String> topics =
-        node.image().topics().stream()
-            .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
-            .map(TopicImage::name)
-            .toList();
+        node.image().topics().stream().filter(TopicImage::isTiered).map(TopicImage::name).toList();
     if (!topics.isEmpty()) {
       node.request(node.self(), new MeasureTiers(topics))
           .map(it -> topics.stream().flatMap(name -> it.of(name).values().stream()).toList())

@@ -4,7 +4,6 @@ import static io.dure.controller.state.CommandJob.decided;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.config.TopicKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.CommandJob;
@@ -78,7 +77,7 @@ public final class BackupChanges {
     if (image.partition(id).filter(it -> it.epoch() == change.leaderEpoch()).isEmpty()
         || change.range().version() != current.version() + 1
         || (change.claim().isPresent() && !change.claim().equals(claim))
-        || !TopicKeys.REMOTE_STORAGE_ENABLE.get(image.topic(id.topic()).orElseThrow().configs())) {
+        || !image.topic(id.topic()).orElseThrow().isTiered()) {
       return rejected(WireError.INVALID_UPDATE_VERSION, "The tiered partition has changed.");
     }
     context.append(List.of(new MetadataRecord.RemoteRangeChanged(id, change.range())));

@@ -58,8 +58,7 @@ public final class TieredTopics {
   /** Returns the records that delete the remote part of a topic that is no longer tiered. */
   public static List<MetadataRecord> onChange(
       ClusterImage image, TopicImage topic, Map<String, String> after) {
-    if (!TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.configs())
-        || TopicKeys.REMOTE_STORAGE_ENABLE.get(after)) {
+    if (!topic.isTiered() || TopicKeys.REMOTE_STORAGE_ENABLE.get(after)) {
       return List.of();
     }
     return topic.partitions().stream()

@@ -1,8 +1,8 @@
 package io.dure.runtime.partition.read;
 
-import io.dure.config.TopicKeys;
 import io.dure.log.format.EpochHistory;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.runtime.loop.Loop;
@@ -38,7 +38,7 @@ public record TieredLog(ReplicaHost host, RemoteRange range) {
         .metadata()
         .image()
         .topic(host.id().topic())
-        .filter(it -> TopicKeys.REMOTE_STORAGE_ENABLE.get(it.configs()))
+        .filter(TopicImage::isTiered)
         .isPresent();
   }
 
