@@ -142,18 +142,23 @@ final class BackupClient implements AutoCloseable {
     return new RestoreOptions(Optional.of(topic), Optional.of(newName), Map.of(), false);
   }
 
-  /** Reads all objects of a point, and returns the first damage of each partition. */
+  /** Reads all objects of a point, and returns the first damage of each tier of a partition. */
   List<String> verify(PointRef point) throws Exception {
     List<String> damage = new ArrayList<>();
     for (var topic : call(new BackupAdminRequest.DescribeRestorePoint(point)).topics()) {
       for (int i = 0; i < topic.partitions().size(); i++) {
-        PartitionBackup partition = topic.partitions().get(i);
-        for (long offset = partition.start(); offset < partition.end(); ) {
-          var id = new PartitionId(topic.id(), i);
-          var rest = new PartitionBackup(offset, partition.end(), partition.last());
-          var part = call(new BackupAdminRequest.VerifyRestorePoint(point.url(), id, rest));
-          part.damage().ifPresent(damage::add);
-          offset = part.damage().isPresent() ? partition.end() : part.nextOffset();
+        var id = new PartitionId(topic.id(), i);
+        List<PartitionBackup.Part> parts =
+            new ArrayList<>(topic.remote().getOrDefault(i, List.of()));
+        parts.add(new PartitionBackup.Part(point.url(), topic.partitions().get(i)));
+        for (PartitionBackup.Part part : parts) {
+          PartitionBackup range = part.offsets();
+          for (long offset = range.start(); offset < range.end(); ) {
+            var rest = new PartitionBackup(offset, range.end(), range.last());
+            var read = call(new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest));
+            read.damage().ifPresent(damage::add);
+            offset = read.damage().isPresent() ? range.end() : read.nextOffset();
+          }
         }
       }
     }
