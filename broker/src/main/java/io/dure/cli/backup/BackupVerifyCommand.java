@@ -60,7 +60,7 @@ final class BackupVerifyCommand extends BackupClient {
         "point " + ref.name() + result + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
-          "only the other topics can be restored, each with --topic. If the backup is this cluster's, it now uploads the damaged partitions for a new point; verify that one");
+          "only the other topics can be restored, each with --topic. If the backup is this cluster's, it now uploads the local records of the damaged partitions for a new point; verify that one. Tiered records cannot be uploaded again");
     }
     return 0;
   }

@@ -26,7 +26,8 @@ public final class TieredTopics {
     }
     if (image.backup().claim().isEmpty()) {
       return Optional.of(
-          "Tiered storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.");
+          "Tiered storage functionality is disabled in the broker. Topic cannot be configured with remote log storage."
+              + " Start all brokers with backup.url, and wait until backup status shows a restore point.");
     }
     if (after.get(TopicKeys.CLEANUP_POLICY).contains("compact")) {
       return Optional.of("Remote log storage is unsupported for the compacted topics.");
