@@ -53,9 +53,12 @@ class LiveHeapIT {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    broker =
-        BrokerFork.start(
-            List.of("-Xmx256m"), "broker", port, directory, List.of("--console", "127.0.0.1:0"));
+    // The holders send no heartbeats, and must stay members however long the test takes.
+    List<String> options = new ArrayList<>(List.of("--console", "127.0.0.1:0"));
+    for (String key : List.of("min.session", "session", "max.session")) {
+      options.addAll(List.of("-c", "group.share." + key + ".timeout.ms=600000"));
+    }
+    broker = BrokerFork.start(List.of("-Xmx256m"), "broker", port, directory, options);
     broker.awaitReady();
     jobs = queue(TOPIC);
     jobs.create(new NewTopic(TOPIC, PARTITIONS, (short) 1));
