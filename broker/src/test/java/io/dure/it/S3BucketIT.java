@@ -5,12 +5,10 @@ import io.dure.backup.store.BucketContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the S3 store against SeaweedFS. */
-@Tag("soak")
 class S3BucketIT extends BucketContract {
   private static S3Server server;
 

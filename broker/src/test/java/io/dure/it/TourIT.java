@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * with free ones. A block with only a comment that starts with "Enter" stands for that key in the
  * terminal of {@code up}.
  */
-@Tag("soak")
 class TourIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int FIRST_PORT_ON_PAGE = 9092;
