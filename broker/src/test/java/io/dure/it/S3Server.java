@@ -1,6 +1,5 @@
 package io.dure.it;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.dure.backup.store.BackupSettings;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import software.amazon.awssdk.regions.Region;
@@ -52,14 +50,7 @@ public final class S3Server implements AutoCloseable {
           "aws.configFile", "/dev/null",
           "aws.sharedCredentialsFile", "/dev/null");
 
-  private static final String IDENTITIES =
-      "{\"identities\":[{\"name\":\"test\",\"actions\":[\"Admin\"],\"credentials\":[{\"accessKey\":\""
-          + ACCESS_KEY
-          + "\",\"secretKey\":\""
-          + SECRET_KEY
-          + "\"}]}]}";
-
-  private static final List<String> PARTS = List.of("s3", "master", "volume", "filer");
+  private static final List<String> PARTS = List.of("s3", "filer", "master", "volume");
 
   private final List<Integer> ports = FreePorts.next(8);
   private final int port = ports.getFirst();
@@ -67,31 +58,10 @@ public final class S3Server implements AutoCloseable {
 
   private S3Server(Path directory) throws IOException {
     Files.createDirectories(directory);
-    Files.writeString(directory.resolve("s3.json"), IDENTITIES);
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                program(),
-                "server",
-                "-dir=.",
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
-                "-master.telemetry=false",
-                "-master.peers=none",
-                "-master.volumeSizeLimitMB=256",
-                "-volume.max=50",
-                "-volume.minFreeSpace=0",
-                "-s3",
-                "-s3.config=s3.json",
-                "-s3.port.iceberg=0"));
-    Iterator<Integer> free = ports.iterator();
-    for (String part : PARTS) {
-      command.add("-" + part + ".port=" + free.next());
-      command.add("-" + part + ".port.grpc=" + free.next());
-    }
+    List<String> command = new ArrayList<>(List.of("../scripts/seaweedfs", directory.toString()));
+    ports.forEach(it -> command.add(it.toString()));
     process =
         new ProcessBuilder(command)
-            .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("weed.log").toFile())
             .start();
@@ -129,15 +99,6 @@ public final class S3Server implements AutoCloseable {
         })
         .ignoreExceptions()
         .untilAsserted(request::run);
-  }
-
-  private static String program() throws IOException {
-    Process script = new ProcessBuilder("../scripts/seaweedfs").redirectErrorStream(true).start();
-    String output = new String(script.getInputStream().readAllBytes(), UTF_8).strip();
-    if (script.onExit().join().exitValue() != 0) {
-      throw new AssertionError(output);
-    }
-    return output.lines().toList().getLast();
   }
 
   public int port() {

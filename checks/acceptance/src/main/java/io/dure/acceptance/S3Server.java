@@ -25,44 +25,21 @@ public final class S3Server implements AutoCloseable {
           "AWS_CONFIG_FILE=/dev/null",
           "AWS_SHARED_CREDENTIALS_FILE=/dev/null");
 
-  private static final String IDENTITIES =
-      """
-      {"identities": [{"name": "test", "actions": ["Admin"],
-        "credentials": [{"accessKey": "test-key", "secretKey": "test-secret-1"}]}]}
-      """;
-
   /** The server's parts, each of which has an HTTP port and a gRPC port. */
   private static final List<String> PARTS = List.of("s3", "filer", "master", "volume");
 
   private final int firstPort;
   private final Process process;
 
-  private S3Server(Path directory, int firstPort) throws IOException, InterruptedException {
+  private S3Server(Path directory, int firstPort) throws IOException {
     this.firstPort = firstPort;
-    Files.writeString(Files.createDirectories(directory).resolve("s3.json"), IDENTITIES);
-    var command =
-        new ArrayList<>(
-            List.of(
-                program(),
-                "server",
-                "-dir=.",
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
-                "-master.telemetry=false",
-                "-master.peers=none",
-                "-master.volumeSizeLimitMB=256",
-                "-volume.max=50",
-                "-volume.minFreeSpace=0",
-                "-s3",
-                "-s3.config=s3.json",
-                "-s3.port.iceberg=0"));
-    for (String part : PARTS) {
-      command.add("-" + part + ".port=" + port(part));
-      command.add("-" + part + ".port.grpc=" + (port(part) + 1));
+    var command = new ArrayList<>(List.of(System.getenv("DURE_HOME") + "/scripts/seaweedfs"));
+    command.add(Files.createDirectories(directory).toString());
+    for (int i = 0; i < 2 * PARTS.size(); i++) {
+      command.add(Integer.toString(firstPort + i));
     }
     process =
         new ProcessBuilder(command)
-            .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("weed.log").toFile())
             .start();
@@ -85,18 +62,6 @@ public final class S3Server implements AutoCloseable {
           () -> client.send(create, HttpResponse.BodyHandlers.discarding()).statusCode() == 201);
     }
     return server;
-  }
-
-  private static String program() throws IOException, InterruptedException {
-    Process script =
-        new ProcessBuilder(System.getenv("DURE_HOME") + "/scripts/seaweedfs")
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String path = script.inputReader().readLine();
-    if (script.waitFor() != 0) {
-      throw new IOException("SeaweedFS is not installed");
-    }
-    return path;
   }
 
   private int port(String part) {
