@@ -105,7 +105,7 @@ final class LogTruncation {
   }
 
   /** See {@link PartitionLog#producersAtStart}. */
-  ByteBuffer producersAtStart() {
+  ByteBuffer producersAtStart(boolean skipsDamage) {
     if (logState.producers().isEmpty() && logState.snapshots().isEmpty()) {
       return ByteBuffer.allocate(0);
     }
@@ -113,7 +113,7 @@ final class LogTruncation {
     ProducerTable then =
         logState.readWithIndexRetry(() ->
             new ProducerReplay(logState.snapshots(), logState.segments, logState.settings())
-                .skippingDamage()
+                .skippingDamage(skipsDamage)
                 .until(start));
     return then.isEmpty() ? ByteBuffer.allocate(0) : ByteBuffer.wrap(then.encode());
   }

@@ -431,7 +431,7 @@ public final class PartitionLog implements AutoCloseable {
    * batches below the start offset may not exist on any other replica.
    */
   public ByteBuffer producersAtStart() {
-    return purgeGuard.withoutPurgedTransactions(truncation().producersAtStart());
+    return purgeGuard.producersAtStart(truncation());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.dure.log;
 
+import io.dure.base.DiskException;
 import io.dure.log.format.ControlBatch;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerState;
@@ -113,18 +114,31 @@ public final class PurgeGuard {
     }
   }
 
+  /** See {@link PartitionLog#producersAtStart}. A corrupt batch may have been a marker. */
+  ByteBuffer producersAtStart(LogTruncation log) {
+    try {
+      ByteBuffer snapshot = log.producersAtStart(false);
+      return logState.history().start() >= purgedEnd() ? snapshot : withoutEnded(snapshot);
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      return withoutEnded(log.producersAtStart(true));
+    }
+  }
+
   /**
-   * Completes the transactions whose markers may have been purged in a producer snapshot of the log
+   * Completes the transactions whose markers may be missing in a producer snapshot of the log
    * start. A follower that starts from the snapshot would otherwise wait for these markers forever.
    * Any records of such a transaction that are still in the log reopen it, and their marker is
    * retained.
    */
-  ByteBuffer withoutPurgedTransactions(ByteBuffer snapshot) {
+  private ByteBuffer withoutEnded(ByteBuffer snapshot) {
     long start = logState.history().start();
     byte[] bytes = new byte[snapshot.remaining()];
     snapshot.duplicate().get(bytes);
     var table = new ProducerTable();
-    if (start >= purgedEnd() || bytes.length == 0 || !table.decode(bytes)) {
+    if (bytes.length == 0 || !table.decode(bytes)) {
       return snapshot;
     }
     for (ProducerState producer : table.states()) {

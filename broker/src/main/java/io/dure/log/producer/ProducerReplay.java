@@ -26,9 +26,9 @@ public final class ProducerReplay {
     this.settings = settings;
   }
 
-  /** Skips corrupt batches, which would otherwise prevent the table from being restored. */
-  public ProducerReplay skippingDamage() {
-    skipsDamage = true;
+  /** Sets whether to skip corrupt batches, and the rest of a segment after a corrupt header. */
+  public ProducerReplay skippingDamage(boolean skips) {
+    skipsDamage = skips;
     return this;
   }
 
@@ -58,7 +58,8 @@ public final class ProducerReplay {
     for (int i = 0; i < segments.size() && segments.get(i).base() < end; i++) {
       boolean before = i + 1 < segments.size() && segments.get(i + 1).base() <= from;
       if (!before) {
-        replay(segments.get(i), from, end, table, listener);
+        Segment segment = segments.get(i);
+        succeeds(() -> replay(segment, from, end, table, listener));
       }
     }
     return table;
@@ -82,8 +83,13 @@ public final class ProducerReplay {
     if (BatchFormat.producerId(cursor.header(), cursor.headerAt()) == BatchFormat.NO_PRODUCER) {
       return true;
     }
+    return succeeds(cursor::verify); // followers that start here adopt this table
+  }
+
+  /** Returns false if the read finds corruption that may be skipped. */
+  private boolean succeeds(Runnable read) {
     try {
-      cursor.verify(); // followers that start here adopt this table
+      read.run();
       return true;
     } catch (DiskException e) {
       if (skipsDamage && e.isCorrupt()) {

@@ -27,6 +27,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests appends, reads, truncation and recovery of a single log. */
 class PartitionLogTest {
@@ -322,6 +324,28 @@ class PartitionLogTest {
         .isInstanceOf(ProducerVerdict.Duplicate.class);
     assertThat(other.producers().check(LogFixture.batch(1, 9, 0, 6)))
         .isInstanceOf(ProducerVerdict.Duplicate.class);
+  }
+
+  /** The positions are in the marker's magic byte and in its record. */
+  @ParameterizedTest
+  @ValueSource(ints = {16, 70})
+  void damagedMarkerBelowLogStartLeavesNoOpenTransactionOnNewReplica(int position) {
+    ByteBuffer first = LogFixture.batch(1, 10, 0);
+    LogFixture.transactional(first, 7, 0, 0);
+    int markerAt = first.remaining();
+    log.appendAsLeader(first, 1, 0);
+    var marker = new TxnMarker(7, (short) 0, 0, true, (short) 1);
+    log.appendAsLeader(ControlBatch.of(marker, 0), 1, 0);
+    log.appendAsLeader(LogFixture.batch(1, 10, 0), 1, 0);
+    LogFixture.flush(log);
+    log.moveStart(2);
+    disk.flipBit(DIRECTORY + "/00000000000000000000.log", markerAt + position, 0);
+    PartitionLog other =
+        PartitionLog.open(new SimDisk(new SimRng(2)), DIRECTORY, LogSettings.DEFAULT);
+
+    other.resetTo(2, log.producersAtStart());
+
+    assertThat(other.producers().inTransaction(7, (short) 0)).isFalse();
   }
 
   /** A follower learns that records are committed, and deleted, before it has flushed them. */
