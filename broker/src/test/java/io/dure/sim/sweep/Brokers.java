@@ -1,5 +1,6 @@
 package io.dure.sim.sweep;
 
+import io.dure.backup.MemoryBuckets;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -61,11 +62,33 @@ final class Brokers {
   private final Trace trace;
   private final boolean traced;
   private final Map<String, String> tracedStates = new HashMap<>();
+  private final MemoryBuckets store = new MemoryBuckets();
+  private final boolean isTiered;
 
-  Brokers(long seed, Trace.Sink sink) {
+  Brokers(long seed, Workload workload, Trace.Sink sink) {
     this.cluster = new SimCluster(seed, ALL.size(), 1);
     this.trace = new Trace(cluster.scheduler(), sink);
     this.traced = sink != Trace.DISCARD;
+    this.isTiered = workload == Workload.TIERED;
+    if (isTiered) {
+      TierStore.attach(cluster, store, trace);
+    }
+  }
+
+  /** Returns the objects of the backup, by their URLs. */
+  Map<String, byte[]> objects() {
+    return store.objects;
+  }
+
+  /** Returns the offset below which a broker's records must be only in the store. */
+  long localStart(NodeId broker, PartitionId partition) {
+    if (!isTiered) {
+      return 0;
+    }
+    return this.<Optional<Partitions.LogSummary>>call(
+            done -> partitions(broker).describeLog(partition, Runnable::run, done))
+        .map(Partitions.LogSummary::start)
+        .orElse(0L);
   }
 
   /** Sets the settings of the brokers that start from now on. */

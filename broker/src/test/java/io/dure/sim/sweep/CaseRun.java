@@ -55,7 +55,10 @@ final class CaseRun {
   private CaseRun(Recording recording, Fault fault, Trace.Sink sink) {
     this.recording = recording;
     this.fault = fault;
-    this.brokers = new Brokers(Objects.hash(recording.history().name(), fault.name()), sink);
+    History history = recording.history();
+    this.brokers =
+        new Brokers(Objects.hash(history.name(), fault.name()), history.workload(), sink);
+    brokers.objects().putAll(recording.objects());
     this.cluster = brokers.cluster();
     for (PartitionId partition : PARTITIONS) {
       Ledger ledger = recording.ledgers().get(partition.index()).copy();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -45,7 +46,8 @@ final class CheckingConsumer {
 
   /** Returns the broker's high watermark, or empty if it does not serve the partition. */
   OptionalLong highWatermark(NodeId broker) {
-    return switch (read(broker, 0, 1, Isolation.READ_UNCOMMITTED)) {
+    return switch (read(
+        broker, brokers.localStart(broker, partition), 1, Isolation.READ_UNCOMMITTED)) {
       case ReadOutcome.Found found -> OptionalLong.of(found.highWatermark());
       case ReadOutcome.Rejected rejected when rejected.error() == WireError.KAFKA_STORAGE_ERROR ->
           OptionalLong.of(rejected.highWatermark());
@@ -65,12 +67,19 @@ final class CheckingConsumer {
           // batch.
           checkLookups(broker);
           long end = Math.min(ledger.end(), highWatermark(broker).orElse(0));
-          for (long offset = end - 1; offset >= 0; offset--) {
+          long first = firstServed(broker);
+          for (long offset = end - 1; offset >= first; offset--) {
             fetch(broker, offset, 1, Isolation.READ_UNCOMMITTED);
           }
-          boolean complete = scan(broker, 0) >= ledger.end();
-          return scanCommitted(broker) && complete;
+          boolean complete = scan(broker, first) >= ledger.end();
+          return scanCommitted(broker, first) && complete;
         });
+  }
+
+  /** Only the leader serves the records that have left the disks. */
+  private long firstServed(NodeId broker) {
+    long localStart = brokers.localStart(broker, partition);
+    return localStart == 0 || brokers.leads(broker, partition) ? 0 : localStart;
   }
 
   /** Reads the records after the end of the ledger, which adds them to it. */
@@ -100,9 +109,9 @@ final class CheckingConsumer {
    * Reads as a read_committed consumer. Returns true if it received all records that are visible to
    * it.
    */
-  private boolean scanCommitted(NodeId broker) {
+  private boolean scanCommitted(NodeId broker, long first) {
     var values = new HashMap<String, Optional<String>>();
-    long offset = 0;
+    long offset = first;
     while (fetch(broker, offset, FETCH_BYTES, Isolation.READ_COMMITTED).orElse(null)
         instanceof Fetched fetched) {
       for (StoredRecord record : withoutAborted(fetched)) {
@@ -112,7 +121,8 @@ final class CheckingConsumer {
     }
     for (StoredRecord record : ledger.records()) {
       Optional<String> value = values.getOrDefault(record.key(), Optional.empty());
-      if (record.offset() < offset && ledger.isLatest(record) && !value.equals(record.value())) {
+      boolean wasRead = first <= record.offset() && record.offset() < offset;
+      if (wasRead && ledger.isLatest(record) && !value.equals(record.value())) {
         throw new Violation("read_committed ends with %s instead of %s".formatted(value, record));
       }
     }
@@ -192,9 +202,16 @@ final class CheckingConsumer {
   private ReadOutcome read(NodeId broker, long offset, int maxBytes, Isolation isolation) {
     // The consumer is in the broker's rack, so followers serve it, too.
     var request = new ReadRequest(offset, maxBytes, -1, -1, isolation, Set.of(broker));
-    ReadOutcome outcome =
-        brokers.call(
-            done -> brokers.partitions(broker).read(partition, request, Runnable::run, done));
+    var response = new AtomicReference<ReadOutcome>();
+    brokers.await(
+        "the store returns offset " + offset,
+        () -> {
+          response.set(
+              brokers.call(done ->
+                  brokers.partitions(broker).read(partition, request, Runnable::run, done)));
+          return !(response.get() instanceof ReadOutcome.Found found && found.slice().isLoading());
+        });
+    ReadOutcome outcome = response.get();
     if (outcome instanceof ReadOutcome.Rejected rejected
         && rejected.error() == WireError.OFFSET_OUT_OF_RANGE) {
       throw new Violation(

@@ -39,7 +39,8 @@ record History(Workload workload, Ending ending) {
             of(Workload.DIRECT, Ending.KILLED, Ending.REBOOTED, Ending.DIVERGED),
             of(Workload.REPLICATED, Ending.KILLED, Ending.REBOOTED, Ending.STOPPED),
             of(Workload.TRANSACTIONS, Ending.REBOOTED, Ending.STOPPED),
-            of(Workload.COMPACTION, Ending.KILLED, Ending.STOPPED))
+            of(Workload.COMPACTION, Ending.KILLED, Ending.STOPPED),
+            of(Workload.TIERED, Ending.REBOOTED, Ending.STOPPED))
         .flatMap(histories -> histories)
         .toList();
   }

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +53,7 @@ final class HistoryRun {
   private final DiskVersions versions = new DiskVersions();
   private final List<Ledger> ledgers = new ArrayList<>();
   private final List<PartitionWriter> writers = new ArrayList<>();
+  private final long[] localStarts = new long[PARTITIONS.size()];
   private int victimProcess;
   private long victimEndMs;
   private int round;
@@ -59,7 +61,7 @@ final class HistoryRun {
 
   private HistoryRun(History history, Trace.Sink sink) {
     this.history = history;
-    this.brokers = new Brokers(history.name().hashCode(), sink);
+    this.brokers = new Brokers(history.name().hashCode(), history.workload(), sink);
     this.cluster = brokers.cluster();
     for (PartitionId partition : PARTITIONS) {
       var ledger = new Ledger(history.workload() == Workload.COMPACTION);
@@ -83,6 +85,7 @@ final class HistoryRun {
     brokers.kill(HEALTHY);
     restart(HEALTHY);
     writeRound();
+    awaitOffload();
     int processKnownToStale = victimProcess;
     if (history.ending() == Ending.DIVERGED) {
       diverge();
@@ -91,6 +94,7 @@ final class HistoryRun {
       changeMetadata();
       writeRound();
       cluster.runForMs(PAUSE_MS);
+      awaitOffload();
       changeMetadata();
       writeRound();
       writeRound();
@@ -105,7 +109,8 @@ final class HistoryRun {
         processKnownToStale,
         ledgers,
         writers.stream().map(PartitionWriter::last).toList(),
-        retentionMs);
+        retentionMs,
+        Map.copyOf(brokers.objects()));
   }
 
   private void createCluster() {
@@ -118,6 +123,11 @@ final class HistoryRun {
             .with(NodeSettings::founding, false)
             .get());
     brokers.awaitComplete();
+    if (history.workload() == Workload.TIERED) {
+      brokers.await(
+          "the backup is claimed",
+          () -> cluster.node(HEALTHY).image().backup().claim().isPresent());
+    }
     captureRegularly();
     List<Command.Assignment> assignments =
         IntStream.range(0, PARTITIONS.size())
@@ -142,6 +152,17 @@ final class HistoryRun {
     brokers.awaitComplete();
     for (PartitionId partition : PARTITIONS) {
       brokers.electPreferred(ASSIGNMENTS.get(partition.index()).getFirst(), partition);
+    }
+  }
+
+  /** Waits until the victim has deleted more records of a tiered topic than at the last call. */
+  private void awaitOffload() {
+    if (history.workload() == Workload.TIERED) {
+      for (PartitionId partition : PARTITIONS) {
+        long before = localStarts[partition.index()];
+        brokers.await("an offload", () -> brokers.localStart(VICTIM, partition) > before);
+        localStarts[partition.index()] = brokers.localStart(VICTIM, partition);
+      }
     }
   }
 

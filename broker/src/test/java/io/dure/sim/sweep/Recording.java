@@ -16,6 +16,7 @@ import java.util.Objects;
  * @param processKnownToStale number of the victim's newest process that the stale broker has seen
  * @param lastBatches for each partition, a batch that its producer may send again
  * @param retentionMs the value of {@code retention.ms} that the controller acknowledged last
+ * @param objects the store of a tiered topic
  */
 record Recording(
     History history,
@@ -26,7 +27,8 @@ record Recording(
     int processKnownToStale,
     List<Ledger> ledgers,
     List<PartitionWriter.Written> lastBatches,
-    String retentionMs) {
+    String retentionMs,
+    Map<String, byte[]> objects) {
   /** Returns an independent copy of a broker's disk. */
   SimDisk forkDisk(NodeId broker, SimRng rng) {
     return Objects.requireNonNull(disks.get(broker)).fork(rng);

@@ -24,7 +24,10 @@ enum Workload {
   TRANSACTIONS,
 
   /** Overwritten and deleted keys and aborted transactions, which compaction removes. */
-  COMPACTION;
+  COMPACTION,
+
+  /** Transactions, whose segments leave the disks as soon as they are uploaded. */
+  TIERED;
 
   /** The idempotent producer. */
   private static final long PRODUCER = 10;
@@ -44,6 +47,11 @@ enum Workload {
         switch (this) {
           case JOURNALED, TRANSACTIONS -> Map.of();
           case FLUSHED, DIRECT -> Map.of("internal.segment.bytes", "1500");
+          case TIERED ->
+              Map.of(
+                  "internal.segment.bytes", "300",
+                  "remote.storage.enable", "true",
+                  "local.retention.bytes", "1");
           case REPLICATED -> Map.of("durability", "replicated");
           case COMPACTION ->
               Map.of(
@@ -73,7 +81,7 @@ enum Workload {
         writer.write(PRODUCER, "a", value + ".".repeat(LARGE_VALUE_BYTES));
         writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(LARGE_VALUE_BYTES / 2));
       }
-      case TRANSACTIONS -> {
+      case TRANSACTIONS, TIERED -> {
         // Each transaction spans a round, and therefore elections, restarts and the end of the
         // history.
         writer.writeInTransaction(TRANSACTIONAL_PRODUCER + round % 2, "a", value);
