@@ -42,6 +42,7 @@ import java.util.function.Supplier;
  */
 final class ScriptedCluster {
   static final long RETENTION_MS = 2_000;
+  static final long RESERVE_BYTES = 200_000;
   private static final long TIMEOUT_MS = 20_000;
 
   final SimCluster cluster;
@@ -74,6 +75,7 @@ final class ScriptedCluster {
         .withTuning(settings ->
             Modified.of(settings)
                 .with(StorageKeys.RETENTION_CHECK_MS, 100L)
+                .with(StorageKeys.DISK_RESERVE_BYTES, RESERVE_BYTES)
                 .with(StorageKeys.COMPACTION_CHECK_MS, 50L)
                 .get())
         .withSetup(sim ->

@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.Workers.Lane;
-import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.controller.api.Command;
 import io.dure.log.format.BatchBuilder;
-import io.dure.log.format.LogRecord;
-import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.RestoreOptions;
 import io.dure.runtime.partition.api.Partitions;
@@ -21,121 +17,14 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.wire.WireError;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tiered topics with one record per segment, including the reports of Kafka's users. */
-class TierScenariosTest {
-  private static final Map<String, String> TIERED =
-      Map.of("remote.storage.enable", "true", "local.retention.bytes", "1");
-
-  private final ScriptedCluster site = ScriptedCluster.of(3);
-  private final NodeId leader = site.node(1);
-  private final NodeId follower = site.node(2);
-
-  private PartitionId id() {
-    return site.partition("t");
-  }
-
-  private Partitions partitionsOf(NodeId node) {
-    return site.cluster.sim(node).node().partitions();
-  }
-
-  private RemoteRange range() {
-    return site.image().backup().remoteOf(id());
-  }
-
-  private void create(String... records) {
-    site.create("t", TIERED, leader, follower, site.node(0));
-    site.produce("t", records);
-  }
-
-  /** Leaves only the last record on the disks. */
-  private void offload(long localStart) {
-    site.point();
-    site.await(
-        "the local start " + localStart,
-        () -> localStart(site.admin.awaitLeader(id())) == localStart);
-    site.cluster.runForMs(50);
-  }
-
-  private void createOffloaded() {
-    create("k=0", "k=1", "k=2", "k=3");
-    offload(3);
-  }
-
-  private long localStart(NodeId node) {
-    var summary = new SimClient.Pending<Optional<Partitions.LogSummary>>();
-    partitionsOf(node).describeLog(id(), Runnable::run, summary);
-    site.admin.awaitResponse(summary);
-    return summary.get().orElseThrow().start();
-  }
-
-  private LocateOutcome locate(Locate what) {
-    var outcome = new SimClient.Pending<LocateOutcome>();
-    partitionsOf(site.admin.awaitLeader(id())).locate(id(), what, -1, Runnable::run, outcome);
-    site.await("the lookup", outcome::isDone);
-    return outcome.get();
-  }
-
-  private long offsetOf(Locate what) {
-    return ((LocateOutcome.Found) locate(what)).offset();
-  }
-
-  private ReadOutcome read(PartitionId id, long offset) {
-    var request = new Partitions.ReadRequest(offset, 1 << 20, -1, -1, Isolation.READ_COMMITTED);
-    List<ReadOutcome> all = new ArrayList<>();
-    site.await(
-        "the records",
-        () -> {
-          all.add(site.admin.read(site.admin.awaitLeader(id), id, request));
-          return !(all.getLast() instanceof ReadOutcome.Found found && found.slice().isLoading());
-        });
-    return all.getLast();
-  }
-
-  /** Returns what a {@code read_committed} consumer gets from this offset on. */
-  private List<String> values(String topic, long from) {
-    List<String> values = new ArrayList<>();
-    for (long next = from; ; ) {
-      ReadOutcome outcome = read(site.partition(topic), next);
-      assertThat(outcome).isInstanceOf(ReadOutcome.Found.class);
-      var found = (ReadOutcome.Found) outcome;
-      if (found.slice().sizeBytes() == 0) {
-        return values;
-      }
-      for (LogRecord it : LogRecord.in(Deployment.bytesOf(found.slice()))) {
-        if (it.marker().isEmpty()
-            && found.aborted().stream().noneMatch(txn -> txn.producerId() == it.producerId())) {
-          values.add(RecordLog.text(it.value()));
-        }
-      }
-      next = found.slice().end();
-    }
-  }
-
-  private WireError errorAt(long offset) {
-    return ((ReadOutcome.Rejected) read(id(), offset)).error();
-  }
-
-  private Map<String, byte[]> removeChunks() {
-    Map<String, byte[]> all = new TreeMap<>(site.store.objects().objects);
-    all.keySet().removeIf(it -> !it.contains(Keys.LOGS));
-    site.store.objects().objects.keySet().removeAll(all.keySet());
-    return all;
-  }
-
-  private void request(RemoteRange next, int epoch, Optional<UUID> claim) {
-    site.admin.execute(
-        new Command.ChangeBackup(new BackupChange.SetRange(id(), epoch, next, claim)));
-    site.cluster.runForMs(20);
-  }
-
+/** The rules of tiered topics, including the reports of Kafka's users. */
+class TierScenariosTest extends TierScenario {
   /** aiven#562. */
   @Test
   void everyReplicaDeletesItsSegmentsAndTheNextLeaderReadsBothTiers() {
