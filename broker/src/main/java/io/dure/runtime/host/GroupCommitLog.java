@@ -129,6 +129,9 @@ public final class GroupCommitLog {
    * PartitionLog#moveStart}.
    */
   public void moveStart(long start) {
+    if (start == log.endOffset()) {
+      rollIfActive(start - 1); // or the deleted records would stay on the disk of an idle replica
+    }
     log.moveStart(start);
     written();
   }
