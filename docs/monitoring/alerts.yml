@@ -124,3 +124,10 @@ groups:
         annotations:
           summary: "restore points cannot be taken or expired"
           what_to_do: "./dure backup status shows the cause."
+      - alert: DureTieredStorageFailing
+        expr: max(dure_tiered_failing_partitions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "records in tiered storage cannot be verified, expired or read"
+          what_to_do: "./dure topic describe shows the cause. The disks may fill, and consumers may wait."

@@ -2,7 +2,6 @@ package io.dure.backup;
 
 import io.dure.backup.admin.BackupAdminRequests;
 import io.dure.backup.admin.Backups;
-import io.dure.backup.admin.TierReports;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
@@ -19,7 +18,6 @@ import io.dure.runtime.peer.RequestHandlers;
 public final class BackupFeature implements BrokerFeature {
   private final Backups backups;
   private final BackupAdminRequests admin;
-  private final TierReports tiers;
 
   public BackupFeature(BrokerServices broker, ApiHandlers handlers, BackupSettings settings) {
     this(broker, handlers, settings, new Stores(settings), new StoreThreads());
@@ -45,14 +43,13 @@ public final class BackupFeature implements BrokerFeature {
             broker.home());
     backups = new Backups(services, handlers.groups(), handlers.transactions());
     admin = new BackupAdminRequests(services);
-    tiers = new TierReports(services);
   }
 
   @Override
   public void register(Operations table, RequestHandlers peers) {
     admin.addTo(table);
     admin.registerWith(peers);
-    tiers.register(table, peers);
+    backups.tierReports().register(table, peers);
     backups.registerWith(peers);
   }
 

@@ -61,17 +61,19 @@ public final class BackupKeys {
               "Puts the bucket's name in the path. With auto, this applies if an endpoint is set.");
 
   public static final Setting<Long> COPY_RATE =
-      KEYS.node(
+      KEYS.broker(
               "remote.log.manager.copy.max.bytes.per.second",
               int64(1, Long.MAX_VALUE),
               Long.MAX_VALUE)
+          .requires(Feature.DURE_VERSION, 1)
           .text("The rate at which each broker uploads tiered topics.");
 
   public static final Setting<Long> FETCH_RATE =
-      KEYS.node(
+      KEYS.broker(
               "remote.log.manager.fetch.max.bytes.per.second",
               int64(1, Long.MAX_VALUE),
               Long.MAX_VALUE)
+          .requires(Feature.DURE_VERSION, 1)
           .text("The rate at which each broker reads tiered records for consumers.");
 
   public static final Setting<Integer> CHUNK_BYTES =

@@ -10,17 +10,21 @@ import java.util.Optional;
  * @param remoteBytes the size of the records that are verified in a bucket and may leave the disks
  * @param uploadLagMs the age of the oldest record that is not uploaded, by its timestamp; 0 if all
  *     are uploaded, and empty if it is unknown
+ * @param problem why records could not be verified, expired or read in the last minute
  */
-public record TierUsage(long localBytes, long remoteBytes, Optional<Long> uploadLagMs) {
-  /** Returns the total sizes and the highest age. */
+public record TierUsage(
+    long localBytes, long remoteBytes, Optional<Long> uploadLagMs, Optional<String> problem) {
+  /** Returns the total sizes, the highest age and the first problem. */
   public static TierUsage total(Collection<TierUsage> all) {
-    return all.stream().reduce(new TierUsage(0, 0, Optional.of(0L)), TierUsage::plus);
+    return all.stream()
+        .reduce(new TierUsage(0, 0, Optional.of(0L), Optional.empty()), TierUsage::plus);
   }
 
   private TierUsage plus(TierUsage other) {
     return new TierUsage(
         localBytes + other.localBytes,
         remoteBytes + other.remoteBytes,
-        uploadLagMs.flatMap(own -> other.uploadLagMs.map(its -> Math.max(own, its))));
+        uploadLagMs.flatMap(own -> other.uploadLagMs.map(its -> Math.max(own, its))),
+        problem.or(other::problem));
   }
 }

@@ -45,6 +45,10 @@ public final class Backups {
     services.partitions().setRemoteLogs(new Tiers(services, uploader.offloader()));
   }
 
+  public TierReports tierReports() {
+    return new TierReports(services, uploader.offloader().problems());
+  }
+
   /** Registers the handlers for the requests of other nodes. */
   public void registerWith(RequestHandlers peers) {
     uploader.registerWith(peers);

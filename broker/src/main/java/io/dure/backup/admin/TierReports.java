@@ -5,6 +5,7 @@ import static io.dure.security.AclOperation.DESCRIBE;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.host.RecentProblems;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.Operations;
@@ -32,7 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Reports the {@link TierUsage} of partitions, on the home event loop. Never reads a bucket. */
-public record TierReports(BackupServices services) {
+public record TierReports(BackupServices services, RecentProblems problems) {
   /** Shorter than the time for which the console and the commands wait. */
   private static final long TIMEOUT_MS = 1_500;
 
@@ -95,13 +96,15 @@ public record TierReports(BackupServices services) {
     return located.then(outcome -> {
       long offset = outcome instanceof LocateOutcome.Found found ? found.offset() : -1;
       long wallMs = services.wallMs();
+      Optional<String> problem = problems.of(id);
       return services.onLog(
           id,
           log ->
               new TierUsage(
                   log.sizeBytes(),
                   log.remoteRange().sizeBytes(),
-                  services.partitions().leaderLog(id).flatMap(it -> ageMs(it, offset, wallMs))));
+                  services.partitions().leaderLog(id).flatMap(it -> ageMs(it, offset, wallMs)),
+                  problem));
     });
   }
 

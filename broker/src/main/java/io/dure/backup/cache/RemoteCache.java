@@ -4,6 +4,7 @@ import io.dure.backup.format.ChunkReader;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
+import io.dure.backup.host.RecentProblems;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.DiskException;
@@ -31,6 +32,7 @@ public final class RemoteCache {
   private static final long IDLE_MS = 10_000;
   private static final long RETRY_MS = 20;
   private static final int MAX_PIECES = 1_000;
+  private static final int MAX_PIECE_BYTES = 4 << 20;
   private static final int MAX_WAITERS = 100;
   private static final int PIECES_AHEAD = 3;
 
@@ -62,17 +64,18 @@ public final class RemoteCache {
 
   private final BackupServices services;
   private final MemoryBudget budget;
-  private final RateLimit rate;
+  private final RateLimit rate = new RateLimit(Long.MAX_VALUE);
+  private final RecentProblems problems;
   private final Failures failures = new Failures("read tiered records", 0);
   private final List<Piece> pieces = new ArrayList<>();
   private Map<PartitionId, Long> uploadedEnds = Map.of();
   private long usedBytes;
   private boolean isTicking;
 
-  public RemoteCache(BackupServices services) {
+  public RemoteCache(BackupServices services, RecentProblems problems) {
     this.services = services;
     this.budget = services.memory().of(Budget.BACKUP);
-    this.rate = new RateLimit(services.settings().values().get(BackupKeys.FETCH_RATE));
+    this.problems = problems;
   }
 
   public synchronized void setUploadedEnds(Map<PartitionId, Long> ends) {
@@ -136,13 +139,21 @@ public final class RemoteCache {
     }
   }
 
+  /** A request costs as much CPU time as copying a megabyte, so few readers get larger pieces. */
+  private int pieceBytes(PartitionId id) {
+    long others = pieces.stream().map(it -> it.id).filter(it -> !it.equals(id)).distinct().count();
+    long share = budget.limitBytes() / 4 / (others + 1);
+    return Math.clamp(share, services.readBytes(), MAX_PIECE_BYTES);
+  }
+
   /** Loads a piece if there is room for this many. A quarter of the budget is left to others. */
   private void load(Piece piece, Optional<ChunkReader> known, int room) {
     long nowMs = services.nowMs();
-    int maxBytes = services.readBytes();
+    int maxBytes = pieceBytes(piece.id);
     long limitBytes = Math.max(2L * maxBytes, budget.limitBytes() * 3 / 4) - (long) room * maxBytes;
     BooleanSupplier isFull = () -> usedBytes > limitBytes || pieces.size() >= MAX_PIECES;
     evict(it -> isFull.getAsBoolean() && (it.isConsumed || nowMs - it.usedMs >= KEPT_MS));
+    rate.setRate(services.dynamic(BackupKeys.FETCH_RATE));
     if (isFull.getAsBoolean() || rate.delayMs(nowMs) > 0) {
       return;
     }
@@ -166,6 +177,7 @@ public final class RemoteCache {
   }
 
   private void onFailed(Piece piece, BackupException e) {
+    problems.add(piece.id, e);
     failures.add(e.in(services.nameOf(piece.id)), services.wallMs());
     complete(piece, Optional.empty(), Optional.of(e.text())).forEach(Runnable::run);
   }

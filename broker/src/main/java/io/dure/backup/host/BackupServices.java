@@ -20,6 +20,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
+import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
@@ -347,6 +348,11 @@ public record BackupServices(
                 ? topic.name().equals(InternalTopics.OFFSETS)
                 : settingsOf(topic.configs(), image).get(TopicKeys.BACKUP) || topic.isTiered())
         .toList();
+  }
+
+  /** Returns the current value of a dynamic setting of the backup. */
+  public long dynamic(Setting<Long> key) {
+    return image().configs().effective(self(), key, settings.values().get(key));
   }
 
   public boolean isTiered(PartitionId id) {

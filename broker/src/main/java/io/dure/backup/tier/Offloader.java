@@ -8,6 +8,7 @@ import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
+import io.dure.backup.host.RecentProblems;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.Identity;
@@ -52,8 +53,8 @@ public final class Offloader {
   private static final int CONCURRENT_READS = 2;
   private static final int MAX_SPANS = 100;
 
-  /** The records that are verified before the range is extended, even if there are more. */
-  private static final long STEP_BYTES = 1L << 30;
+  /** The records that are verified for one partition before the next has its turn. */
+  private static final long STEP_BYTES = 256L << 20;
 
   /**
    * A partition as of one task of its event loop.
@@ -74,6 +75,7 @@ public final class Offloader {
   private final BackupServices services;
   private final Function<PartitionId, Optional<Chunk>> tips;
   private final Failures failures = new Failures("move records to tiered storage", MAX_BACKOFF_MS);
+  private final RecentProblems problems;
   private final RemoteCache cache;
   private ClusterImage image = ClusterImage.EMPTY;
   private List<PartitionId> led = List.of();
@@ -84,7 +86,8 @@ public final class Offloader {
    * @param tips returns the last chunk that this broker knows of a partition
    */
   public Offloader(BackupServices services, Function<PartitionId, Optional<Chunk>> tips) {
-    this.cache = new RemoteCache(services);
+    this.problems = new RecentProblems(services);
+    this.cache = new RemoteCache(services, problems);
     this.services = services;
     this.tips = tips;
   }
@@ -92,6 +95,10 @@ public final class Offloader {
   /** Callable from any thread. */
   RemoteCache cache() {
     return cache;
+  }
+
+  public RecentProblems problems() {
+    return problems;
   }
 
   public void start() {
@@ -187,28 +194,40 @@ public final class Offloader {
     long wallMs = services.wallMs();
     boolean expires = services.nowMs() >= expiryDueMs;
     expiryDueMs = expires ? services.nowMs() + services.settings().intervalMs() : expiryDueMs;
-    List<BackupException> problems = new ArrayList<>();
+    problems.expire();
+    List<BackupException> failed = new ArrayList<>();
+    boolean[] hasChanged = {false};
     List<PartitionId> begun =
         led.stream().filter(it -> image.backup().remoteOf(it).end() >= 0).toList();
-    Async.each(begun, CONCURRENT_READS, id -> step(id, expires).orElse(Unit.UNIT, problems::add))
+    Async.each(
+            begun,
+            CONCURRENT_READS,
+            id ->
+                step(id, expires)
+                    .accept(it -> hasChanged[0] |= it)
+                    .onFailure(e -> problems.add(id, e))
+                    .orElse(Unit.UNIT, failed::add))
         .andAlways(() -> {
-          long delayMs = Math.min(ROUND_MS, services.settings().intervalMs()) + begun.size();
-          services.home().schedule(failures.update(problems, wallMs).orElse(delayMs), this::round);
+          long idleMs = Math.min(ROUND_MS, services.settings().intervalMs());
+          long delayMs = failures.update(failed, wallMs).orElse(idleMs);
+          services.home().schedule((hasChanged[0] ? 0 : delayMs) + begun.size(), this::round);
         });
   }
 
-  /** Repeats while the range changes. A failure to expire records does not keep others on disk. */
-  private Async<Unit> step(PartitionId id, boolean expires) {
+  /**
+   * Extends the range once, and returns whether it has changed. A failure to expire records does
+   * not keep others on disk.
+   */
+  private Async<Boolean> step(PartitionId id, boolean expires) {
     long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
     Async<State> current = services.onLog(id, log -> stateOf(id, log, uploadedEnd));
     return current
         .then(this::extend)
-        .then(hasChanged ->
-            hasChanged
-                ? step(id, expires)
-                : expires
-                    ? current.then(this::expire).then(it -> it ? step(id, true) : Async.DONE)
-                    : Async.DONE);
+        .then(hasChanged -> (expires ? expireAll(current) : Async.DONE).map(_ -> hasChanged));
+  }
+
+  private Async<Unit> expireAll(Async<State> current) {
+    return current.then(this::expire).then(it -> it ? expireAll(current) : Async.DONE);
   }
 
   private Async<Boolean> change(State state, Optional<RemoteRange> next) {

@@ -9,6 +9,7 @@ import io.dure.backup.upload.ChunkPlan.Target;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
+import io.dure.config.BackupKeys;
 import io.dure.log.LogView;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
@@ -172,13 +173,20 @@ final class PartitionUpload {
           uploaded = Optional.of(new UploadedEnd(known.leaderEpoch(), highest, Optional.of(tip)));
           usesIndex = true;
           if (services.isTiered(id)) {
+            tieredRate.setRate(services.dynamic(BackupKeys.COPY_RATE));
             tieredRate.onRead(tip.chunk().sizeBytes(), services.nowMs());
           }
         })
-        .then(_ ->
-            services.isTiered(id)
-                ? services.pause(tieredRate.delayMs(services.nowMs()))
-                : Async.DONE);
+        .then(_ -> awaitRate());
+  }
+
+  /** Waits in short steps, because an operator may raise the rate. */
+  private Async<Async.Unit> awaitRate() {
+    tieredRate.setRate(services.dynamic(BackupKeys.COPY_RATE));
+    long delayMs = services.isTiered(id) ? tieredRate.delayMs(services.nowMs()) : 0;
+    return delayMs == 0
+        ? Async.DONE
+        : services.pause(Math.min(delayMs, 1_000)).then(_ -> awaitRate());
   }
 
   /** Runs on another thread. The cause of a corrupt batch may also be an incorrect index entry. */

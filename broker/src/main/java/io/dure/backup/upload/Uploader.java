@@ -16,7 +16,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
 import io.dure.broker.txn.TxnShards;
-import io.dure.config.BackupKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.BackupFloor;
@@ -51,7 +50,7 @@ public final class Uploader {
   private final TxnShards transactions;
   private final Map<PartitionId, PartitionUpload> uploads = new HashMap<>();
   private final Failures failures = new Failures("upload records", 30_000);
-  private final RateLimit tieredRate;
+  private final RateLimit tieredRate = new RateLimit(Long.MAX_VALUE);
   private final Offloader offloader;
   private Optional<UUID> claim = Optional.empty();
 
@@ -69,7 +68,6 @@ public final class Uploader {
   public Uploader(BackupServices services, TxnShards transactions) {
     this.services = services;
     this.transactions = transactions;
-    this.tieredRate = new RateLimit(services.settings().values().get(BackupKeys.COPY_RATE));
     this.offloader =
         new Offloader(
             services, id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));

@@ -142,7 +142,8 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     return object(
         "localBytes", usage.map(TierUsage::localBytes),
         "remoteBytes", usage.map(TierUsage::remoteBytes),
-        "uploadLagMs", usage.flatMap(TierUsage::uploadLagMs));
+        "uploadLagMs", usage.flatMap(TierUsage::uploadLagMs),
+        "tierProblem", usage.flatMap(TierUsage::problem));
   }
 
   private static Map<String, String> overridesIn(Config config) {
@@ -215,6 +216,10 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                   TopicView.sizeText(total.map(TierUsage::localBytes)),
                   TopicView.sizeText(total.map(TierUsage::remoteBytes)),
                   total.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-")));
+      tiers.of(topic.name()).values().stream()
+          .flatMap(it -> it.problem().stream())
+          .findFirst()
+          .ifPresent(it -> output.line("  tiered  failure in the last minute: " + it));
     }
     Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
     if (!settings.isEmpty()) {

@@ -59,5 +59,7 @@ final class BackupMetrics {
     // One partition of unknown age must not hide the others from an alert.
     long lagMs = led.stream().mapToLong(it -> it.uploadLagMs().orElse(0L)).max().orElse(0);
     page.gauge("dure_tiered_upload_lag_seconds", "Oldest record not yet uploaded", lagMs / 1e3);
+    long failing = led.stream().filter(it -> it.problem().isPresent()).count();
+    page.gauge("dure_tiered_failing_partitions", "Those with a recent failure", failing);
   }
 }

@@ -30,7 +30,8 @@ class EverySettingPermissionTest {
       min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate
       retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms
       local.retention.bytes local.retention.ms remote.log.copy.disable remote.storage.enable
-      remote.log.delete.on.disable
+      remote.log.delete.on.disable remote.log.manager.copy.max.bytes.per.second
+      remote.log.manager.fetch.max.bytes.per.second
       internal.segment.bytes consumer.session.timeout.ms consumer.heartbeat.interval.ms
       consumer.assignment.interval.ms share.auto.offset.reset share.isolation.level
       share.session.timeout.ms share.heartbeat.interval.ms share.record.lock.duration.ms

@@ -64,7 +64,7 @@ class EveryBrokerSettingTest {
 
   /**
    * Settings that apply to the broker itself. ConfigsIT, ConnectionLimitsIT, RunningNodeTest,
-   * ConsumerGroupTest and ShareSettingChangesTest test their effects.
+   * ConsumerGroupTest, ShareSettingChangesTest and TierLimitsTest test their effects.
    */
   private static final List<String> BROKER_SETTINGS =
       List.of(
@@ -76,7 +76,9 @@ class EveryBrokerSettingTest {
           "max.connections",
           "max.connections.per.ip",
           "max.connections.per.ip.overrides",
-          "producer.id.expiration.ms");
+          "producer.id.expiration.ms",
+          "remote.log.manager.copy.max.bytes.per.second",
+          "remote.log.manager.fetch.max.bytes.per.second");
 
   /**
    * Accepted because Kafka's tools set it together with other throttles. It has no effect, because
@@ -114,9 +116,7 @@ class EveryBrokerSettingTest {
           "remote.list.offsets.request.timeout.ms",
           "remote.log.index.file.cache.total.size.bytes",
           "remote.log.manager.copier.thread.pool.size",
-          "remote.log.manager.copy.max.bytes.per.second",
           "remote.log.manager.expiration.thread.pool.size",
-          "remote.log.manager.fetch.max.bytes.per.second",
           "remote.log.manager.follower.thread.pool.size",
           "remote.log.reader.threads",
           "share.coordinator.cached.buffer.max.bytes",

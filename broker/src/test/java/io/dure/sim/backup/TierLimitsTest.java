@@ -1,0 +1,148 @@
+package io.dure.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.backup.format.Keys;
+import io.dure.backup.store.Workers.Lane;
+import io.dure.config.BackupKeys;
+import io.dure.config.Setting;
+import io.dure.controller.api.Command;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
+import io.dure.metadata.ConfigResource;
+import io.dure.rpc.BackupAdminRequest;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.sim.SimDisk;
+import io.dure.wire.WireError;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tiered topics at the limits of rates, memory and disks, and what operators see of failures. */
+class TierLimitsTest extends TierScenario {
+  private void limit(Setting<Long> rate, long bytesPerSecond) {
+    var change = new Command.ConfigChange(rate.key(), Command.Change.SET, "" + bytesPerSecond);
+    var all = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
+    site.admin.execute(
+        new Command.AlterConfigs(
+            List.of(new Command.Alteration(all, false, List.of(change))), false));
+    site.cluster.runForMs(20);
+  }
+
+  private boolean isLoading(long offset) {
+    return ((ReadOutcome.Found) site.admin.read(leader, id(), offset)).slice().isLoading();
+  }
+
+  @Test
+  void uploadsWaitForTheCopyRateUntilItIsRaised() {
+    create("k=0", "k=1");
+    limit(BackupKeys.COPY_RATE, 1);
+
+    long requestedMs = site.requestPoint();
+    site.cluster.runForMs(10_000);
+    assertThat(site.hasPoint(requestedMs)).isFalse();
+
+    limit(BackupKeys.COPY_RATE, 1 << 20);
+    site.cluster.runForMs(2_500);
+    assertThat(site.hasPoint(requestedMs)).isTrue();
+  }
+
+  @Test
+  void remoteReadsWaitForTheFetchRateUntilItIsRaised() {
+    create("k=0", "k=1");
+    offload(1);
+    site.produce("t", "k=2");
+    site.point();
+    site.produce("t", "k=3");
+    offload(3);
+    limit(BackupKeys.FETCH_RATE, 1);
+    read(id(), 0);
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(isLoading(2)).isTrue();
+      site.cluster.runForMs(1_000);
+    }
+    assertThat(values("t", 3)).containsExactly("3");
+
+    limit(BackupKeys.FETCH_RATE, 1 << 20);
+    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3");
+  }
+
+  @Test
+  void readersOfManyOffsetsStayWithinTheBudget() {
+    int count = 60;
+    create(IntStream.rangeClosed(0, count).mapToObj(i -> "k=" + i).toArray(String[]::new));
+    offload(count);
+    MemoryBudget budget = site.cluster.node(leader).memory().of(Budget.BACKUP);
+    site.store.block(Lane.READ::equals);
+
+    for (int offset = 0; offset < count; offset++) {
+      assertThat(isLoading(offset)).isTrue();
+    }
+    assertThat(budget.usedBytes()).isBetween(budget.limitBytes() / 2, budget.limitBytes());
+
+    site.store.block(_ -> false);
+    assertThat(values("t", 0)).hasSize(count + 1);
+    site.await("the release of the memory", () -> budget.usedBytes() == 0);
+  }
+
+  @Test
+  void diskThatFillsWhileTheStoreHangsIsFreedWhenItReturns() {
+    site.create("t", TIERED, leader);
+    SimDisk disk = site.cluster.disk(leader);
+    site.store.block(_ -> true);
+    String large = "k=" + "v".repeat(20_000);
+    site.produce("t", Collections.nCopies(50, large).toArray(String[]::new));
+    disk.capacity(disk.usedBytes() + ScriptedCluster.RESERVE_BYTES / 4);
+    site.cluster.runForMs(3_000);
+
+    assertThatThrownBy(() -> site.produce("t", large)).isInstanceOf(AssertionError.class);
+    assertThat(values("t", 49)).hasSize(1);
+
+    site.store.block(_ -> false);
+    offload(49);
+    site.produce("t", "k=last");
+    assertThat(values("t", 0)).hasSize(51).endsWith("last");
+  }
+
+  /** aiven#562. */
+  @Test
+  void idleFollowerDeletesItsLastSegment() {
+    create("k=0", "k=1");
+    site.configure("t", "local.retention.ms", "1");
+    site.cluster.runForMs(10);
+
+    offload(2);
+
+    site.await(
+        "the deletion",
+        () ->
+            site.cluster.disk(follower).files().stream()
+                .filter(it -> it.startsWith("t-0/") && it.endsWith(".log"))
+                .toList()
+                .equals(List.of("t-0/00000000000000000002.log")));
+  }
+
+  @Test
+  void failureIsReportedForAMinute() {
+    createOffloaded();
+    assertThat(problem()).isEmpty();
+    removeChunks();
+
+    assertThat(errorAt(0)).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
+
+    assertThat(problem().orElseThrow()).contains(Keys.LOGS);
+    site.cluster.runForMs(62_000);
+    assertThat(problem()).isEmpty();
+  }
+
+  private Optional<String> problem() {
+    return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeTiers(List.of("t"))))
+        .total("t", 1)
+        .orElseThrow()
+        .problem();
+  }
+}
