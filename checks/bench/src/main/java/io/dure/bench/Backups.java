@@ -4,15 +4,12 @@ import io.dure.bench.ProduceFrames.Shape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -85,30 +82,24 @@ final class Backups implements Callable<Integer> {
   @Option(names = "--dir", description = "Directory for broker data and the backup.")
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
-  private final Map<String, Map<String, List<Map<String, Double>>>> costs = new LinkedHashMap<>();
-  private final Map<String, Map<String, List<Map<String, Double>>>> copies = new LinkedHashMap<>();
-  private final Map<String, Map<String, List<Map<String, Double>>>> holds = new LinkedHashMap<>();
-
   @Override
   public Integer call() throws Exception {
-    CompletableFuture.delayedExecutor(timeout, TimeUnit.SECONDS)
-        .execute(() -> {
-          System.err.println("The run did not finish within " + timeout + " s. See --timeout.");
-          System.exit(1);
-        });
+    Turns.limit(timeout);
+    var costs = new Turns(runs, flameGraphs);
+    var copies = new Turns(runs, flameGraphs);
+    var holds = new Turns(runs, flameGraphs);
     try (Cluster backedUp = cluster()) {
       start(
           backedUp.with(
               "-c", "backup.url=" + url(backedUp), "-c", "backup.interval.ms=" + intervalMs));
       try (Cluster plain = cluster()) {
         start(plain);
-        compare(new Subject("backup", backedUp), new Subject("none", plain));
+        compare(new Subject("backup", backedUp), new Subject("none", plain), costs, copies);
       }
       if (parts.contains(Part.HOLD)) {
         for (int partitions : List.of(LoadTopic.PARTITIONS, manyPartitions)) {
           var subject = new Subject("backup", backedUp);
-          measure(
-              holds,
+          holds.measure(
               "hold with " + partitions + " partitions",
               subject,
               runs - 1,
@@ -116,20 +107,21 @@ final class Backups implements Callable<Integer> {
         }
       }
     }
-    List.of(costs, copies, holds).stream().filter(it -> !it.isEmpty()).forEach(Report::print);
+    List.of(costs, copies, holds).forEach(Turns::print);
     return 0;
   }
 
-  private void compare(Subject backedUp, Subject plain) throws Exception {
+  private void compare(Subject backedUp, Subject plain, Turns costs, Turns copies)
+      throws Exception {
     List<Subject> both = List.of(backedUp, plain);
     boolean writes = parts.contains(Part.CPU) || parts.contains(Part.RESTORE);
     for (int turn = -warm; writes && turn < runs; turn++) {
       String suffix = "-" + (warm + turn);
       for (Subject it : both) {
-        measure(costs, "write", it, turn, () -> write(it, it.name() + suffix, it == backedUp));
+        costs.measure("write", it, turn, () -> write(it, it.name() + suffix, it == backedUp));
       }
       if (parts.contains(Part.RESTORE)) {
-        copy(backedUp.cluster(), backedUp.name() + suffix, plain.cluster(), turn);
+        copy(backedUp.cluster(), backedUp.name() + suffix, plain.cluster(), copies, turn);
       }
       for (Subject it : both) {
         it.cluster().clients().deleteTopic(it.name() + suffix);
@@ -137,7 +129,7 @@ final class Backups implements Callable<Integer> {
     }
     for (int turn = -warm; parts.contains(Part.LATENCY) && turn < runs; turn++) {
       for (Subject it : both) {
-        measure(costs, "latency", it, turn, () -> latency(it));
+        costs.measure("latency", it, turn, () -> latency(it));
         // The rest of the upload must not disturb the other cluster's turn.
         DureCommand.run(backedUp.cluster(), "backup", "create");
       }
@@ -167,11 +159,11 @@ final class Backups implements Callable<Integer> {
     return new Figures().latencies(producer.runUntil(topic, () -> System.nanoTime() >= untilNs));
   }
 
-  private void copy(Cluster source, String topic, Cluster target, int turn) throws Exception {
+  private void copy(Cluster source, String topic, Cluster target, Turns copies, int turn)
+      throws Exception {
     Map<TopicPartition, Long> ends = ends(source, topic);
     String[] restore = {"restore", "--from", url(source), "--topic", topic, "--yes"};
-    measure(
-        copies,
+    copies.measure(
         "copy",
         new Subject("restore", target),
         turn,
@@ -188,8 +180,7 @@ final class Backups implements Callable<Integer> {
     while (Files.exists(replica(target, topic))) {
       Thread.sleep(POLL_MS);
     }
-    measure(
-        copies,
+    copies.measure(
         "copy",
         new Subject("mirror", target),
         turn,
@@ -263,36 +254,6 @@ final class Backups implements Callable<Integer> {
 
   private static double gib(Map<TopicPartition, Long> ends) {
     return Backlog.gib(ends.values().stream().mapToLong(Long::longValue).sum());
-  }
-
-  /** Runs a turn, which counts unless its number is negative. */
-  private void measure(
-      Map<String, Map<String, List<Map<String, Double>>>> results,
-      String name,
-      Subject subject,
-      int turn,
-      Callable<Figures> load)
-      throws Exception {
-    List<Long> pids = subject.cluster().pids();
-    new ProcessBuilder("sync").start().waitFor();
-    Optional<Profiler> profiler = Optional.empty();
-    if (flameGraphs.isPresent() && turn == runs - 1) {
-      profiler = Optional.of(new Profiler(flameGraphs.get()));
-      profiler.get().start(pids);
-    }
-    Figures figures = WarmTurn.measureOnce(pids, load);
-    if (profiler.isPresent()) {
-      profiler.get().stop(pids, name + " " + subject.name());
-    }
-    System.out.printf(
-        "%s  %s%s: %s%n",
-        subject.name(), name, turn < 0 ? ", not counted" : "", Report.format(figures.values()));
-    if (turn >= 0) {
-      results
-          .computeIfAbsent(name, _ -> new LinkedHashMap<>())
-          .computeIfAbsent(subject.name(), _ -> new ArrayList<>())
-          .add(figures.values());
-    }
   }
 
   private static String url(Cluster cluster) {

@@ -52,6 +52,7 @@ final class Cluster implements AutoCloseable {
   private final List<Integer> ports;
   private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
   private final List<String> options = new ArrayList<>();
+  private final List<String> environment = new ArrayList<>(List.of("env"));
 
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls)
       throws IOException {
@@ -74,6 +75,12 @@ final class Cluster implements AutoCloseable {
   /** Adds command-line options for Dure brokers. */
   Cluster with(String... more) {
     options.addAll(List.of(more));
+    return this;
+  }
+
+  /** Adds variables, as NAME=VALUE, to the environment of Dure brokers. */
+  Cluster withEnvironment(List<String> variables) {
+    environment.addAll(variables);
     return this;
   }
 
@@ -166,6 +173,16 @@ final class Cluster implements AutoCloseable {
         });
   }
 
+  /** Starts one more Dure broker, which joins the others, and returns its ID. */
+  int join() {
+    int node = nodes + 1;
+    BrokerCommand command =
+        dureCommand(node, "127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + FreePorts.next())
+            .withArguments(List.of("--join", address(1)));
+    processes.put(node, BrokerProcess.start(command, directory.resolve("node-" + node + ".log")));
+    return node;
+  }
+
   private ProcessBuilder kafkaCommand(int node, Path log) {
     var command = new ArrayList<>(List.of(java()));
     command.addAll(KAFKA_FLAGS);
@@ -176,14 +193,19 @@ final class Cluster implements AutoCloseable {
   }
 
   private BrokerCommand dureCommand(int node) {
-    String listen = (tls.isPresent() ? "SSL://" : "") + address(node);
+    return dureCommand(node, address(node), secondAddress(node))
+        .withFounders(IntStream.rangeClosed(1, nodes).mapToObj(n -> n + "@" + address(n)).toList());
+  }
+
+  private BrokerCommand dureCommand(int node, String address, String console) {
+    String listen = (tls.isPresent() ? "SSL://" : "") + address;
     return BrokerCommand.of(Path.of(home, "dure"), listen, directory.resolve("node-" + node))
         .withJvmOptions(MAX_HEAP, WarmTurn.JVM_FLAG)
         .withNodeId(node)
         .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
-        .withArguments(List.of("--console", secondAddress(node)))
+        .withArguments(List.of("--console", console))
         .withArguments(options)
-        .withFounders(IntStream.rangeClosed(1, nodes).mapToObj(n -> n + "@" + address(n)).toList());
+        .withWrapper(environment);
   }
 
   private String kafkaConfig(int node) {

@@ -20,10 +20,11 @@ import picocli.CommandLine.Option;
       Cost.class,
       Mirroring.class,
       Backups.class,
+      Tiering.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
-    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup)")
+    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

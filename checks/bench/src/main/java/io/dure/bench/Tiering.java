@@ -1,0 +1,183 @@
+package io.dure.bench;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Measures a tiered topic whose history is in SeaweedFS, on the same machine. */
+@Command(
+    name = "tiered",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    description = "Measures reads from tiered storage, and the time to fill a fourth broker.")
+final class Tiering implements Callable<Integer> {
+  enum Part {
+    READ,
+    LATENCY,
+    FILL
+  }
+
+  static final String TOPIC = "history";
+  private static final int NODES = 3;
+  private static final int MAX_WRITE_SECONDS = 3_600;
+  private static final long SEGMENT_BYTES = 8 << 20;
+  private static final int POLL_MS = 100;
+
+  @Option(names = "--what", split = ",", description = "Any of: ${COMPLETION-CANDIDATES}.")
+  Set<Part> parts = EnumSet.allOf(Part.class);
+
+  @Option(names = "--read-mib", description = "MiB that a turn reads from the store.")
+  int readMib = 1_024;
+
+  @Option(names = "--history-mib", description = "MiB in the topic when the fourth broker joins.")
+  int historyMib = 5_120;
+
+  @Option(names = "--local-mib", description = "MiB of these that stay on the disks.")
+  int localMib = 200;
+
+  @Option(names = "--warm", description = "Reads of the topic before the first turn.")
+  int warm = 10;
+
+  @Option(names = "--runs", description = "Counted turns.")
+  int runs = 3;
+
+  @Option(names = "--rate", description = "Records of 1 KB per second in a latency turn.")
+  int rate = 2_000;
+
+  @Option(
+      names = "--flame-graphs",
+      description = "Profile the brokers in the last turns, into this directory.")
+  Optional<Path> flameGraphs = Optional.empty();
+
+  @Option(names = "--timeout", description = "Seconds after which the run fails.")
+  int timeout = 1_800;
+
+  @Option(names = "--dir", description = "Directory for broker data and the store.")
+  Path dir = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Override
+  public Integer call() throws Exception {
+    Turns.limit(timeout);
+    var rates = new Turns(runs, flameGraphs);
+    var latencies = new Turns(runs, flameGraphs);
+    var fills = new Turns(runs, Optional.empty());
+    if (parts.contains(Part.READ) || parts.contains(Part.LATENCY)) {
+      try (Cluster cluster = cluster();
+          S3Server store = new S3Server(cluster.directory().resolve("s3"))) {
+        startTiered(cluster, store, readMib, 0);
+        var reads = new RemoteReads(cluster, store);
+        reads.warmUp(warm);
+        for (int turn = -1; parts.contains(Part.READ) && turn < runs; turn++) {
+          reads.measureRates(rates, turn);
+        }
+        for (int turn = -2; parts.contains(Part.LATENCY) && turn < runs; turn++) {
+          reads.measureLatencies(latencies, turn, rate);
+        }
+      }
+    }
+    for (int turn = 0; parts.contains(Part.FILL) && turn < runs; turn++) {
+      try (Cluster cluster = cluster();
+          S3Server store = new S3Server(cluster.directory().resolve("s3"))) {
+        startTiered(cluster, store, historyMib, localMib);
+        fills.measure("fourth broker", new Subject("tiered", cluster), turn, () -> fill(cluster));
+      }
+      try (Cluster cluster = cluster()) {
+        start(cluster);
+        write(cluster, historyMib);
+        fills.measure("fourth broker", new Subject("local", cluster), turn, () -> fill(cluster));
+      }
+    }
+    List.of(rates, latencies, fills).forEach(Turns::print);
+    return 0;
+  }
+
+  private Cluster cluster() throws Exception {
+    var cluster = new Cluster(Cluster.System.DURE, NODES, dir, false, Optional.empty());
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
+    return cluster;
+  }
+
+  private static void start(Cluster cluster) throws Exception {
+    cluster.startAll();
+    new Workloads(cluster.clients(), List.of()).untilFirstAck(System.nanoTime(), "first");
+  }
+
+  private static void write(Cluster cluster, int mib, String... settings) throws Exception {
+    var create = new ArrayList<>(List.of("create", TOPIC, "-p", "" + LoadTopic.PARTITIONS));
+    create.add("-c=segment.bytes=" + SEGMENT_BYTES);
+    List.of(settings).forEach(it -> create.add("-c=" + it));
+    DureCommand.run(cluster, "topic", create.toArray(String[]::new));
+    System.out.println("writing " + mib + " MiB");
+    new EncodedLoads(cluster.clients(), cluster.pids())
+        .produce(TOPIC, MAX_WRITE_SECONDS, (long) mib << 20, false);
+  }
+
+  /** Writes the history, and waits until only about {@code localMib} of it are on the disks. */
+  private static void startTiered(Cluster cluster, S3Server store, int mib, int localMib)
+      throws Exception {
+    cluster
+        .withEnvironment(S3Server.ENVIRONMENT)
+        .with("-c", "backup.url=s3://" + S3Server.BUCKET + "/bench")
+        .with("-c", "backup.s3.endpoint.url=" + store.endpoint());
+    // Only whole segments leave, so half of one remains on average.
+    long localBytes = ((long) localMib << 20) / LoadTopic.PARTITIONS - SEGMENT_BYTES / 2;
+    String limit = localBytes > 0 ? "local.retention.bytes=" + localBytes : "local.retention.ms=1";
+    start(cluster);
+    DureCommand.run(cluster, "backup", "create");
+    write(cluster, mib, "remote.storage.enable=true", limit);
+    DureCommand.run(cluster, "backup", "create");
+    double mostMib = 1 + localMib + (localMib > 0 ? LoadTopic.PARTITIONS * SEGMENT_BYTES >> 21 : 0);
+    try (Admin admin = cluster.clients().admin()) {
+      for (int node = 1; node <= NODES; node++) {
+        while (mibOn(admin, node) > mostMib) {
+          Thread.sleep(POLL_MS);
+        }
+      }
+    }
+    // The store's own writes must not disturb the turns.
+    Leftovers.sync();
+  }
+
+  private static double mibOn(Admin admin, int node) throws Exception {
+    return admin.describeLogDirs(List.of(node)).descriptions().get(node).get().values().stream()
+            .flatMap(it -> it.replicaInfos().entrySet().stream())
+            .filter(it -> it.getKey().topic().equals(TOPIC))
+            .mapToLong(it -> it.getValue().size())
+            .sum()
+        / (double) (1 << 20);
+  }
+
+  /** Measures from the launch of a fourth broker until it has its share, and no replica moves. */
+  private static Figures fill(Cluster cluster) throws Exception {
+    int share = NODES * LoadTopic.PARTITIONS / (NODES + 1);
+    try (Admin admin = cluster.clients().admin(Map.of("retry.backoff.ms", POLL_MS))) {
+      double localMib = mibOn(admin, 1);
+      long startedNs = System.nanoTime();
+      int node = cluster.join();
+      while (inSyncOn(admin, node) < share
+          || !admin.listPartitionReassignments().reassignments().get().isEmpty()) {
+        Thread.sleep(POLL_MS);
+      }
+      return new Figures()
+          .put("seconds", (System.nanoTime() - startedNs) / 1e9)
+          .put("local MiB", localMib)
+          .put("copied MiB", mibOn(admin, node));
+    }
+  }
+
+  private static long inSyncOn(Admin admin, int node) throws Exception {
+    return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().values().stream()
+        .flatMap(it -> it.partitions().stream())
+        .filter(it -> it.isr().stream().map(Node::id).anyMatch(id -> id == node))
+        .count();
+  }
+}
