@@ -1,12 +1,29 @@
 package io.dure.log.segment;
 
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.log.settings.LogSettings;
+import java.util.function.Supplier;
 
 /** The offset index and the time index of one segment, in memory. */
 record Indexes(OffsetIndex offsets, TimeIndex times) {
   static Indexes empty(long base) {
     return new Indexes(new OffsetIndex(base), new TimeIndex(base));
+  }
+
+  /**
+   * Returns empty indexes if corruption prevents their rebuild, so that appends continue until it
+   * is repaired. A missing entry only makes a read start earlier.
+   */
+  static Indexes orEmpty(long base, Supplier<Indexes> load) {
+    try {
+      return load.get();
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      return empty(base);
+    }
   }
 
   /** Builds the indexes from the headers of the batches in the first {@code sizeBytes}. */

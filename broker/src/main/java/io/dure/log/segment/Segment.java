@@ -276,9 +276,9 @@ public final class Segment {
       largest = new TimedOffset(lastOffset, maxTimestamp);
     }
     if (sizeBytes - lastIndexedAt > settings.indexIntervalBytes()) {
-      Indexes both = indexes(settings);
-      both.offsets().add(lastOffset, sizeBytes);
-      both.times().add(largest);
+      indexes = Optional.of(Indexes.orEmpty(base, () -> indexes(settings)));
+      indexes.get().offsets().add(lastOffset, sizeBytes);
+      indexes.get().times().add(largest);
       lastIndexedAt = sizeBytes;
     }
     sizeBytes += (int) BatchFormat.sizeBytes(bytes, at);

@@ -326,6 +326,23 @@ class PartitionLogTest {
         .isInstanceOf(ProducerVerdict.Duplicate.class);
   }
 
+  @Test
+  void appendsContinueIfTheIndexesAreLostAndAnEarlierHeaderIsCorrupt() {
+    for (int i = 0; i < 10; i++) {
+      log.appendAsLeader(LogFixture.batch(1, 3_000, i), 1, 0);
+    }
+    log.close();
+    disk.lose(FIRST.replace(".log", ".index"));
+    disk.flipBit(FIRST, 16, 0);
+    log = open(LogSettings.DEFAULT);
+
+    for (int i = 10; i < 20; i++) {
+      log.appendAsLeader(LogFixture.batch(1, 3_000, i), 1, 0);
+    }
+
+    assertThat(log.read(19, 1, 20).end()).isEqualTo(20);
+  }
+
   /** The positions are in the marker's magic byte and in its record. */
   @ParameterizedTest
   @ValueSource(ints = {16, 70})
