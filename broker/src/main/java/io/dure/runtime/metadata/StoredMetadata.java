@@ -40,7 +40,9 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
                     + " missing or corrupt")
                 .formatted(log.startOffset()));
       }
-
+      if (snapshot.endOffset() >= log.endOffset()) {
+        rollIfEndIsCorrupt(log);
+      }
       return new StoredMetadata(
           opened,
           snapshot,
@@ -59,6 +61,24 @@ record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters)
     OpenedLog empty = openLog(context, Math.max(1, leastEnd));
 
     return new StoredMetadata(empty, ClusterImage.EMPTY, new VoterSets(founders, 0));
+  }
+
+  /**
+   * A startup reads no records that the snapshot has. A read of the next ones would pass over their
+   * headers, unless a new segment begins.
+   */
+  private static void rollIfEndIsCorrupt(PartitionLog log) {
+    long last = log.endOffset() - 1;
+    try {
+      if (last >= log.startOffset()) {
+        log.readSpan(last, 1, log.endOffset());
+      }
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      log.rollIfActive(last);
+    }
   }
 
   private static OpenedLog openLog(LoopContext context, long leastEnd) {

@@ -70,6 +70,11 @@ class SweepTest {
     assertCasePasses("journaled-rebooted:delete:%/unflushed");
   }
 
+  @Test
+  void metadataLogWithAHoleBelowItsSnapshotAcceptsRecords() {
+    assertCasePasses("tiered-rebooted:restore:%/%.log:1");
+  }
+
   private static void assertCasePasses(String name) {
     var trace = new ByteArrayOutputStream();
 
