@@ -420,3 +420,23 @@ tests:
         exp_samples:
           - {labels: '{alertname="DureBackupOld"}', value: 1}
           - {labels: '{alertname="DureBackupFailing"}', value: 1}
+  - name: an old restore point, a failing backup and a failing tiered partition
+    interval: 10s
+    input_series:
+      - {series: 'up{job="dure", instance="a"}', values: '1x100'}
+      - {series: 'dure_controller{instance="a"}', values: '1x100'}
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x100'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '901+10x100'}
+      - {series: 'dure_backup_failing{instance="a"}', values: '1x100'}
+      - {series: 'dure_tiered_failing_partitions{instance="a"}', values: '2x100'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="DureBackupOld"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="DureBackupOld"}', value: 1}
+          - {labels: '{alertname="DureBackupFailing"}', value: 1}
+          - {labels: '{alertname="DureTieredStorageFailing"}', value: 1}
