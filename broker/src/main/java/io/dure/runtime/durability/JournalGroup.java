@@ -215,26 +215,29 @@ record JournalGroup(
       this.file = file;
     }
 
-    /** Reads the group with the given number, which is expected at position {@code at}. */
+    /**
+     * Reads the group with the given number, which is expected at position {@code at}. A wrong
+     * stamp means a torn write, unless the checksum shows that only the stamp is corrupt.
+     */
     Found read(long at, long number) {
-      if (!fill(at, SECTOR_BYTES) || sectors.getLong(0) != number) {
+      if (!fill(at, SECTOR_BYTES)) {
         return new Found.None();
       }
+      boolean isWhole = sectors.getLong(0) == number;
       int contentBytes = sectors.getInt(SIZE_AT);
       if (contentBytes < HEAD_BYTES || contentBytes > MAX_BYTES) {
-        return new Found.Damaged();
+        return isWhole ? new Found.Damaged() : new Found.None();
       }
       int size = sectors(contentBytes) * SECTOR_BYTES;
       if (!fill(at, size)) {
         return new Found.None();
       }
       for (int sector = 0; sector < size; sector += SECTOR_BYTES) {
-        if (sectors.getLong(sector) != number) {
-          return new Found.None();
-        }
+        isWhole &= sectors.getLong(sector) == number;
+        sectors.putLong(sector, number);
       }
       if (sectors.getInt(CRC_AT) != crc(sectors, 0, contentBytes)) {
-        return new Found.Damaged();
+        return isWhole ? new Found.Damaged() : new Found.None();
       }
       content = cleared(content, contentBytes);
       return new Found.Intact(decode(number, copyContent(sectors, content), roundUpToBlock(size)));
