@@ -3,15 +3,16 @@ package io.dure.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.RetentionChange.Policy;
+import io.dure.model.TierUsage;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RetentionChangeTest {
-  /** Parses the cleanup policy, the time limit and the size limit, separated by spaces. */
+  /** Parses the cleanup policy, the two limits and optionally the tiering, separated by spaces. */
   private static Policy policy(String values) {
-    return Policy.of(key -> values.split(" ", -1)[RetentionChange.KEYS.indexOf(key)]);
+    return Policy.of(key -> (values + " false").split(" ", -1)[RetentionChange.KEYS.indexOf(key)]);
   }
 
   @ParameterizedTest
@@ -35,7 +36,8 @@ class RetentionChangeTest {
       String before, String after, long deleted, long compacted) {
     var change = new RetentionChange(policy(before), policy(after));
 
-    assertThat(change.loss(Optional.of(100L), Optional.of(40L), Optional.of(1_000L)))
+    assertThat(
+            change.loss(Optional.of(100L), Optional.of(40L), Optional.of(1_000L), Optional.empty()))
         .isEqualTo(new RecordLoss(100, deleted, compacted, 0));
   }
 
@@ -44,11 +46,30 @@ class RetentionChangeTest {
     var bySize = new RetentionChange(policy("delete 9 -1"), policy("delete 9 10"));
     var byTime = new RetentionChange(policy("delete 9 -1"), policy("delete 7 -1"));
 
-    assertThat(bySize.loss(Optional.of(5L), Optional.of(5L), Optional.empty()))
+    assertThat(bySize.loss(Optional.of(5L), Optional.of(5L), Optional.empty(), Optional.empty()))
         .isEqualTo(RecordLoss.UNKNOWN_PARTITION);
-    assertThat(bySize.loss(Optional.of(0L), Optional.of(0L), Optional.empty()).isPossible())
+    assertThat(
+            bySize
+                .loss(Optional.of(0L), Optional.of(0L), Optional.empty(), Optional.empty())
+                .isPossible())
         .isFalse();
-    assertThat(byTime.loss(Optional.of(5L), Optional.of(5L), Optional.empty()).isPossible())
+    assertThat(
+            byTime
+                .loss(Optional.of(5L), Optional.of(5L), Optional.empty(), Optional.empty())
+                .isPossible())
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"delete -1 500 true, 50", "delete -1 -1 false, 90", "delete -1 50 false, 95"})
+  void lossOfTieredTopicCountsTheRemoteRecords(String after, long deleted) {
+    var change = new RetentionChange(policy("delete -1 -1 true"), policy(after));
+    var tiers = new TierUsage(100, 900, Optional.empty(), Optional.empty());
+    Optional<Long> hundred = Optional.of(100L);
+
+    assertThat(change.loss(hundred, hundred, hundred, Optional.of(tiers)))
+        .isEqualTo(new RecordLoss(100, deleted, 0, 0));
+    assertThat(change.loss(hundred, hundred, hundred, Optional.empty()))
+        .isEqualTo(RecordLoss.UNKNOWN_PARTITION);
   }
 }

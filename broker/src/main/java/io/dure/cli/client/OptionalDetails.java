@@ -1,7 +1,11 @@
 package io.dure.cli.client;
 
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 
 /**
@@ -24,6 +28,21 @@ public final class OptionalDetails {
       return Optional.ofNullable(response.get());
     } catch (ExecutionException e) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the usage of the tiered ones among these topics. Kafka and earlier releases have none.
+   */
+  public static DescribeTiers.Response tiers(ClusterOptions cluster, List<String> topics)
+      throws InterruptedException {
+    var none = new DescribeTiers.Response(Map.of());
+    try {
+      return topics.isEmpty()
+          ? none
+          : cluster.dureAdmin().call(new DescribeTiers(topics), timeoutMs(cluster));
+    } catch (ExecutionException | KafkaException _) {
+      return none;
     }
   }
 }

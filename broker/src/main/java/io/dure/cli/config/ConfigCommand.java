@@ -244,8 +244,10 @@ public final class ConfigCommand {
           alter(admin, target.kind(), names, changes, true);
         }
         Map<String, RecordLoss> losses =
-            new RetentionPreview(target, example.views(), changes)
-                .estimate(admin, names, cluster.timeoutMs);
+            new RetentionPreview(target, example.views(), changes).estimate(admin, names, cluster);
+        if (!losses.isEmpty() && !topics.isRegex) {
+          alter(admin, target.kind(), names, changes, true); // a rejected change loses nothing
+        }
         List<String> warnings =
             new ArrayList<>(SettingWarnings.print(RetentionPreview.warnings(losses)));
         if (!losses.isEmpty()) {

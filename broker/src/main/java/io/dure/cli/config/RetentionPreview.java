@@ -7,6 +7,7 @@ import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_TO
 import io.dure.admin.RecordLoss;
 import io.dure.admin.RetentionChange;
 import io.dure.admin.RetentionChange.Policy;
+import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,7 +43,7 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
   private static final int MAX_TOPICS_SHOWN = 20;
 
   /** Returns the possible losses by topic. {@code names} are those of the changed resources. */
-  Map<String, RecordLoss> estimate(Admin admin, List<String> names, int timeoutMs)
+  Map<String, RecordLoss> estimate(Admin admin, List<String> names, ClusterOptions cluster)
       throws ExecutionException, InterruptedException {
     var losses = new TreeMap<String, RecordLoss>();
     List<String> keys = RetentionChange.KEYS.stream().map(this::keyOfTarget).toList();
@@ -83,7 +85,12 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
             admin,
             partitions,
             it -> readable.containsKey(it) ? readable.get(it).cutoffMs(nowMs) : 0,
-            timeoutMs);
+            cluster.timeoutMs);
+    List<String> tiered =
+        affected.stream()
+            .filter(it -> readable.containsKey(it) && readable.get(it).before().isTiered())
+            .toList();
+    var tiers = OptionalDetails.tiers(cluster, tiered);
     for (ClusterView.Partition each : partitions) {
       RetentionChange change = readable.get(each.topic());
       PartitionStats now = stats.getOrDefault(each.topicPartition(), PartitionStats.UNKNOWN);
@@ -91,7 +98,11 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
           each.topic(),
           change == null
               ? RecordLoss.UNKNOWN_PARTITION
-              : change.loss(now.records(), now.recent(), now.bytes()),
+              : change.loss(
+                  now.records(),
+                  now.recent(),
+                  now.bytes(),
+                  Optional.ofNullable(tiers.of(each.topic()).get(each.index()))),
           RecordLoss::plus);
     }
     losses.values().removeIf(it -> !it.isPossible());
@@ -113,10 +124,17 @@ record RetentionPreview(ConfigTarget target, List<ConfigView> own, List<AlterCon
   }
 
   private Policy policy(Config topic, List<AlterConfigOp> applied) {
+    ConfigEntry tiering = topic.get("remote.storage.enable");
+    boolean isTiered = tiering != null && Boolean.parseBoolean(tiering.value());
     return Policy.of(key -> {
+      ConfigEntry entry = topic.get(key);
+      if (entry == null) {
+        return ""; // an old release of Kafka
+      } else if (isTiered && isBroker() && key.equals("cleanup.policy")) {
+        return entry.value();
+      }
       // The sources are declared in order of precedence.
       var values = new EnumMap<ConfigSource, String>(ConfigSource.class);
-      ConfigEntry entry = topic.get(key);
       for (ConfigEntry.ConfigSynonym each : entry.synonyms()) {
         long unitMs =
             each.name().endsWith(".hours")

@@ -28,13 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,14 +121,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
             .map(TopicView::name)
             .filter(name -> !overrides.containsKey(name) || isTiered(name))
             .toList();
-    int timeoutMs = OptionalDetails.timeoutMs(cluster);
-    try {
-      if (!candidates.isEmpty()) {
-        tiers = cluster.dureAdmin().call(new DescribeTiers(candidates), timeoutMs);
-      }
-    } catch (ExecutionException | KafkaException _) {
-      // Like the other details, these are optional. Kafka and earlier releases do not have them.
-    }
+    tiers = OptionalDetails.tiers(cluster, candidates);
   }
 
   private boolean isTiered(String topic) {

@@ -20,6 +20,8 @@ import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
 import io.dure.console.node.TopicStatistics;
 import io.dure.metadata.TopicImage;
+import io.dure.model.TierUsage;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.text.JsonWriter;
 import io.dure.text.Units;
@@ -159,6 +161,12 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
     Map<TopicPartition, Long> kept =
         reader.offsets(ends.keySet(), change.cutoffMs(nodeView.wallMs()));
     Map<TopicPartition, Long> sizes = statistics.sizes(List.copyOf(ends.keySet()));
+    Map<Integer, TierUsage> tiers =
+        Optional.of(new DescribeTiers(List.of(topic.name())))
+            .filter(_ -> topic.isTiered())
+            .flatMap(it -> nodeView.request(nodeView.self(), it))
+            .map(it -> it.of(topic.name()))
+            .orElse(Map.of());
     RecordLoss loss = RecordLoss.NONE;
     for (TopicPartition each : partitions) {
       Optional<Long> end = Optional.ofNullable(ends.get(each));
@@ -168,7 +176,8 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
                   end.map(last -> last - starts.getOrDefault(each, 0L)),
                   Optional.ofNullable(kept.get(each))
                       .flatMap(first -> end.map(last -> first < 0 ? 0 : Math.max(0, last - first))),
-                  Optional.ofNullable(sizes.get(each))));
+                  Optional.ofNullable(sizes.get(each)),
+                  Optional.ofNullable(tiers.get(each.partition()))));
     }
     return Response.of(loss);
   }
