@@ -3,15 +3,19 @@ package io.dure.doctor;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.model.BackupStatus;
+import io.dure.model.TierUsage;
 import io.dure.text.PrintableText;
 import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/** Turns the status of the backup and of a restore into findings. */
+/** Turns the status of the backup, of a restore and of tiered storage into findings. */
 public final class BackupCheck {
   private static final int MAX_INTERVALS = 3;
+  private static final int MAX_TOPICS = 5;
 
   /** A shorter failure is usually caused by an election. */
   private static final long TOLERATED_MS = 30_000;
@@ -47,6 +51,20 @@ public final class BackupCheck {
                 .orElse(Finding.of(Code.RESTORE_RUNNING, Severity.MEDIUM)))
         .ifPresent(found::add);
     return found;
+  }
+
+  /** Returns a finding for each of the first tiered topics that have a recent failure. */
+  public static List<Finding> ofTiers(Map<String, Map<Integer, TierUsage>> tiers) {
+    List<Finding> found = new ArrayList<>();
+    new TreeMap<>(tiers)
+        .forEach((topic, partitions) ->
+            TierUsage.total(partitions.values())
+                .problem()
+                .map(PrintableText::escape)
+                .map(it ->
+                    Finding.of(Code.TIERS_FAILING, Severity.HIGH, "topic", topic, "detail", it))
+                .ifPresent(found::add));
+    return found.stream().limit(MAX_TOPICS).toList();
   }
 
   private static Optional<Finding> failure(

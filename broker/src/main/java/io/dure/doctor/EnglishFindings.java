@@ -328,6 +328,7 @@ final class EnglishFindings {
       case RESTORE_RUNNING ->
           new FindingText("Topics are unavailable until their restore ends.", SEE_BACKUP);
       case BACKUP_FAILING -> new FindingText("The backup is failing.", "{detail}");
+      case TIERS_FAILING -> new FindingText("Tiered storage fails for topic {topic}.", "{detail}");
       case BACKUP_NO_POINT -> new FindingText("No restore point is known yet.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("The newest restore point is {time} old.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING ->

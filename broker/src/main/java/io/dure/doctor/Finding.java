@@ -86,7 +86,8 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_NO_POINT,
     BACKUP_OLD,
     BACKUP_EXPIRY_FAILING,
-    BACKUP_WITHOUT_USERS
+    BACKUP_WITHOUT_USERS,
+    TIERS_FAILING
   }
 
   public Finding {

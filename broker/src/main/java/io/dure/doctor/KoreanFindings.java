@@ -285,6 +285,7 @@ final class KoreanFindings {
               "복원이 실패하고 있습니다.", "{detail} 취소하려면 실행하세요: " + DURE + " backup restore --cancel");
       case RESTORE_RUNNING -> new FindingText("복원 중입니다. 끝날 때까지 해당 토픽을 사용할 수 없습니다.", SEE_BACKUP);
       case BACKUP_FAILING -> new FindingText("백업이 실패하고 있습니다.", "{detail}");
+      case TIERS_FAILING -> new FindingText("토픽 {topic}의 계층형 스토리지가 실패하고 있습니다.", "{detail}");
       case BACKUP_NO_POINT -> new FindingText("아직 확인된 복원 지점이 없습니다.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("최신 복원 지점이 {time} 전의 것입니다.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");

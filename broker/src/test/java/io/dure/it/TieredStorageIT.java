@@ -632,6 +632,8 @@ class TieredStorageIT {
             return damaged.broker(1).logTail().contains("read tiered records");
           });
       assertThat(rows).hasSizeLessThan(1_000);
+      assertThat(DureProcess.runWithDefaultTimeout(damaged.bootstrap(), "", "doctor").out())
+          .contains("Tiered storage fails for topic rotten", chunk.getFileName().toString());
       assertVerifyNames(damaged, chunk);
       write(own, rotten, rows(RECORDS, 2 * RECORDS));
       awaitLocalStart(own, rotten, RECORDS + REMOTE);

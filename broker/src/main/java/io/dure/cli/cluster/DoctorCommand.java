@@ -22,6 +22,7 @@ import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -228,7 +229,13 @@ public final class DoctorCommand implements Callable<Integer> {
                   + Plural.count(seen.partitions().size(), "partition")));
       if (controlled) {
         checkGroups();
-        reports.call(new DescribeBackup()).map(BackupCheck::of).ifPresent(findings::addAll);
+        var backup = reports.call(new DescribeBackup());
+        backup.map(BackupCheck::of).ifPresent(findings::addAll);
+        List<String> topics =
+            seen.partitions().stream().map(Observations.Partition::topic).distinct().toList();
+        backup
+            .flatMap(_ -> reports.call(new DescribeTiers(topics)))
+            .ifPresent(it -> findings.addAll(BackupCheck.ofTiers(it.topics())));
       }
       probe.ifPresent(this::probe);
     } catch (TimeoutException | ExecutionException e) {

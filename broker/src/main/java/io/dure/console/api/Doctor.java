@@ -26,6 +26,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import io.dure.security.AclOperation;
@@ -105,6 +106,16 @@ final class Doctor {
               .flatMap(NodeView.Quorum::leader)
               .flatMap(_ -> nodeView.request(nodeView.self(), new DescribeBackup()));
       backup.map(BackupCheck::of).ifPresent(all::addAll);
+      List<String> tiered =
+          nodeView.image().topics().stream()
+              .filter(TopicImage::isTiered)
+              .map(TopicImage::name)
+              .toList();
+      if (!tiered.isEmpty()) {
+        nodeView
+            .request(nodeView.self(), new DescribeTiers(tiered))
+            .ifPresent(it -> all.addAll(BackupCheck.ofTiers(it.topics())));
+      }
       found = Checkup.sorted(all);
       foundAtMs = nodeView.wallMs();
     }
