@@ -115,6 +115,17 @@ public final class TopicSettings {
 
   /** Returns the effective value. */
   public <T> T get(Setting<T> setting) {
+    return ignoresBrokers(setting) ? setting.get(overrides) : getWithBrokers(setting);
+  }
+
+  /** A later default of the brokers must neither compact a tiered topic nor stop its uploads. */
+  private boolean ignoresBrokers(Setting<?> setting) {
+    return (setting.equals(TopicKeys.CLEANUP_POLICY) || setting.equals(TopicKeys.BACKUP))
+        && TopicKeys.REMOTE_STORAGE_ENABLE.get(overrides);
+  }
+
+  /** Returns the value that is effective unless the topic is tiered. */
+  public <T> T getWithBrokers(Setting<T> setting) {
     return setting
         .in(overrides)
         .or(() -> setting.synonym().flatMap(this::ofBrokers))
@@ -130,7 +141,7 @@ public final class TopicSettings {
     List<Layer> layers = new ArrayList<>();
     add(layers, Source.TOPIC, setting.key(), overrides);
     String key = setting.synonym().map(Setting::key).orElse(setting.key());
-    if (setting.synonym().isPresent()) {
+    if (setting.synonym().isPresent() && !ignoresBrokers(setting)) {
       add(layers, Source.BROKER, key, broker);
       add(layers, Source.ALL_BROKERS, key, allBrokers);
       add(layers, Source.STARTED, key, staticDefaults);

@@ -19,6 +19,7 @@ import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
+import io.dure.metadata.backup.TieredTopics;
 import io.dure.model.RestoreOptions;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
@@ -150,6 +151,9 @@ public record RestorePlan(
     Map<String, Optional<String>> requested = new LinkedHashMap<>();
     settings.forEach((key, value) -> requested.put(key, Optional.of(value)));
     Optional<String> rejection = TopicSettings.rejection(requested, available);
+    if (rejection.isEmpty() && TopicKeys.REMOTE_STORAGE_ENABLE.get(settings)) {
+      rejection = TieredTopics.conflict(services.settingsOf(settings, image), false);
+    }
     if (rejection.isPresent()) {
       throw permanent("Topic '%s' cannot have its settings: %s".formatted(name, rejection.get()));
     }

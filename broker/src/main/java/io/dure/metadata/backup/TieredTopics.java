@@ -29,10 +29,16 @@ public final class TieredTopics {
           "Tiered storage functionality is disabled in the broker. Topic cannot be configured with remote log storage."
               + " Start all brokers with backup.url, and wait until backup status shows a restore point.");
     }
-    if (after.get(TopicKeys.CLEANUP_POLICY).contains("compact")) {
+    return conflict(after, was);
+  }
+
+  /** Returns why a tiered topic cannot have these settings. A new one inherits all defaults. */
+  public static Optional<String> conflict(TopicSettings after, boolean was) {
+    Setting<List<String>> policy = TopicKeys.CLEANUP_POLICY;
+    if ((was ? after.get(policy) : after.getWithBrokers(policy)).contains("compact")) {
       return Optional.of("Remote log storage is unsupported for the compacted topics.");
     }
-    if (!after.get(TopicKeys.BACKUP)) {
+    if (!(was ? after.get(TopicKeys.BACKUP) : after.getWithBrokers(TopicKeys.BACKUP))) {
       return Optional.of("A tiered topic must have backup.enable=true.");
     }
     return conflict(after, TopicKeys.LOCAL_RETENTION_BYTES, TopicKeys.RETENTION_BYTES)
