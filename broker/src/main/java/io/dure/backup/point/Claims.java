@@ -14,6 +14,7 @@ import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
+import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.model.ChunkSeries;
@@ -65,6 +66,13 @@ final class Claims {
       String text = "Another cluster with the same ID has written to " + url + "." + REMEDY;
       throw services.image().backup().claim().equals(own) ? permanent(text) : retriable(text);
     }
+    if (newest.isEmpty() && !takesOver && hasTieredRecords(image)) {
+      throw permanent(
+          ("The backup in %s has disappeared, and with it the remote records of tiered topics."
+                  + " Mount or restore it. To continue without these records, run: %s backup create"
+                  + " --take-over")
+              .formatted(services.own().urlOf(""), ProgramName.DURE));
+    }
     // A running original advances its claim within this time, which the copy then finds.
     long waitMs = 2 * services.settings().intervalMs();
     var moved = own.filter(it -> Collections.disjoint(it.addresses(), addresses));
@@ -91,6 +99,14 @@ final class Claims {
             .orElse(new ChunkSeries(sequence * SERIES_PER_CLAIM, 0)),
         addresses,
         wallMs);
+  }
+
+  private boolean hasTieredRecords(ClusterImage image) {
+    return image.topics().stream()
+        .filter(TopicImage::isTiered)
+        .flatMap(it -> it.partitions().stream())
+        .flatMap(it -> image.backup().remoteOf(it.id()).spans().stream())
+        .anyMatch(it -> services.ownUrl().equals(Optional.of(it.url())));
   }
 
   /** Commits a claim, stores it in the backup, and lets the brokers upload. */

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.dure.backup.cache.RemoteCache;
 import io.dure.backup.format.ChunkReader;
+import io.dure.backup.format.Keys;
 import io.dure.backup.host.Async;
 import io.dure.backup.host.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.host.RecentProblems;
 import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
@@ -221,9 +223,12 @@ public final class Offloader {
   private Async<Boolean> step(PartitionId id, boolean expires) {
     long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
     Async<State> current = services.onLog(id, log -> stateOf(id, log, uploadedEnd));
-    return current
-        .then(this::extend)
-        .then(hasChanged -> (expires ? expireAll(current) : Async.DONE).map(_ -> hasChanged));
+    Function<State, Async<Boolean>> rest =
+        state ->
+            Async.defer(() -> extend(state))
+                .then(it -> (expires ? expireAll(current) : Async.DONE).map(_ -> it));
+    // The log is not available during an election, which is no failure of tiered storage.
+    return current.map(rest).orElse(Async.of(false), _ -> {}).then(it -> it);
   }
 
   private Async<Unit> expireAll(Async<State> current) {
@@ -271,6 +276,16 @@ public final class Offloader {
     return ChunkReader.open(services.reader(url), id, last);
   }
 
+  /** Uploads continue until the next claim, also to the mount point of an unmounted directory. */
+  private ChunkReader openIfClaimed(PartitionId id, Span span) {
+    BucketReader bucket = services.reader(span.url());
+    if (Keys.newestClaim(bucket).isEmpty()) {
+      throw BackupException.permanent(
+          "The backup in %s has disappeared. Mount or restore it.".formatted(bucket.urlOf("")));
+    }
+    return ChunkReader.open(bucket, id, span.last());
+  }
+
   private Async<Boolean> extend(State state) {
     RemoteRange range = state.range();
     if (range.spans().isEmpty()) {
@@ -296,7 +311,7 @@ public final class Offloader {
     var begun = new Span(range.spans().getLast().url(), tip.get(), range.end(), range.end(), 0, -1);
     Async<Span> verified =
         services
-            .work(Lane.UPLOAD, () -> open(state.id(), begun.url(), begun.last()))
+            .work(Lane.UPLOAD, () -> openIfClaimed(state.id(), begun))
             .then(reader -> verify(state, reader, begun));
     return services
         .withMemory(1, verified)

@@ -12,11 +12,13 @@ import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ConfigResource;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.sim.SimDisk;
 import io.dure.wire.WireError;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,11 @@ import org.junit.jupiter.api.Test;
 /** Tiered topics at the limits of rates, memory and disks, and what operators see of failures. */
 class TierLimitsTest extends TierScenario {
   private void limit(Setting<Long> rate, long bytesPerSecond) {
-    var change = new Command.ConfigChange(rate.key(), Command.Change.SET, "" + bytesPerSecond);
+    configureBrokers(rate.key(), Long.toString(bytesPerSecond));
+  }
+
+  private void configureBrokers(String key, String value) {
+    var change = new Command.ConfigChange(key, Command.Change.SET, value);
     var all = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
     site.admin.execute(
         new Command.AlterConfigs(
@@ -124,6 +130,61 @@ class TierLimitsTest extends TierScenario {
                 .filter(it -> it.startsWith("t-0/") && it.endsWith(".log"))
                 .toList()
                 .equals(List.of("t-0/00000000000000000002.log")));
+  }
+
+  /** An unmounted share leaves an empty directory, which its return would hide. */
+  @Test
+  void noRecordLeavesTheDisksForABackupThatHasDisappeared() {
+    create("k=0");
+    site.configure("t", "local.retention.ms", "1");
+    site.cluster.runForMs(10);
+    offload(1);
+    Map<String, byte[]> objects = site.store.objects().objects;
+    Map<String, byte[]> mounted = Map.copyOf(objects);
+    objects.clear();
+
+    site.produce("t", "k=" + "v".repeat(9_000), "k=2");
+    site.cluster.runForMs(3_000);
+    assertThat(objects).as("a full chunk").isNotEmpty();
+    long requestedMs = site.requestPoint();
+    site.cluster.runForMs(3_000);
+
+    assertThat(site.hasPoint(requestedMs)).isFalse();
+    assertThat(localStart(leader)).isEqualTo(1);
+    assertThat(problem().orElseThrow()).contains("has disappeared");
+    objects.clear();
+    objects.putAll(mounted);
+    site.point();
+    site.cluster.runForMs(5_000);
+    site.await("the new upload", () -> localStart(leader) == 3);
+    assertThat(values("t", 0)).hasSize(3);
+  }
+
+  @Test
+  void takeOverContinuesWithoutABackupThatHasDisappeared() {
+    createOffloaded();
+    site.store.objects().objects.clear();
+
+    site.awaitPoint(site.requestPoint(false, true));
+    site.deleteRecords("t", 3);
+    site.produce("t", "k=4");
+    offload(4);
+
+    assertThat(values("t", 3)).containsExactly("3", "4");
+  }
+
+  @Test
+  void defaultsOfTheBrokersNeitherCompactATieredTopicNorLetACompactedOneBecomeTiered() {
+    createOffloaded();
+    site.create("plain", leader);
+
+    configureBrokers("log.cleanup.policy", "compact");
+    site.deleteRecords("t", 1);
+    site.configure("plain", "remote.storage.enable", "true");
+    site.cluster.runForMs(50);
+
+    assertThat(offsetOf(new Locate.Earliest())).isEqualTo(1);
+    assertThat(site.image().topic("plain").orElseThrow().isTiered()).isFalse();
   }
 
   @Test
