@@ -12,6 +12,9 @@ import java.util.stream.Stream;
  * Writes to tiered partitions with and without transactions, deletes records and requests points.
  */
 final class TierWriters {
+  /** The age of a record when it is sent is below this. */
+  static final int MAX_AGE_MS = 100;
+
   private final Deployment site;
   private final SimRng rng;
   private final Client client;
@@ -82,7 +85,7 @@ final class TierWriters {
     var batch = new BatchBuilder();
     for (int left = rng.below(3); left >= 0; left--) {
       Optional<String> value = Optional.of("v".repeat(rng.below(120)));
-      Client.add(batch, "k" + rng.below(1_000), value, site.wallMs() - rng.below(100));
+      Client.add(batch, "k" + rng.below(1_000), value, site.wallMs() - rng.below(MAX_AGE_MS));
     }
     return client.produce(to.topic, to.id, batch, producer);
   }

@@ -8,6 +8,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The invariants of one tiered partition, whose committed records include all acknowledged ones.
@@ -41,11 +42,18 @@ final class TieredPartition {
   /** Returns the first offset that no deletion or retention can have removed. */
   long firstKept() {
     long oldestMs = site.wallMs() - retentionMs;
-    long offset = requestedStart;
-    while (log.at(offset).filter(it -> it.record.timestampMs() < oldestMs).isPresent()) {
-      offset++;
+    long kept = requestedStart;
+    for (long offset = kept; offset < log.end(); offset++) {
+      // Records that are committed and expire within one turn are unknown. They were written
+      // before the next known one.
+      long marginMs = offset > kept ? TierWriters.MAX_AGE_MS : 0;
+      Optional<Long> timeMs = log.at(offset).map(it -> it.record.timestampMs() + marginMs);
+      if (timeMs.filter(it -> it >= oldestMs).isPresent()) {
+        break;
+      }
+      kept = timeMs.isPresent() ? offset + 1 : kept;
     }
-    return offset;
+    return kept;
   }
 
   void checkStart(long start, String source) {
