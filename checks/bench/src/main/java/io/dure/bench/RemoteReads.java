@@ -69,9 +69,8 @@ record RemoteReads(Cluster cluster, S3Server store) {
     var task = new FutureTask<>(() -> metered(other));
     Thread.ofPlatform().daemon().start(task);
     var latencies = new PacedProducer(new Shape(1, 1_024), rate).runUntil(topic, task::isDone);
-    return new Figures()
-        .latencies(latencies)
-        .put("read MiB/s", task.get().values().getOrDefault("MiB/s", Double.NaN));
+    double read = task.get().values().getOrDefault("MiB/s", 0.0);
+    return new Figures().latencies(latencies).put("read MiB/s", read > 0 ? read : Double.NaN);
   }
 
   /** Runs a read, which returns its bytes. */

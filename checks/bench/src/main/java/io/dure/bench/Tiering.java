@@ -163,14 +163,21 @@ final class Tiering implements Callable<Integer> {
       double localMib = mibOn(admin, 1);
       long startedNs = System.nanoTime();
       int node = cluster.join();
-      while (inSyncOn(admin, node) < share
-          || !admin.listPartitionReassignments().reassignments().get().isEmpty()) {
-        Thread.sleep(POLL_MS);
+      var figures = new Figures();
+      long inSync = 0;
+      for (boolean moves = false; moves || inSync < share; Thread.sleep(POLL_MS)) {
+        inSync = inSyncOn(admin, node);
+        moves = !admin.listPartitionReassignments().reassignments().get().isEmpty();
+        double seconds = (System.nanoTime() - startedNs) / 1e9;
+        figures.put("seconds", seconds);
+        if (moves) {
+          figures.values().putIfAbsent("until the first move", seconds);
+        }
+        if (inSync > 0) {
+          figures.values().putIfAbsent("until " + inSync + " in sync", seconds);
+        }
       }
-      return new Figures()
-          .put("seconds", (System.nanoTime() - startedNs) / 1e9)
-          .put("local MiB", localMib)
-          .put("copied MiB", mibOn(admin, node));
+      return figures.put("local MiB", localMib).put("copied MiB", mibOn(admin, node));
     }
   }
 
