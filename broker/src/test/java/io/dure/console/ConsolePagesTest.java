@@ -309,6 +309,9 @@ class ConsolePagesTest {
     node.groups = List.of(node.groups.getFirst(), queue);
     node.mirror("orders", MirrorPhase.FOLLOWING);
     node.backup = new SampleBackup().withPoint(1_000).reported();
+    node.apply(
+        new MetadataRecord.TopicConfigured(
+            FakeNode.topicId("orders"), "remote.storage.enable", Optional.of("true")));
     String page = get("/metrics").body();
 
     for (String file : List.of("grafana.json", "alerts.yml")) {

@@ -38,6 +38,7 @@ import io.dure.model.MirrorSource;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupRequest;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.From;
@@ -344,6 +345,9 @@ public final class FakeNode
     }
     if (request instanceof BackupAdminRequest.DescribeBackup) {
       return backup.map(it -> (R) it);
+    }
+    if (request instanceof BackupRequest.MeasureTiers) {
+      return Optional.of((R) new BackupAdminRequest.DescribeTiers.Response(Map.of()));
     }
     if (request instanceof DescribeNode) {
       return Optional.of((R) status());
