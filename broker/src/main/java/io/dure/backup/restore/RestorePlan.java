@@ -129,6 +129,13 @@ public record RestorePlan(
       settings.computeIfPresent(
           it.key(), (_, value) -> it.normalize(value).equals(own) ? null : value);
     }
+    for (Setting<?> it : List.of(TopicKeys.CLEANUP_POLICY, TopicKeys.BACKUP)) {
+      boolean differs =
+          settings.containsKey(it.key()) || !defaults.get(it).equals(it.parsedDefault());
+      if (differs && TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.settings())) {
+        settings.put(it.key(), it.defaultValue()); // a tiered topic has ignored these defaults
+      }
+    }
     settings.putAll(topic.settings());
     settings.remove(TopicKeys.LEADER_THROTTLED.key());
     settings.remove(TopicKeys.FOLLOWER_THROTTLED.key());
