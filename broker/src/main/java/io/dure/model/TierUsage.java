@@ -20,6 +20,12 @@ public record TierUsage(
         .reduce(new TierUsage(0, 0, Optional.of(0L), Optional.empty()), TierUsage::plus);
   }
 
+  /** Omits the cause of a problem, which names the store and is not for every user of a topic. */
+  public TierUsage withoutCause() {
+    String text = "The store has failed. An administrator can see the cause.";
+    return new TierUsage(localBytes, remoteBytes, uploadLagMs, problem.map(_ -> text));
+  }
+
   private TierUsage plus(TierUsage other) {
     return new TierUsage(
         localBytes + other.localBytes,

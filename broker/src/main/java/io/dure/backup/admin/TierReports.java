@@ -47,10 +47,23 @@ public record TierReports(BackupServices services, RecentProblems problems) {
         (request, context, done, _) -> {
           List<String> names = new ArrayList<>(request.topics());
           names.removeIf(it -> !context.access().allows(DESCRIBE, ResourceType.TOPIC, it));
-          services.home().execute(() -> describe(names).run(done, _ -> done.accept(NONE)));
+          boolean showsCauses = context.access().allowsQuietlyOnCluster(DESCRIBE);
+          services
+              .home()
+              .execute(() ->
+                  describe(names)
+                      .map(it -> showsCauses ? it : withoutCauses(it))
+                      .run(done, _ -> done.accept(NONE)));
         });
     services.serve(peers, DescribeTiers.class, it -> describe(it.topics()), _ -> NONE);
     services.serve(peers, MeasureTiers.class, it -> measure(it.topics()), _ -> NONE);
+  }
+
+  private static DescribeTiers.Response withoutCauses(DescribeTiers.Response response) {
+    Map<String, Map<Integer, TierUsage>> topics = new TreeMap<>(response.topics());
+    topics.replaceAll((_, partitions) -> new TreeMap<>(partitions));
+    topics.values().forEach(partitions -> partitions.replaceAll((_, it) -> it.withoutCause()));
+    return new DescribeTiers.Response(topics);
   }
 
   private List<TopicImage> tiered(List<String> names) {

@@ -71,7 +71,7 @@ record TopicApi(
       nodeView
           .request(nodeView.self(), new DescribeTiers(List.of(topic.name())))
           .flatMap(it -> it.total(topic.name(), topic.partitions().size()))
-          .ifPresent(json::members);
+          .ifPresent(it -> json.members(it.withoutCause()));
     }
     if (shows(AclOperation.DESCRIBE_CONFIGS, topic.name())) {
       reader.settings(Scope.TOPIC, topic.name()).stream()

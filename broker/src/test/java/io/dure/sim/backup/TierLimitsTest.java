@@ -5,15 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.Workers.Lane;
+import io.dure.base.Modified;
+import io.dure.broker.request.FakeAccess;
+import io.dure.broker.request.RequestContext;
+import io.dure.broker.request.ResourcePermission;
 import io.dure.config.BackupKeys;
 import io.dure.config.Setting;
 import io.dure.controller.api.Command;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ConfigResource;
+import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import io.dure.sim.SimClient;
 import io.dure.sim.SimDisk;
 import io.dure.wire.WireError;
 import java.util.Collections;
@@ -185,6 +193,10 @@ class TierLimitsTest extends TierScenario {
 
     assertThat(offsetOf(new Locate.Earliest())).isEqualTo(1);
     assertThat(site.image().topic("plain").orElseThrow().isTiered()).isFalse();
+    site.restore(
+        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.awaitRestore();
+    assertThat(values("copy", 1)).containsExactly("1", "2", "3");
   }
 
   @Test
@@ -196,8 +208,27 @@ class TierLimitsTest extends TierScenario {
     assertThat(errorAt(0)).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
 
     assertThat(problem().orElseThrow()).contains(Keys.LOGS);
+    assertThat(problemForUserOfTheTopic()).contains("administrator").doesNotContain("file:");
     site.cluster.runForMs(62_000);
     assertThat(problem()).isEmpty();
+  }
+
+  private String problemForUserOfTheTopic() {
+    var broker = site.brokers.any().orElseThrow();
+    var context = RequestContext.ofNode((short) 0, broker.sim().loop());
+    var access =
+        FakeAccess.of(new ResourcePermission(AclOperation.DESCRIBE, ResourceType.TOPIC, "t"));
+    var response = new SimClient.Pending<BackupAdminRequest.DescribeTiers.Response>();
+    broker
+        .handlers()
+        .operations()
+        .handle(
+            new BackupAdminRequest.DescribeTiers(List.of("t")),
+            Modified.of(context).with(RequestContext::access, access).get(),
+            response,
+            _ -> {});
+    site.await("the response", response::isDone);
+    return response.get().total("t", 1).orElseThrow().problem().orElseThrow();
   }
 
   private Optional<String> problem() {
