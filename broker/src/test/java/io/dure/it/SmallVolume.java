@@ -34,7 +34,8 @@ record SmallVolume(Path path) implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
-    run("umount", path.toString());
+    // The kernel closes the files of a killed broker's io_uring after the process has exited.
+    run("umount", "--lazy", path.toString());
   }
 
   private static boolean run(String... command) throws Exception {
