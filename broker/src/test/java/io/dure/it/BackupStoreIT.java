@@ -202,9 +202,8 @@ class BackupStoreIT {
 
   @Test
   void sdkIsLoadedOnlyByTheFirstRequestToS3() throws Exception {
-    Path classes = directory.resolve("classes.log");
     start(
-        List.of("-Xlog:class+load:file=" + classes),
+        List.of(),
         with(
             server.settings(),
             "backup.url=file://" + directory + "/backup",
@@ -212,13 +211,21 @@ class BackupStoreIT {
     createTopic(1);
     produce(1, 10, 100);
     awaitNewPoint();
-    assertThat(Files.readString(classes))
-        .contains("DirectoryBucket")
-        .doesNotContain("software.amazon");
+    assertThat(loadedClasses()).contains("DirectoryBucket").doesNotContain("software.amazon");
 
     admin().call(new BackupAdminRequest.ListRestorePoints(Optional.of(S3Server.url("none"))));
 
-    assertThat(Files.readString(classes)).contains("software.amazon");
+    assertThat(loadedClasses()).contains("software.amazon");
+  }
+
+  /** The launcher's flags disable the JVM's log, which would also list them. */
+  private String loadedClasses() throws Exception {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String pid = Long.toString(brokers.getLast().pid());
+    var list = new ProcessBuilder(jcmd, pid, "VM.class_hierarchy");
+    try (var lines = list.start().inputReader()) {
+      return lines.readAllAsString();
+    }
   }
 
   private static String[] with(String[] settings, String... more) {
