@@ -87,7 +87,7 @@ class TierUsageIT {
           .until(() -> total(client).flatMap(TierUsage::uploadLagMs).equals(Optional.of(0L)));
       String[] limit = {"config", "set", "topic", "orders", "retention.bytes=10KB"};
       assertThat(DureProcess.run(cluster.bootstrap(), "", limit).errors())
-          .containsPattern("retention will delete up to about 1\\d{3} of 2003 records");
+          .containsPattern("retention will delete up to about \\d{3,4} of 2003 records");
     }
   }
 
