@@ -53,8 +53,9 @@ class LiveHeapIT {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    // The holders send no heartbeats, and must stay members however long the test takes.
+    // The holders send no heartbeats, and must keep their records however long the test takes.
     List<String> options = new ArrayList<>(List.of("--console", "127.0.0.1:0"));
+    options.addAll(List.of("-c", "group.share.record.lock.duration.ms=600000"));
     for (String key : List.of("min.session", "session", "max.session")) {
       options.addAll(List.of("-c", "group.share." + key + ".timeout.ms=600000"));
     }
@@ -116,8 +117,13 @@ class LiveHeapIT {
     long limit = metric("limit_bytes", Budget.QUEUES.label());
     assertThat(metric("used_bytes", Budget.QUEUES.label())).isBetween(limit * 7 / 8, limit);
     DureAdmin dure = DureAdmin.of(Map.of("bootstrap.servers", "127.0.0.1:" + port), 10_000);
-    assertThat(dure.call(new DescribeQueue("q" + (QUEUES - 1))).partitions())
-        .anyMatch(it -> it.problem().orElse("").contains("no memory to load"));
+    ShareQueue.until(
+        "the report of the wait",
+        () -> {
+          holders.getLast().fetch(); // a partition stops waiting soon after the last request
+          return dure.call(new DescribeQueue("q" + (QUEUES - 1))).partitions().stream()
+              .anyMatch(it -> it.problem().orElse("").contains("no memory to load"));
+        });
   }
 
   @Test
