@@ -52,6 +52,8 @@ final class LoadedPartition {
   /** Locked records cannot be given back, and each attempt restarts the scan. */
   private static final int GIVE_BACK_INTERVAL_MS = 2_000;
 
+  private static final int MAX_POLL_DELAY_MS = 1_000;
+
   private final ShareServices services;
   private final ShareKey key;
   private final SharePartition core;
@@ -310,12 +312,21 @@ final class LoadedPartition {
    */
   long nextTickMs(Moment now) {
     Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
-    boolean isPolled =
-        log.isEmpty()
-            || !writer.isIdle()
-            || core.hasDeadLetters()
-            || (fetchers.hasWaiters() && (core.canDeliver() || wantsToScan(log.get())));
-    return isPolled ? now.nowMs() : core.nextDeadlineMs(now);
+    if (log.isEmpty() || !writer.isIdle() || core.hasDeadLetters()) {
+      return now.nowMs();
+    }
+    return Math.min(core.nextDeadlineMs(now), nextPollMs(log.get(), now.nowMs()));
+  }
+
+  /** Thousands may wait for memory at once, so they are polled more rarely as the wait lasts. */
+  private long nextPollMs(LeaderLog log, long nowMs) {
+    if (!fetchers.hasWaiters()) {
+      return Long.MAX_VALUE;
+    } else if (core.canDeliver()) {
+      return Math.max(nowMs, turn.pausedUntilMs());
+    }
+    long delayMs = Math.min(MAX_POLL_DELAY_MS, (nowMs - lastActiveMs()) / 2);
+    return wantsToScan(log) ? nowMs + delayMs : Long.MAX_VALUE;
   }
 
   private boolean wantsToScan(LeaderLog log) {

@@ -26,6 +26,10 @@ final class Turn {
     return endMs;
   }
 
+  long pausedUntilMs() {
+    return pausedUntilMs;
+  }
+
   boolean isPaused(long nowMs) {
     return nowMs < pausedUntilMs;
   }

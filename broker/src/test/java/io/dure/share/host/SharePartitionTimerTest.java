@@ -41,6 +41,24 @@ class SharePartitionTimerTest {
     assertThat(fixture.coordinatorRequests).isLessThan(members.size());
   }
 
+  /** Thousands can be in this state, and their timers would leave the loop no time for requests. */
+  @Test
+  void fetchThatWaitsForMemoryIsCheckedOnceASecond() {
+    ShareKey blocked = fixture.queue("blocked", true);
+    for (int i = 0; i < 20; i++) {
+      fixture.append(blocked, 1_000, _ -> "k", 0);
+    }
+    fixture.start(blocked, 1, FOREVER_MS, FOREVER_MS);
+    fixture.start(blocked, 1, FOREVER_MS, FOREVER_MS);
+    fixture.loop.advance(5_000);
+    assertThat(fixture.problem(blocked, false).orElseThrow()).contains("no memory for more");
+    long timers = fixture.loop.firedTimers();
+
+    fixture.loop.advance(20_000);
+
+    assertThat(fixture.loop.firedTimers() - timers).isBetween(19L, 21L);
+  }
+
   @Test
   void appendWakesLoadedAndUnloadedSharePartitions() {
     List<Member> members = startGroups(100, FOREVER_MS);
