@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.LongStream;
@@ -115,6 +117,12 @@ public final class SabotageMain {
     }
   }
 
+  /**
+   * The unpatched classes for each list of {@code With:} lines. Patches share them, because a new
+   * loader spends most of a run in code that is not compiled yet.
+   */
+  private static final Map<List<String>, ClassLoader> UNPATCHED = new HashMap<>();
+
   private SabotageMain() {}
 
   public static void main(String[] args) throws Exception {
@@ -188,16 +196,20 @@ public final class SabotageMain {
             case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, TIERS, NODES ->
                 Math.min(seeds, NODE_SEEDS);
           };
-      header(patch, "With: ")
+      List<String> with = header(patch, "With: ").toList();
+      with.stream()
           .map(each -> each.split("="))
           .forEach(each -> System.setProperty(each[0], each[1]));
+      if (!UNPATCHED.containsKey(with)) {
+        UNPATCHED.put(with, loader(List.of()));
+      }
       String entry = header(patch, "Simulation: ").findFirst().orElse(level.entry);
       Stream<Trial> tests = header(patch, "Test: ").map(Trial::ofTest);
       Stream<Trial> random =
           Stream.concat(
                   header(patch, "Seed: ").map(Long::valueOf), LongStream.range(0, most).boxed())
               .map(seed -> Trial.ofSeed(entry, seed));
-      return verdict(work, Stream.concat(tests, random).toList())
+      return verdict(work, UNPATCHED.get(with), Stream.concat(tests, random).toList())
           .orElse("NOT CAUGHT in " + most + " seeds");
     } finally {
       System.setProperties(before);
@@ -212,9 +224,9 @@ public final class SabotageMain {
   }
 
   /** Returns the result of the first trial that finds a violation, or empty if no trial does. */
-  private static Optional<String> verdict(Path work, List<Trial> trials) throws Exception {
-    try (var patched = loader(List.of(work.resolve("classes")));
-        var whole = loader(List.of())) {
+  private static Optional<String> verdict(Path work, ClassLoader whole, List<Trial> trials)
+      throws Exception {
+    try (var patched = loader(List.of(work.resolve("classes")))) {
       for (Trial trial : trials) {
         Optional<String> found = violation(patched, trial);
         if (found.isPresent()) {
