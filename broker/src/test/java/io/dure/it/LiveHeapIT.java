@@ -128,6 +128,7 @@ class LiveHeapIT {
 
   @Test
   @Tag("soak")
+  @Timeout(1_200)
   void queuesThatDoNotFitAtOnceReceiveEveryRecord() throws Exception {
     List<Callable<Void>> workers = new ArrayList<>();
     for (int i = 0; i < QUEUES; i++) {
