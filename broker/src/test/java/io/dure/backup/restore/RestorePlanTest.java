@@ -8,6 +8,7 @@ import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Clock;
 import io.dure.base.TopicId;
@@ -40,6 +41,7 @@ class RestorePlanTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private UUID restore = new UUID(0, 1);
+  private BackupSettings backup = TestSettings.DISABLED;
   private long ageMs;
   private MetadataRecord record = new MetadataRecord.ProducerIdsAllocated(0);
   private Map<String, String> defaults = Map.of();
@@ -76,16 +78,7 @@ class RestorePlanTest {
         };
     var services =
         new BackupServices(
-            cluster,
-            null,
-            TestSettings.DISABLED,
-            BrokerSettings.DEFAULT,
-            null,
-            null,
-            null,
-            clock,
-            null,
-            null);
+            cluster, null, backup, BrokerSettings.DEFAULT, null, null, null, clock, null, null);
     var point =
         new RestorePoint(
             new BackupChange.Source("source", 0, false),
@@ -202,6 +195,19 @@ class RestorePlanTest {
         .startsWith("Retention will delete all records")
         .endsWith(": old.");
     assertThat(plan(only("old", Map.of("retention.ms", "-1")), old).notices()).isEmpty();
+  }
+
+  @Test
+  void tieredTopicIsNeverRestoredAsCompacted() {
+    backup = TestSettings.of(Map.of("backup.url", "file:///other"));
+    defaults = Map.of("cleanup.policy", "compact");
+    RestorePoint.Topic tiered = topic("t", Map.of("remote.storage.enable", "true"));
+
+    assertThat(plan(RestoreOptions.CLUSTER, tiered).topics().getFirst().settings())
+        .containsEntry("cleanup.policy", "delete")
+        .containsEntry("remote.storage.enable", "true");
+    assertThatThrownBy(() -> plan(only("t", defaults), tiered))
+        .hasMessageContainingAll("cannot have its settings", "compact");
   }
 
   @Test
