@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
-import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -16,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a disk failure takes only the affected replica offline, while its node and all other
@@ -182,24 +183,32 @@ class FailedReplicaTest {
     commit(partition, "after");
   }
 
-  @Test
-  void replicaCorruptAtTruncationPointReplicatesLogAgain() {
+  /** With many uncommitted records, the truncation point is not in the last segment. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 12})
+  void replicaCorruptAtTruncationPointReplicatesLogAgain(int uncommitted) {
     String segment = "t-0/00000000000000000000.log";
-    PartitionId partition = topic("t");
+    client.awaitServing();
+    var settings = Map.of("internal.segment.bytes", Optional.of("300"));
+    var partition = new PartitionId(client.createTopic("t", 1, 3, settings), 0);
     commit(partition, "before");
     cluster.runForMs(1_000);
     NodeId former = leader(partition);
     cluster.voters().stream()
         .filter(node -> !node.equals(former))
         .forEach(node -> cluster.disconnect(former, node));
-    client.send(former, partition, "uncommitted");
+    for (int i = 0; i < uncommitted; i++) {
+      client.send(former, partition, "uncommitted");
+      cluster.runForMs(5);
+    }
     cluster.runUntil(
         "another replica leads",
         20_000,
         () ->
             cluster.voters().stream()
                 .anyMatch(node -> !node.equals(former) && leads(node, partition)));
-    cluster.runForMs(2 * NodeSettings.IDLE_MS); // the log discards the positions of its appends
+    cluster.stop(former); // the recovery point is now at the end of the log
+    cluster.start(former);
     commit(partition, "after");
     cluster.disk(former).flipBit(segment, 26, 1); // the first batch now claims offsets 0 to 2
 
