@@ -110,6 +110,8 @@ record RequestFile(List<Step> steps, List<String> settings) {
   String[] dureSettings() {
     Users users = users();
     var all = new ArrayList<>(AS_KAFKA);
+    // The records have an old timestamp, and the first retention check comes at a random time.
+    all.add("log.retention.check.interval.ms=" + Integer.MAX_VALUE);
     if (!users.equals(Users.NONE)) {
       all.add("listeners=" + users.protocol() + "://127.0.0.1:{port}");
       all.addAll(users.settings());
