@@ -134,6 +134,12 @@ class QueueIsolationIT {
       consumers.getLast().subscribe(List.of("jobs"));
     }
     DureAdmin dure = DureAdmin.of(Map.of("bootstrap.servers", "127.0.0.1:" + port), 10_000);
+    ShareQueue.until(
+        "all groups",
+        () -> {
+          consumers.forEach(it -> it.poll(Duration.ZERO));
+          return jobs.admin.listGroups().all().get().size() == groups.size();
+        });
     for (String group : groups) {
       ShareQueue.until(
           "a start offset for every partition",
