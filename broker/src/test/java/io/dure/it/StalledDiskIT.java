@@ -93,13 +93,10 @@ class StalledDiskIT {
         try (var _ = devices.get(stalled - 1).freeze();
             Admin healthy =
                 Admin.create(Map.of("bootstrap.servers", cluster.address(1 + stalled % 3)))) {
+          // On a busy machine, the broker may have withdrawn and returned before.
           Awaitility.await()
               .atMost(TIMEOUT)
-              .until(() -> cluster.broker(stalled).logTail().contains("this broker has withdrawn"));
-          assertThat(metrics(cluster.broker(stalled)))
-              .containsPattern("dure_withdrawals_total [1-9]")
-              .contains("dure_ready 0")
-              .doesNotContain("dure_partitions_offline");
+              .untilAsserted(() -> assertWithdrawn(cluster.broker(stalled)));
           Awaitility.await()
               .atMost(TIMEOUT)
               .until(() -> partitions(healthy).stream().allMatch(each -> isLed(each, stalled)));
@@ -126,6 +123,14 @@ class StalledDiskIT {
     Files.createSymbolicLink(
         directory.resolve("node" + node), Files.createDirectory(inner.path().resolve("data")));
     return outer;
+  }
+
+  private static void assertWithdrawn(BrokerFork broker) throws IOException {
+    assertThat(broker.logTail()).contains("this broker has withdrawn");
+    assertThat(metrics(broker))
+        .containsPattern("dure_withdrawals_total [1-9]")
+        .contains("dure_ready 0")
+        .doesNotContain("dure_partitions_offline");
   }
 
   private static String metrics(BrokerFork broker) throws IOException {
