@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.controller.api.Command;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -77,6 +80,32 @@ class OldRetryTest {
 
     assertError(produce(0), WireError.DUPLICATE_SEQUENCE_NUMBER);
     assertThat(client.values(client.awaitLeader(partition), partition)).hasSize(10);
+  }
+
+  @Test
+  void replicaThatNeverHadTheDeletedRecordsRecognizesTheirRetry() {
+    NodeId leader = client.awaitLeader(partition);
+    NodeId late =
+        cluster.voters().stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    cluster.kill(late);
+    cluster.runForMs(3_000);
+    commit(0, 10);
+    var deleted = new Pending<DeleteOutcome>();
+    long deadlineMs = cluster.scheduler().nowMs() + 5_000;
+    cluster
+        .node(leader)
+        .partitions()
+        .deleteRecords(partition, 10, deadlineMs, Runnable::run, deleted);
+    client.awaitResponse(deleted);
+    cluster.runForMs(1_000);
+    cluster.start(late);
+    client.awaitServing();
+    var move = new Command.Reassignment("t", 0, Optional.of(List.of(late)));
+    client.execute(new Command.AlterReassignments(List.of(move), true));
+    cluster.runUntil("it leads", 60_000, () -> client.leader(partition).equals(Optional.of(late)));
+    cluster.runForMs(1_000);
+
+    assertError(produce(1), WireError.DUPLICATE_SEQUENCE_NUMBER);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.dure.runtime.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Identity;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -104,6 +105,32 @@ class UnwrittenReplicaTest {
 
     assertThat(awaitOpen(successor).log().endOffset()).isZero();
     assertThat(client.produceUntilCommitted(successor, "new")).isZero();
+  }
+
+  @Test
+  void successorWaitsUntilTheDirectoryOfARunningReplicaIsRemoved() {
+    PartitionId deleted = create(1);
+    client.produceUntilCommitted(deleted, "old");
+    cluster.runForMs(100);
+    NodeId slow =
+        cluster.voters().stream()
+            .filter(it -> !Identity.same(cluster.node(it), client.controller()))
+            .findFirst()
+            .orElseThrow();
+    cluster.sim(slow).freeze(); // it then learns of both changes at once
+    cluster.runForMs(10_000);
+    erase(deleted.topic());
+    var successor = new PartitionId(client.createTopic("t", 1, 3), 0);
+    client.produceUntilCommitted(successor, "new");
+    cluster.sim(slow).thaw();
+    cluster.runForMs(5_000);
+
+    ReplicaHost replica =
+        cluster.node(slow).replicasByLoop().getFirst().host(successor).orElseThrow();
+    assertThat(replica.log().endOffset()).isEqualTo(1);
+    assertThat(cluster.disk(slow).list(""))
+        .filteredOn(it -> it.contains("t-0"))
+        .containsExactly("t-0");
   }
 
   @Test
