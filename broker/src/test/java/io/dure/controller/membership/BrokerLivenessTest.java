@@ -3,12 +3,15 @@ package io.dure.controller.membership;
 import static io.dure.controller.TestCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
+import io.dure.config.Feature;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.MetadataRecord;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -138,6 +141,18 @@ class BrokerLivenessTest {
 
     assertThat(cluster.incarnation(2).value()).isGreaterThan(former.value());
     assertThat(cluster.image.isLive(node(2))).isTrue();
+  }
+
+  @Test
+  void restartedBrokerGetsItsNewAddress() {
+    var moved = new Endpoint("elsewhere", 9092);
+    cluster.disconnect(2);
+
+    cluster.step(
+        new ControllerEvent.RegistrationRequested(
+            node(2), new UUID(9, 9), moved, Optional.empty(), Feature.supported(), false, false));
+
+    assertThat(cluster.image.broker(node(2)).orElseThrow().endpoint()).isEqualTo(moved);
   }
 
   @Test
