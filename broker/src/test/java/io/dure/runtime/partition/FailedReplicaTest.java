@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -14,9 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a disk failure takes only the affected replica offline, while its node and all other
@@ -183,10 +183,23 @@ class FailedReplicaTest {
     commit(partition, "after");
   }
 
-  /** With many uncommitted records, the truncation point is not in the last segment. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 12})
-  void replicaCorruptAtTruncationPointReplicatesLogAgain(int uncommitted) {
+  @Test
+  void replicaCorruptAtTruncationPointReplicatesLogAgain() {
+    // An idle log discards the positions of its appends.
+    assertCorruptLogIsReplicatedAgain(1, _ -> cluster.runForMs(2 * NodeSettings.IDLE_MS));
+  }
+
+  @Test
+  void truncationPointMayBeInASegmentBelowTheRecoveryPoint() {
+    assertCorruptLogIsReplicatedAgain(
+        12,
+        node -> {
+          cluster.stop(node); // moves the recovery point to the end of the log
+          cluster.start(node);
+        });
+  }
+
+  private void assertCorruptLogIsReplicatedAgain(int uncommitted, Consumer<NodeId> whileIsolated) {
     String segment = "t-0/00000000000000000000.log";
     client.awaitServing();
     var settings = Map.of("internal.segment.bytes", Optional.of("300"));
@@ -207,8 +220,7 @@ class FailedReplicaTest {
         () ->
             cluster.voters().stream()
                 .anyMatch(node -> !node.equals(former) && leads(node, partition)));
-    cluster.stop(former); // the recovery point is now at the end of the log
-    cluster.start(former);
+    whileIsolated.accept(former);
     commit(partition, "after");
     cluster.disk(former).flipBit(segment, 26, 1); // the first batch now claims offsets 0 to 2
 
