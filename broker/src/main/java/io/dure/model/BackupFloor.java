@@ -13,6 +13,11 @@ public record BackupFloor(ChunkSeries series, long start) {
     return first.compareTo(series) > 0 ? new BackupFloor(first, 0) : this;
   }
 
+  /** Returns the floor that admits everything that either admits. */
+  public BackupFloor min(BackupFloor other) {
+    return admits(other.series, other.start) ? this : other;
+  }
+
   /** Returns whether this offset of a series is at or above the floor. */
   public boolean admits(ChunkSeries other, long offset) {
     return other.equals(series) ? offset >= start : other.compareTo(series) > 0;

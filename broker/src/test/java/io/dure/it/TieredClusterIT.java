@@ -157,6 +157,28 @@ class TieredClusterIT {
     }
   }
 
+  @Test
+  void remoteRecordsOutliveThePointsAfterTheBackupHasMovedBehindASymbolicLink() throws Exception {
+    var own = new BackupDirectory(directory.directory("moving"));
+    try (ClusterFork moving = own.start(1, "cluster", EXPIRING);
+        var client = new BackupClient(moving)) {
+      client.takePoint();
+      TopicPartition earlier = offloaded(client, "earlier");
+      assertThat(moving.broker(1).stop()).isZero();
+      Path moved = Files.move(own.store(), own.root().resolve("moved"));
+      Files.createSymbolicLink(own.store(), moved);
+      moving.broker(1).restart(List.of("-c", "backup.url=file://" + moved));
+      moving.broker(1).awaitReady();
+
+      write(client, earlier, rows(RECORDS, 2 * RECORDS));
+      awaitLocalStart(client, earlier, RECORDS + REMOTE);
+      awaitExpiry(client);
+
+      assertThat(read(client, earlier)).isEqualTo(rows(0, 2 * RECORDS));
+      assertThat(client.verify(client.takePoint())).isEmpty();
+    }
+  }
+
   /** Waits until the chunks of records that are deleted now have left the store. */
   private static void awaitExpiry(BackupClient client) throws Exception {
     TopicPartition witness = offloaded(client, "witness-" + UUID.randomUUID());

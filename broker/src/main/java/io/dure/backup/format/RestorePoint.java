@@ -115,25 +115,15 @@ public record RestorePoint(
   /** Returns the floors. A partition without chunks in this point needs a later series. */
   public Function<PartitionId, BackupFloor> floors() {
     Map<PartitionId, PartitionBackup> all = partitions();
-    Map<PartitionId, BackupFloor> tiered = new HashMap<>();
-    ranges()
-        .forEach((id, range) ->
-            range.spans().stream()
-                .filter(it -> it.url().isEmpty())
-                .findFirst()
-                .ifPresent(it -> {
-                  long start =
-                      Math.min(it.from(), all.containsKey(id) ? all.get(id).start() : it.from());
-                  tiered.put(id, new BackupFloor(it.last().series(), start));
-                }));
+    Map<PartitionId, RemoteRange> ranges = ranges();
     var later = new BackupFloor(new ChunkSeries(nextSeries, 0), 0);
-    return id ->
-        Optional.ofNullable(tiered.get(id))
-            .or(() ->
-                Optional.ofNullable(all.get(id))
-                    .flatMap(
-                        it -> it.last().map(last -> new BackupFloor(last.series(), it.start()))))
-            .orElse(later);
+    return id -> {
+      BackupFloor local =
+          Optional.ofNullable(all.get(id))
+              .flatMap(it -> it.last().map(last -> new BackupFloor(last.series(), it.start())))
+              .orElse(later);
+      return ranges.getOrDefault(id, RemoteRange.NONE).floor().map(local::min).orElse(local);
+    };
   }
 
   /** Stores this point, and returns it. */

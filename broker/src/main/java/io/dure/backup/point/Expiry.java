@@ -74,7 +74,7 @@ final class Expiry {
             .orElse(Unit.UNIT, _ -> floors.clear());
   }
 
-  /** Deletes the chunks that no point needs. */
+  /** Deletes the chunks that neither a point nor a tiered partition needs. */
   Async<Unit> sweep() {
     return work(() -> Keys.purged(bucket))
         .accept(purged::addAll)
@@ -94,12 +94,16 @@ final class Expiry {
         });
   }
 
+  /** After a rollback of the data directories, old points and markers do not know all spans. */
   private boolean isNeeded(Keys.ChunkKey key) {
     Chunk chunk = key.chunk();
+    Predicate<BackupFloor> admits = it -> it.admits(chunk.series(), chunk.end() - 1);
+    if (services.image().backup().remoteOf(key.partition()).floor().filter(admits).isPresent()) {
+      return true;
+    }
     return !purged.contains(Keys.ofPurged(key.partition().topic()))
         && (floors.isEmpty()
-            || floors.stream()
-                .anyMatch(it -> it.apply(key.partition()).admits(chunk.series(), chunk.end() - 1)));
+            || floors.stream().map(it -> it.apply(key.partition())).anyMatch(admits));
   }
 
   private Async<Unit> sweep(String prefix, String after, Predicate<Keys.ChunkKey> isNeeded) {

@@ -209,10 +209,9 @@ public final class PointSchedule {
         });
   }
 
-  /** A running restore may be reading from this backup. */
+  /** A running restore may be reading from this backup, by any URL. */
   private boolean mayDelete() {
-    Optional<String> read = services.image().backup().runningRestore().map(it -> it.from().url());
-    return !isClosed && !(read.isPresent() && read.equals(services.ownUrl()));
+    return !isClosed && services.image().backup().runningRestore().isEmpty();
   }
 
   /** Follows a successful attempt, which has just shown that no other cluster writes here. */

@@ -1,8 +1,10 @@
 package io.dure.metadata.backup;
 
+import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +49,16 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
 
   public long end() {
     return spans.isEmpty() ? -1 : spans.getLast().end();
+  }
+
+  /**
+   * Returns the floor that keeps the chunks of all spans. Their URLs do not matter, because any of
+   * them may lead to the cluster's own backup, or that may hold the last copy of their chunks.
+   */
+  public Optional<BackupFloor> floor() {
+    return spans.stream()
+        .map(it -> new BackupFloor(it.last().series(), it.from()))
+        .reduce(BackupFloor::min);
   }
 
   /** Returns the log start offset of both tiers. */
