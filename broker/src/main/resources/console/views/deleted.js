@@ -4,6 +4,7 @@ import {actionDialog} from '../dialog.js';
 import {h, fill, renew, table, count, moment} from '../dom.js';
 import {get, inTurn, post} from '../net.js';
 import {t, addWords} from '../words.js';
+import {age} from './lag.js';
 
 addWords({
   en: {
@@ -24,8 +25,9 @@ addWords({
     purgetopic: 'Purge',
     purgetitle: 'Purge {topic}',
     purgedtopic: 'Erased topic {topic}.',
+    purgedkept: 'Erased topic {topic} from the cluster. The backup keeps it for up to {time}.',
     purgehint:
-      'This erases the records of {topic} on every broker and in the backup, and cannot be undone. Type the topic name to confirm.',
+      'This erases the records of {topic} on every broker, and cannot be undone. If you have ALTER on the cluster, it also erases them from the backup. Type the topic name to confirm.',
   },
   ko: {
     deletedtopics: '삭제된 토픽',
@@ -45,8 +47,9 @@ addWords({
     purgetopic: '영구 삭제',
     purgetitle: '{topic} 영구 삭제',
     purgedtopic: '{topic} 토픽을 영구 삭제했습니다.',
+    purgedkept: '{topic} 토픽을 클러스터에서 영구 삭제했습니다. 백업에는 최대 {time} 동안 남습니다.',
     purgehint:
-      '{topic} 토픽의 레코드를 모든 브로커와 백업에서 지우며 되돌릴 수 없습니다. 확인하려면 토픽 이름을 입력하세요.',
+      '{topic} 토픽의 레코드를 모든 브로커에서 지우며 되돌릴 수 없습니다. 클러스터에 ALTER 권한이 있으면 백업에서도 지웁니다. 확인하려면 토픽 이름을 입력하세요.',
   },
 });
 
@@ -179,8 +182,12 @@ function purge(topic, done) {
     ),
     command: () => ['topic', 'delete', selecting(topic, '--purge')],
     async submit(data) {
-      await post('deleted/purge', {id: topic.id, confirm: data.get('confirm')});
-      done(t('purgedtopic', {topic: topic.name}));
+      const {keptInBackupMs} = await post('deleted/purge', {id: topic.id, confirm: data.get('confirm')});
+      done(
+        keptInBackupMs
+          ? t('purgedkept', {topic: topic.name, time: age(keptInBackupMs / 1000)})
+          : t('purgedtopic', {topic: topic.name}),
+      );
     },
   });
 }

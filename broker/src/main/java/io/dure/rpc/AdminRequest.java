@@ -355,10 +355,17 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     public record Response() {}
   }
 
-  /** Erases a deleted topic. Succeeds if it has already been erased. */
+  /**
+   * Erases a deleted topic, for an administrator also from the backup. Succeeds if it has already
+   * been erased.
+   */
   @Id(122)
   record PurgeTopic(TopicId topic) implements DeletedTopicRequest<PurgeTopic.Response> {
-    public record Response() {}
+    /**
+     * @param fromBackup whether the topic also leaves the backup
+     * @param keptInBackupMs the retention of the restore points, if they keep the topic
+     */
+    public record Response(@Tag(0) boolean fromBackup, @Tag(1) Optional<Long> keptInBackupMs) {}
   }
 
   /**

@@ -149,7 +149,8 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
   /**
    * Requests that the controller erase deleted topics.
    *
-   * @param cause the cause for the audit log; empty if a client has requested the erasure
+   * @param cause the cause for the audit log, with which the topics stay in the backup. If it is
+   *     empty, they also leave the backup
    */
   @Id(21)
   record PurgeTopics(List<Deletion> deletions, @Tag(1) Optional<String> cause)

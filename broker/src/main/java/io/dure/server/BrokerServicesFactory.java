@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import io.dure.backup.store.BackupSettings;
 import io.dure.base.Clock;
 import io.dure.base.Rng;
 import io.dure.broker.BrokerServices;
@@ -105,6 +106,7 @@ final class BrokerServicesFactory {
   }
 
   private static BrokerSettings brokerSettings(Config config) {
+    var backup = new BackupSettings(config::getOrDefault);
     return new BrokerSettings(
         config.get(StorageKeys.AUTO_CREATE_TOPICS),
         config.get(StorageKeys.DELETE_TOPICS),
@@ -115,7 +117,8 @@ final class BrokerServicesFactory {
             && config.get(NetworkKeys.FETCH_FROM_FOLLOWER),
         config.get(NetworkKeys.FETCH_SESSIONS),
         config.get(CoordinatorKeys.OFFSETS_PARTITIONS),
-        config.get(CoordinatorKeys.TRANSACTION_PARTITIONS));
+        config.get(CoordinatorKeys.TRANSACTION_PARTITIONS),
+        new BrokerSettings.Backup(backup.url(), backup.retentionMs()));
   }
 
   private static TxnSettings txnSettings(Config config) {

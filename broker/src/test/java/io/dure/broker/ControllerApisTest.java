@@ -300,7 +300,9 @@ class ControllerApisTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void deleteIsRejectedLocallyWhenTopicDeletionIsDisabled(int version) {
-    var settings = new BrokerSettings(true, false, Map.of(), 55 << 20, false, 1_000, 16, 16);
+    var settings =
+        new BrokerSettings(
+            true, false, Map.of(), 55 << 20, false, 1_000, 16, 16, BrokerSettings.Backup.NONE);
     stubController(_ -> new CommandResult.TopicsDeleted(List.of()));
     var request = new DeleteTopicsRequestData();
     if (version < 6) {

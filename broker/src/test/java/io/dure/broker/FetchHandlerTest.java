@@ -42,7 +42,15 @@ class FetchHandlerTest {
   private final FakePartitions partitions = new FakePartitions();
   private BrokerSettings settings =
       new BrokerSettings(
-          true, true, Map.of("message.max.bytes", "1000"), 100_000, false, 2, 50, 50);
+          true,
+          true,
+          Map.of("message.max.bytes", "1000"),
+          100_000,
+          false,
+          2,
+          50,
+          50,
+          BrokerSettings.Backup.NONE);
 
   /** Memory for fetch sessions with four partitions in total. */
   private final MemoryBudgets memory = SmallBudgets.of(FETCH_SESSIONS, 1_400);
@@ -177,7 +185,9 @@ class FetchHandlerTest {
     FetchRequestData near = fetch(12, 0, 0).setRackId("r3");
     assertThat(partition(send(near, 12), 0).preferredReadReplica()).isEqualTo(-1);
 
-    settings = new BrokerSettings(true, true, Map.of(), 100_000, true, 2, 50, 50);
+    settings =
+        new BrokerSettings(
+            true, true, Map.of(), 100_000, true, 2, 50, 50, BrokerSettings.Backup.NONE);
     handler = new FetchHandler(cluster, partitions, settings, memory, new FakeRng());
 
     PartitionData sent = partition(send(near, 12), 0);

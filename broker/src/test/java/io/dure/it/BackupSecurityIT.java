@@ -1,6 +1,7 @@
 package io.dure.it;
 
 import static io.dure.it.BackupClient.topicAs;
+import static io.dure.it.SecureFork.assertSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -203,6 +204,39 @@ class BackupSecurityIT {
           .anyMatch(it -> it.contains("3 user(s) are omitted") && it.contains("backup.secret"));
       assertThat(client.admin().describeUserScramCredentials().all().get())
           .containsOnlyKeys("admin");
+    }
+  }
+
+  @Test
+  void onlyAnAdministratorPurgesATopicFromTheBackup() throws Exception {
+    try (SecureFork cluster = start("source", SECRET);
+        var client = client(cluster, "admin")) {
+      for (String topic : List.of("live", "deleted", "erased")) {
+        client.create(topic, 1, Map.of());
+        client.produce(topic, 0, 10);
+      }
+      cluster.create("shop", "--read", "live");
+      assertSuccess(cluster.dure("admin", "", "acl", "add", "shop", "delete", "topic", "*"));
+      PointRef point = client.takePoint();
+      List<Path> erased = BackupDirectory.chunks(point.url(), client.id("erased"));
+      client.admin().deleteTopics(List.of("deleted")).all().get();
+
+      var denied = cluster.dure("shop", "", "topic", "delete", "live", "deleted", "--purge");
+      var allowed = cluster.dure("admin", "", "topic", "delete", "erased", "--purge");
+
+      BackupClient.eventually()
+          .untilAsserted(() -> assertThat(erased).isNotEmpty().noneMatch(Files::exists));
+      for (String topic : List.of("live", "deleted")) {
+        client.restore(point, topicAs(topic, topic));
+        assertThat(client.values(topic)).hasSize(10);
+      }
+      assertThat(assertSuccess(denied).out())
+          .contains("erased live, deleted from the cluster", "for up to 7d", "ALTER");
+      assertThat(assertSuccess(allowed).out()).contains("from the cluster and the backup");
+      assertThat(cluster.data(1).resolve("audit.log"))
+          .content()
+          .contains("topic erased, also from the backup " + point.url() + "\n")
+          .contains("topic live, but not from the backup\n");
     }
   }
 

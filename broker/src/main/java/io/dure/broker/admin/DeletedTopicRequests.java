@@ -60,10 +60,29 @@ public final class DeletedTopicRequests {
             this::restore)
         .change(
             PurgeTopic.class,
-            topic(DELETE),
-            (it, _, image) ->
-                nameOf(it.topic(), image).map(name -> "erased the deleted topic " + name),
-            this::purge);
+            topic(DELETE).when("erasing it from the backup also requires ALTER on the cluster"),
+            (it, result, image) ->
+                nameOf(it.topic(), image)
+                    .map(name -> "erased the deleted topic " + name + backupNote(result, image)),
+            (it, context, done, rejected) ->
+                purge(it, table.isAdministrator(context), context, done, rejected));
+  }
+
+  private String backupNote(Optional<PurgeTopic.Response> result, ClusterImage image) {
+    String backup =
+        "the backup"
+            + settings.backup().url().map(it -> " " + it + "/" + image.clusterIdText()).orElse("");
+    if (result.isEmpty()) {
+      return hasBackup(image) ? ", possibly also from " + backup : "";
+    } else if (result.get().fromBackup()) {
+      return ", also from " + backup;
+    }
+    return result.get().keptInBackupMs().isPresent() ? ", but not from the backup" : "";
+  }
+
+  /** A backup that begins later has no point from which a topic that is deleted now is restored. */
+  private static boolean hasBackup(ClusterImage image) {
+    return image.backup().claim().isPresent();
   }
 
   /** Returns the name of a topic whose deletion may not have reached this broker yet. */
@@ -132,14 +151,17 @@ public final class DeletedTopicRequests {
 
   /**
    * Erases a topic, which requires DELETE. It may just have been deleted through another broker.
+   *
+   * @param isAdministrator whether the topic also leaves the backup, which must survive the misuse
+   *     of an application's password
    */
   private void purge(
       PurgeTopic request,
+      boolean isAdministrator,
       RequestContext context,
       Consumer<PurgeTopic.Response> done,
       Consumer<Denial> rejected) {
-    Runnable purge =
-        () -> purgeNow(request, context, () -> done.accept(new PurgeTopic.Response()), rejected);
+    Runnable purge = () -> purgeNow(request, isAdministrator, context, done, rejected);
     Predicate<ClusterImage> isDeleted = image -> image.topic(request.topic()).isEmpty();
     // An unauthorized client must not cause a timeout, which is audited.
     nameOf(request.topic(), cluster.image())
@@ -149,7 +171,11 @@ public final class DeletedTopicRequests {
   }
 
   private void purgeNow(
-      PurgeTopic request, RequestContext context, Runnable done, Consumer<Denial> rejected) {
+      PurgeTopic request,
+      boolean isAdministrator,
+      RequestContext context,
+      Consumer<PurgeTopic.Response> done,
+      Consumer<Denial> rejected) {
     ClusterImage image = cluster.image();
     Optional<TopicImage> topic = image.deletedTopic(request.topic());
     if (!settings.deleteTopics()) {
@@ -163,12 +189,23 @@ public final class DeletedTopicRequests {
           new Denial(
               WireError.INVALID_REQUEST, "Only a deleted topic can be erased. Delete it first."));
     } else if (topic.isEmpty()) {
-      done.run();
+      done.accept(response(image.backup().purged().get(request.topic()).isPresent(), image));
     } else {
-      var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())), Optional.empty());
+      Optional<String> cause =
+          Optional.of("purge by a user without ALTER on the cluster")
+              .filter(_ -> hasBackup(image) && !isAdministrator);
+      var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())), cause);
+      Runnable respond = () -> done.accept(response(isAdministrator, image));
       denial(context.access(), DELETE, topic.get().name())
-          .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, done, rejected));
+          .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, respond, rejected));
     }
+  }
+
+  private PurgeTopic.Response response(boolean leavesBackup, ClusterImage image) {
+    return new PurgeTopic.Response(
+        hasBackup(image) && leavesBackup,
+        Optional.of(settings.backup().retentionMs())
+            .filter(_ -> hasBackup(image) && !leavesBackup));
   }
 
   private static Optional<Denial> denial(Access access, AclOperation operation, String topic) {

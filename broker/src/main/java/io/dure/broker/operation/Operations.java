@@ -11,6 +11,7 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest;
+import io.dure.security.AclOperation;
 import io.dure.wire.ErrorResponses;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -145,6 +146,12 @@ public final class Operations {
     Check.that(adminRequests.put(type, authorized) == null, "%s already has a handler", type);
     rows.add(new Operation(type.getSimpleName(), permission, effect));
     return this;
+  }
+
+  /** Returns whether a client has {@link Permission#ADMINISTRATOR}, without logging a denial. */
+  public boolean isAdministrator(RequestContext context) {
+    return context.access().allowsQuietlyOnCluster(AclOperation.ALTER)
+        && Permission.ADMINISTRATOR.denial(context, isSecure).isEmpty();
   }
 
   /** Returns all operations in the order in which they were added. */

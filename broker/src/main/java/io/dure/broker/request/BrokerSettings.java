@@ -2,6 +2,7 @@ package io.dure.broker.request;
 
 import io.dure.base.Check;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The settings used by the handlers.
@@ -27,13 +28,19 @@ public record BrokerSettings(
     boolean readNearby,
     int fetchSessionsPerLoop,
     int offsetsPartitions,
-    int transactionPartitions) {
+    int transactionPartitions,
+    Backup backup) {
+  /** The values of {@code backup.url}, normalized, and of {@code backup.retention.ms}. */
+  public record Backup(Optional<String> url, long retentionMs) {
+    public static final Backup NONE = new Backup(Optional.empty(), 0);
+  }
+
   /**
    * Kafka's defaults, except that internal topics have 16 partitions instead of 50. This is enough
    * to spread the load and makes startup faster.
    */
   public static final BrokerSettings DEFAULT =
-      new BrokerSettings(true, true, Map.of(), 55 << 20, false, 1_000, 16, 16);
+      new BrokerSettings(true, true, Map.of(), 55 << 20, false, 1_000, 16, 16, Backup.NONE);
 
   public BrokerSettings {
     staticDefaults = Map.copyOf(staticDefaults);

@@ -9,6 +9,7 @@ import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
+import io.dure.text.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,8 @@ final class TopicPurge {
   @Option(
       names = "--purge",
       description =
-          "Erase the records immediately, and from the backup. Also applies to deleted topics.")
+          "Erase the records immediately, and with ALTER on the cluster also from the backup."
+              + " Also applies to deleted topics.")
   boolean purge;
 
   @Option(
@@ -59,16 +61,39 @@ final class TopicPurge {
         DeletedTopics.require(dure, name, id).forEach(topic -> deleted.add(topic.id()));
       }
     }
+    List<PurgeTopic.Response> results = new ArrayList<>();
     for (Uuid topic : live) {
       admin.deleteTopics(TopicCollection.ofTopicIds(List.of(topic))).all().get();
       var value = new UUID(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
-      var _ = dure.call(new PurgeTopic(new TopicId(value)));
+      results.add(dure.call(new PurgeTopic(new TopicId(value))));
     }
     for (TopicId topic : deleted) {
-      var _ = dure.call(new PurgeTopic(topic));
+      results.add(dure.call(new PurgeTopic(topic)));
     }
-    cluster.print(object("deleted", names, "purged", true), "erased " + String.join(", ", names));
+    report(cluster, names, results);
     return 0;
+  }
+
+  private static void report(
+      ClusterOptions cluster, List<String> names, List<PurgeTopic.Response> results) {
+    boolean fromBackup = results.stream().allMatch(PurgeTopic.Response::fromBackup);
+    Optional<Long> keptMs =
+        results.stream().flatMap(it -> it.keptInBackupMs().stream()).findFirst();
+    String backup =
+        keptMs
+            .map(ms ->
+                (" from the cluster%nThe backup keeps erased topics for up to %s"
+                        + " (backup.retention.ms). A purge erases them there only for a user with"
+                        + " ALTER on the cluster, and only if restore.window.ms is not 0.")
+                    .formatted(Units.formatDuration(ms)))
+            .orElse(fromBackup ? " from the cluster and the backup" : "");
+    cluster.print(
+        object(
+            "deleted", names,
+            "purged", true,
+            "purgedFromBackup", fromBackup,
+            "keptInBackupMs", keptMs),
+        "erased " + String.join(", ", names) + backup);
   }
 
   private static Optional<Uuid> idOf(Admin admin, String name)

@@ -12,6 +12,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Lists, restores and erases deleted topics. */
 record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolean mayWrite) {
@@ -60,8 +61,9 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
   Response purge(Query query, ClusterClient client) {
     ListDeletedTopics.Topic topic = find(query);
     query.confirm(topic.name(), "topic name");
-    client.send(new PurgeTopic(topic.id()), ClusterClient.RESPONSE_TIMEOUT_MS);
-    return Response.of(Map.of("topic", topic.name()));
+    var erased = client.send(new PurgeTopic(topic.id()), ClusterClient.RESPONSE_TIMEOUT_MS);
+    record Result(String topic, boolean purgedFromBackup, Optional<Long> keptInBackupMs) {}
+    return Response.of(new Result(topic.name(), erased.fromBackup(), erased.keptInBackupMs()));
   }
 
   private ListDeletedTopics.Topic find(Query query) {

@@ -101,7 +101,7 @@ public sealed interface Command {
   /**
    * Erases deleted topics. Those that have already been erased or restored are skipped.
    *
-   * @param cause empty if a client has requested the erasure
+   * @param cause the cause for the audit log; empty if the topics also leave the backup
    */
   record PurgeTopics(List<Deletion> deletions, Optional<String> cause) implements Command {
     public PurgeTopics {

@@ -66,8 +66,8 @@ public final class DeletedTopics {
   }
 
   /**
-   * Returns whether the topic no longer exists. Only a client's request also removes it from the
-   * backup, which must protect against every other erasure.
+   * Returns whether the topic no longer exists. Only an administrator's request also removes it
+   * from the backup, which must protect against every other erasure.
    */
   private boolean purge(Command.Deletion deletion, boolean isRequested) {
     if (isCurrent(deletion)) {

@@ -3,6 +3,7 @@ package io.dure.broker.admin;
 import io.dure.balance.BrokerDuty;
 import io.dure.balance.Move;
 import io.dure.balance.Reason;
+import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.ControllerRequestHandler;
@@ -87,7 +88,9 @@ public final class AdminFixture {
   Operations table(Optional<JoinTokens> tokens, CertificateAuthorities authorities) {
     var table = new Operations(cluster, cluster.audit, tokens.isPresent());
     new AdminApi(reports, tokens, authorities, Runnable::run).addTo(table);
-    new DeletedTopicRequests(cluster, BrokerSettings.DEFAULT).addTo(table);
+    var backup = new BrokerSettings.Backup(Optional.of("file:///backup"), 5_000);
+    var settings = Modified.of(BrokerSettings.DEFAULT).with(BrokerSettings::backup, backup).get();
+    new DeletedTopicRequests(cluster, settings).addTo(table);
     return table;
   }
 

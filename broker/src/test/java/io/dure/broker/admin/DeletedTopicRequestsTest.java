@@ -9,13 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.TopicId;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
+import io.dure.broker.operation.Operations;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.backup.BackupClaim;
+import io.dure.model.ChunkSeries;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
+import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.sim.SimRng;
@@ -25,11 +29,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the permissions of the requests for deleted topics. */
 class DeletedTopicRequestsTest {
+  private static final PurgeTopic.Response KEPT =
+      new PurgeTopic.Response(false, Optional.of(5_000L));
+  private static final Set<ResourcePermission> ADMINISTRATOR =
+      Set.of(
+          on(DELETE, "secret"),
+          new ResourcePermission(
+              AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME));
+
   private final AdminFixture fixture = new AdminFixture();
+  private Operations api = fixture.openApi();
   private final FakeCluster cluster = fixture.cluster;
   private final TopicId secret = cluster.topic("secret", 2);
   private final List<Command> commands = new ArrayList<>();
@@ -54,9 +68,7 @@ class DeletedTopicRequestsTest {
   private Object call(AdminRequest<?> request, Set<ResourcePermission> permissions) {
     List<Object> results = new ArrayList<>();
     cluster.access = FakeAccess.of(permissions);
-    fixture
-        .openApi()
-        .handle(request, cluster.request(0), results::add, it -> results.add(it.error()));
+    api.handle(request, cluster.request(0), results::add, it -> results.add(it.error()));
     cluster.loop.advance(100);
     assertThat(results).hasSize(1);
     return results.getFirst();
@@ -85,22 +97,73 @@ class DeletedTopicRequestsTest {
 
   @Test
   void purgeRequiresDelete() {
-    var request = new AdminRequest.PurgeTopic(secret);
+    var request = new PurgeTopic(secret);
 
     assertThat(call(request, Set.of(on(READ, "secret"))))
         .isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED);
     assertThat(commands).isEmpty();
 
-    assertThat(call(request, Set.of(on(DELETE, "secret"))))
-        .isInstanceOf(AdminRequest.PurgeTopic.Response.class);
+    assertThat(call(request, Set.of(on(DELETE, "secret")))).isInstanceOf(PurgeTopic.Response.class);
     assertThat(commands).hasSize(1);
     assertThat(cluster.audited).containsExactly("erased the deleted topic secret");
+  }
+
+  private void beginBackup() {
+    var claim = new BackupClaim(1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0);
+    cluster.write(new MetadataRecord.BackupClaimed(claim));
+  }
+
+  private Optional<String> cause() {
+    return ((Command.PurgeTopics) commands.getFirst()).cause();
+  }
+
+  @Test
+  void purgeWithoutAlterOnTheClusterLeavesTheTopicInTheBackup() {
+    beginBackup();
+
+    assertThat(call(new PurgeTopic(secret), Set.of(on(DELETE, "secret")))).isEqualTo(KEPT);
+
+    assertThat(cause()).isPresent();
+    assertThat(cluster.audited)
+        .containsExactly("erased the deleted topic secret, but not from the backup");
+  }
+
+  @Test
+  void purgeWithAlterOnTheClusterNamesTheBackup() {
+    beginBackup();
+
+    assertThat(call(new PurgeTopic(secret), ADMINISTRATOR))
+        .isEqualTo(new PurgeTopic.Response(true, Optional.empty()));
+
+    assertThat(cause()).isEmpty();
+    assertThat(cluster.audited)
+        .containsExactly(
+            "erased the deleted topic secret, also from the backup file:///backup/"
+                + cluster.image().clusterIdText());
+  }
+
+  @Test
+  void anonymousClientOfSecureClusterLeavesTheTopicInTheBackup() {
+    beginBackup();
+    cluster.principal = "User:ANONYMOUS";
+    api = fixture.secureApi();
+
+    assertThat(call(new PurgeTopic(secret), ADMINISTRATOR)).isEqualTo(KEPT);
+    assertThat(cause()).isPresent();
+  }
+
+  @Test
+  void topicThatWasErasedBeforeThePurgeIsReportedAsKept() {
+    beginBackup();
+    cluster.write(new MetadataRecord.TopicDeleted(secret));
+
+    assertThat(call(new PurgeTopic(secret), ADMINISTRATOR)).isEqualTo(KEPT);
   }
 
   @Test
   void timeoutIsAuditedOnlyForAuthorizedClient() {
     cluster.current = false;
-    var request = new AdminRequest.PurgeTopic(secret);
+    var request = new PurgeTopic(secret);
 
     assertThat(call(request, Set.of())).isEqualTo(WireError.TOPIC_AUTHORIZATION_FAILED);
     assertThat(cluster.audited).isEmpty();
@@ -111,8 +174,8 @@ class DeletedTopicRequestsTest {
 
   @Test
   void purgeOfUnknownTopicIsNotAudited() {
-    assertThat(call(new AdminRequest.PurgeTopic(TopicId.ZERO), Set.of()))
-        .isInstanceOf(AdminRequest.PurgeTopic.Response.class);
+    assertThat(call(new PurgeTopic(TopicId.ZERO), Set.of()))
+        .isInstanceOf(PurgeTopic.Response.class);
     assertThat(cluster.audited).isEmpty();
   }
 

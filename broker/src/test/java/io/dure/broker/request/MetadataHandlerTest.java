@@ -251,7 +251,9 @@ class MetadataHandlerTest {
 
   @Test
   void topicIsNotCreatedWhenAutoCreationIsDisabled() {
-    settings = new BrokerSettings(false, true, Map.of(), 1 << 20, false, 1, 1, 1);
+    settings =
+        new BrokerSettings(
+            false, true, Map.of(), 1 << 20, false, 1, 1, 1, BrokerSettings.Backup.NONE);
 
     MetadataResponseData response = send(named("new").setAllowAutoTopicCreation(true), 8).get();
 

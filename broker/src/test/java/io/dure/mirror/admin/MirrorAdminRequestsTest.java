@@ -392,7 +392,10 @@ class MirrorAdminRequestsTest {
 
   @Test
   void topicsAreNotErasedIfDeletionIsDisabled() {
-    requests = requests(new BrokerSettings(true, false, Map.of(), 55 << 20, false, 1_000, 16, 16));
+    requests =
+        requests(
+            new BrokerSettings(
+                true, false, Map.of(), 55 << 20, false, 1_000, 16, 16, BrokerSettings.Backup.NONE));
 
     assertThat(recover(MirrorRecovery.RECOPY, "orders")).startsWith("TOPIC_DELETION_DISABLED");
     assertThat(change(new DeleteMirror("old", true))).startsWith("TOPIC_DELETION_DISABLED");
