@@ -15,6 +15,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -137,6 +138,17 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
   /** Sends ApiVersions, the first request of every client, and waits for the response. */
   public void apiVersions() throws IOException {
     body(exchange(frame(new ApiVersionsRequestData(), 0, clientId)));
+  }
+
+  /** Returns whether the broker supports a feature. False for Kafka before 3.9. */
+  public boolean supports(String feature) throws IOException {
+    var request =
+        new ApiVersionsRequestData().setClientSoftwareName("dure").setClientSoftwareVersion("0");
+    try {
+      return ((ApiVersionsResponseData) send(4, request)).supportedFeatures().find(feature) != null;
+    } catch (NotKafkaException rejectedInVersionZero) {
+      return false;
+    }
   }
 
   /** Requests metadata for the brokers only, without topics. */

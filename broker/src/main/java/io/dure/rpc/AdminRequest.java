@@ -36,6 +36,31 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         AdminRequest.UseAuthority,
         AdminRequest.DropAuthority,
         AdminRequest.DeletedTopicRequest {
+  /** Returns whether a client may send the request again although its outcome is unknown. */
+  default boolean isRepeatable() {
+    return switch (this) {
+      case BackupAdminRequest.RestoreBackup it -> it.validateOnly();
+      case RedriveRecords _,
+          RemedyRecord _,
+          RestoreTopic _,
+          PurgeTopic _,
+          CreateJoinToken _,
+          RevokeJoinToken _,
+          AddAuthority _,
+          UseAuthority _,
+          DropAuthority _,
+          BackupAdminRequest.CancelRestore _,
+          MirrorAdminRequest.CreateMirror _,
+          MirrorAdminRequest.AlterMirror _,
+          MirrorAdminRequest.RecoverMirror _,
+          MirrorAdminRequest.DeleteMirror _,
+          MirrorAdminRequest.SwitchMirror _,
+          MirrorAdminRequest.CancelPromotion _ ->
+          false;
+      default -> true;
+    };
+  }
+
   /** A request for the state of one node. A broker forwards a client's request to that node. */
   sealed interface NodeRequest<R> extends AdminRequest<R> {
     NodeId node();

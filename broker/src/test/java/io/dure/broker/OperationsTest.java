@@ -149,6 +149,22 @@ class OperationsTest {
                 .toList());
   }
 
+  /** A repeated request for a restore point only causes another point. */
+  @Test
+  void clientsRepeatNoChangeExceptTheRequestForARestorePoint() {
+    List<String> changes =
+        fixture().table.rows().stream()
+            .filter(it -> it.effect() == Operation.Effect.CHANGE)
+            .map(Operation::name)
+            .filter(it -> !it.equals("CreateRestorePoint"))
+            .toList();
+    for (AdminExamples.Example example : AdminExamples.all()) {
+      AdminRequest<?> request = example.request().apply(fixture());
+      String name = request.getClass().getSimpleName();
+      assertThat(request.isRepeatable()).as(name).isEqualTo(!changes.contains(name));
+    }
+  }
+
   @Test
   void declaredPermissionsAreThoseOfTheExamples() {
     forEveryOperation(operation -> {

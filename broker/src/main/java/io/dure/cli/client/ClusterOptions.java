@@ -29,6 +29,12 @@ public final class ClusterOptions {
   /** The timeout of the initial probe. A slower broker may still respond to the Kafka client. */
   private static final int PROBE_TIMEOUT_MS = 1_000;
 
+  /**
+   * Lets a client try another broker in time if packets vanish. The client doubles it for each
+   * retry.
+   */
+  private static final int CONNECT_TIMEOUT_MS = 2_000;
+
   private static final String BOOTSTRAP_SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 
   private static final String REQUEST_TIMEOUT = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
@@ -132,9 +138,6 @@ public final class ClusterOptions {
       selected.file().ifPresent(file -> checkKeys(file, settings.keySet()));
       bootstrap =
           named.or(selected::fallbackAddress).map(ClusterSelection::withPorts).orElse(bootstrap);
-      if (selected.isEmpty()) {
-        bootstrap = LocalBrokers.withFallback(bootstrap);
-      }
     }
     return fromFile.get();
   }
@@ -317,7 +320,8 @@ public final class ClusterOptions {
    * client would retry until its timeout.
    */
   public Map<String, Object> client() {
-    answering = reachableAddress();
+    List<String> responding = respondingAddresses();
+    answering = responding.stream().findFirst();
     if (command != null && DESTRUCTIVE.contains(command.commandLine().getCommandName())) {
       announceFallback();
     }
@@ -330,6 +334,7 @@ public final class ClusterOptions {
     settings.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Math.min(timeoutMs, 5_000));
     settings.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 500);
     settings.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 20);
+    settings.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, CONNECT_TIMEOUT_MS);
     settings.put("enable.metrics.push", false);
     settings.put("metric.reporters", "");
     if (!unresponsive.isEmpty()) {
@@ -342,28 +347,61 @@ public final class ClusterOptions {
     millis(connection(), REQUEST_TIMEOUT)
         .ifPresent(ms -> settings.put(REQUEST_TIMEOUT, Math.min(ms, longestRequestMs)));
     settings.put(API_TIMEOUT, timeoutMs);
-    settings.put(BOOTSTRAP_SERVERS, bootstrap());
+    // A client picks its addresses at random, and would wait for its timeout at each silent one.
+    settings.put(
+        BOOTSTRAP_SERVERS, responding.isEmpty() ? bootstrap() : String.join(",", responding));
     List<String> addresses =
-        Stream.concat(answering.stream(), Stream.of(bootstrap().split(","))).distinct().toList();
+        Stream.concat(responding.stream(), Stream.of(bootstrap().split(","))).distinct().toList();
     dureAdmin = Optional.of(new DureAdmin(addresses, Map.copyOf(settings), sockets(), timeoutMs));
     leaderless = Optional.of(new LeaderlessPartitions(Map.copyOf(settings)));
     return settings;
   }
 
   /**
-   * Returns the first bootstrap address that responds, or empty if brokers accept connections but
-   * do not respond.
+   * Probes the bootstrap addresses. If no cluster is selected and the local broker does not
+   * respond, replaces it with the other brokers of its cluster.
    */
-  private Optional<String> reachableAddress() {
+  public Map<String, Result> probeBootstrap() {
+    Map<String, Result> results = probeAll(bootstrap());
+    if (!selection().isEmpty() || !ConnectionProbe.responding(results).isEmpty()) {
+      return results;
+    }
+    Optional<String> others = LocalBrokers.others(bootstrap);
+    Map<String, Result> local = others.map(this::probeAll).orElse(Map.of());
+    if (ConnectionProbe.responding(local).isEmpty()) {
+      return results;
+    }
+    TerminalOutput.standardError()
+        .line(
+            "warning: no broker is reachable at %s; using other brokers of the same cluster: %s"
+                .formatted(bootstrap, others.orElseThrow()));
+    bootstrap = others.orElseThrow();
+    return local;
+  }
+
+  private Map<String, Result> probeAll(String commaSeparated) {
+    List<String> addresses = List.of(commaSeparated.split(","));
+    String source = isGiven("--bootstrap") ? "-b" : BOOTSTRAP_SERVERS;
+    addresses.forEach(it -> ClusterSelection.requireValid(it, source));
+    return probe().probeAll(addresses, PROBE_TIMEOUT_MS);
+  }
+
+  /**
+   * Returns the bootstrap addresses that respond, or none if brokers accept connections but do not
+   * respond.
+   */
+  private List<String> respondingAddresses() {
+    Map<String, Result> results = probeBootstrap();
+    List<String> responding = ConnectionProbe.responding(results);
+    if (!responding.isEmpty()) {
+      return responding;
+    }
     boolean slow = false;
     Optional<String> closed = Optional.empty();
     Optional<String> nonKafkaAddress = Optional.empty();
-    for (String address : bootstrap().split(",")) {
-      ClusterSelection.requireValid(address, isGiven("--bootstrap") ? "-b" : BOOTSTRAP_SERVERS);
-      switch (probe().probe(address, PROBE_TIMEOUT_MS)) {
-        case Result.Kafka _ -> {
-          return Optional.of(address);
-        }
+    for (Map.Entry<String, Result> each : results.entrySet()) {
+      String address = each.getKey();
+      switch (each.getValue()) {
         case Result.Unresponsive _ -> slow = true;
         case Result.Closed end ->
             closed = Optional.of(address + ": " + ConnectionProbe.describe(end));
@@ -379,13 +417,11 @@ public final class ClusterOptions {
                         + " --command-config specifies the CA that signed the broker's certificate and,"
                         + " if the broker requires one, a client certificate.")
                     .formatted(address, why));
-        case Result.Unresolved _, Result.Rejected _ -> {
-          // Try the next address.
-        }
+        case Result.Kafka _, Result.Unresolved _, Result.Rejected _ -> {}
       }
     }
     if (slow) {
-      return Optional.empty();
+      return List.of();
     }
     if (closed.isPresent()) {
       throw new CommandException(

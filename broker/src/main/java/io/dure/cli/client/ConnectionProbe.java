@@ -16,7 +16,13 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
@@ -25,6 +31,12 @@ import javax.net.ssl.SSLException;
  */
 public final class ConnectionProbe {
   private static final int RESPONSE_TIMEOUT_MS = 3_000;
+
+  /** The time that other brokers have to respond after the first. */
+  private static final int GRACE_MS = 200;
+
+  /** A frozen broker costs this time in addition, because it may be a web server. */
+  private static final int WEB_TIMEOUT_MS = 1_000;
 
   /** A malformed TLS handshake message, to which a TLS server responds with an alert. */
   private static final byte[] TLS_HELLO = {0x16, 3, 1, 0, 5, 1, 0, 0, 1, 0};
@@ -103,6 +115,42 @@ public final class ConnectionProbe {
     };
   }
 
+  /**
+   * Probes the addresses at once, and returns the results in their order. After the first response
+   * of a broker, it waits only briefly, and omits the addresses that have no result yet.
+   */
+  Map<String, Result> probeAll(List<String> addresses, int timeoutMs) {
+    var responded = new CompletableFuture<Void>();
+    Map<String, CompletableFuture<Result>> probes = new LinkedHashMap<>();
+    for (String address : addresses) {
+      var probe =
+          CompletableFuture.supplyAsync(
+              () -> probe(address, timeoutMs), Thread::startVirtualThread);
+      probes.put(address, probe);
+      var _ =
+          probe.thenAccept(it -> {
+            if (it instanceof Result.Kafka) {
+              var _ = responded.completeOnTimeout(null, GRACE_MS, TimeUnit.MILLISECONDS);
+            }
+          });
+    }
+    var all = CompletableFuture.allOf(probes.values().toArray(CompletableFuture<?>[]::new));
+    try {
+      CompletableFuture.anyOf(responded, all).join();
+      probes.values().removeIf(it -> !it.isDone());
+      Map<String, Result> results = new LinkedHashMap<>();
+      probes.forEach((address, probe) -> results.put(address, probe.join()));
+      return results;
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Returns the addresses at which a broker has responded. */
+  static List<String> responding(Map<String, Result> results) {
+    return results.keySet().stream().filter(it -> results.get(it) instanceof Result.Kafka).toList();
+  }
+
   /** Returns whether a broker responds at the given address. */
   boolean isReachable(String address, int timeoutMs) {
     try {
@@ -154,7 +202,7 @@ public final class ConnectionProbe {
    * respond to a Kafka request because it waits for a line terminator.
    */
   private static boolean isWeb(InetSocketAddress target) {
-    try (Socket socket = KafkaExchange.connect(target, RESPONSE_TIMEOUT_MS)) {
+    try (Socket socket = KafkaExchange.connect(target, WEB_TIMEOUT_MS)) {
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
       return new String(socket.getInputStream().readNBytes(5), US_ASCII).equals("HTTP/");
     } catch (IOException noResponse) {

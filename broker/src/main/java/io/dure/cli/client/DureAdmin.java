@@ -2,23 +2,24 @@ package io.dure.cli.client;
 
 import io.dure.client.KafkaExchange;
 import io.dure.codec.Schema;
+import io.dure.config.Feature;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.RequestCodec;
 import io.dure.wire.AdminFrame;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -34,9 +35,6 @@ public final class DureAdmin {
   private final Map<String, Object> client;
   private final ClientSockets sockets;
   private final int timeoutMs;
-
-  /** The brokers that closed the connection in response to an admin API request. */
-  private final Set<String> withoutAdminApi = ConcurrentHashMap.newKeySet();
 
   /**
    * The addresses in the order in which they are tried, starting with the most recent responder.
@@ -67,7 +65,10 @@ public final class DureAdmin {
     return call(request, timeoutMs);
   }
 
-  /** Tries the brokers in turn until one responds or {@code waitMs} has elapsed. */
+  /**
+   * Tries the brokers in turn until one responds or {@code waitMs} has elapsed. A change is sent at
+   * most once, unless it {@link AdminRequest#isRepeatable}.
+   */
   public <R> R call(AdminRequest<R> request, int waitMs)
       throws ExecutionException, InterruptedException {
     long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -100,26 +101,37 @@ public final class DureAdmin {
               .distinct()
               .toList();
       exchange.socket().setSoTimeout(Math.max(1, waitMs));
-      if (withoutAdminApi.contains(address)) {
-        throw new UnsupportedVersionException(
-            ("The broker at %s does not support Dure's admin API: it runs Apache Kafka, or a release"
-                    + " of Dure before e10bb8d3.")
-                .formatted(address));
-      }
       try {
         ByteBuffer frame =
             exchange.send(AdminFrame.request(clientId, RequestCodec.encode(request)));
         ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
         return RequestCodec.decodeResponse(request, body);
-      } catch (EOFException e) {
-        withoutAdminApi.add(address);
+      } catch (IOException e) {
+        if (e instanceof EOFException && lacksAdminApi(target, clientId)) {
+          throw new UnsupportedVersionException(
+              ("The broker at %s does not support Dure's admin API: it runs Apache Kafka, or an"
+                      + " early release of Dure.")
+                  .formatted(address));
+        } else if (request.isRepeatable()) {
+          throw e;
+        }
+        String unknown =
+            ("No response from %s, so whether the change was made is unknown. Check its effect"
+                    + " before you repeat it.")
+                .formatted(address);
+        throw e instanceof SocketTimeoutException
+            ? new TimeoutException(unknown, e)
+            : new KafkaException(unknown, e);
       }
     }
-    try {
-      return send(address, request, waitMs);
-    } catch (IOException e) {
-      withoutAdminApi.remove(address); // the connection was closed because the broker stopped
-      throw e;
+  }
+
+  /** Such a broker closes the connection, as one does that has stopped or withdrawn. */
+  private boolean lacksAdminApi(InetSocketAddress target, String clientId) {
+    try (KafkaExchange exchange = sockets.open(target, METADATA_TIMEOUT_MS, clientId)) {
+      return !exchange.supports(Feature.STORAGE_VERSION.featureName());
+    } catch (IOException unavailable) {
+      return false;
     }
   }
 

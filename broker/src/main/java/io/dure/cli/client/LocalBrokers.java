@@ -2,44 +2,21 @@ package io.dure.cli.client;
 
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.cli.terminal.TerminalOutput;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the running brokers of {@code dure up} when one of them is down. Brokers are identified by
- * their command lines, which list the whole cluster. Probing adjacent ports instead could connect a
- * command to a different cluster.
+ * Finds the running brokers of {@code dure up} when one of them does not respond. Brokers are
+ * identified by their command lines, which list the whole cluster. Probing adjacent ports instead
+ * could connect a command to a different cluster.
  */
 final class LocalBrokers {
   private static final String BROKER_MAIN = "io.dure.server.Main";
   private static final String LOOPBACK = "127\\.0\\.0\\.1:\\d{1,5}";
-  private static final int CONNECT_TIMEOUT_MS = 1_000;
 
   private LocalBrokers() {}
-
-  /**
-   * Returns the address if a broker is listening on it. Otherwise returns the other brokers of the
-   * same cluster and prints a warning to standard error.
-   */
-  static String withFallback(String address) {
-    if (!address.matches(LOOPBACK) || !rejectsConnections(address)) {
-      return address;
-    }
-    Optional<String> others = others(address);
-    others.ifPresent(running ->
-        TerminalOutput.standardError()
-            .line(
-                ("warning: no broker is reachable at %s; using other brokers of the same"
-                        + " cluster: %s")
-                    .formatted(address, running)));
-    return others.orElse(address);
-  }
 
   /** Returns the hint to print when no broker is reachable at the address. */
   static String advice(String address) {
@@ -54,7 +31,10 @@ final class LocalBrokers {
    * Returns the comma-separated addresses of the current user's other running brokers in the same
    * cluster.
    */
-  private static Optional<String> others(String address) {
+  static Optional<String> others(String address) {
+    if (!address.matches(LOOPBACK)) {
+      return Optional.empty();
+    }
     Optional<String> user = ProcessHandle.current().info().user();
     return others(
         address,
@@ -76,7 +56,8 @@ final class LocalBrokers {
   }
 
   private static boolean isInCluster(String address, List<String> arguments) {
-    return option("--cluster", arguments).stream()
+    return Stream.of("--cluster", "--join")
+        .flatMap(name -> option(name, arguments).stream())
         .flatMap(founders -> Stream.of(founders.split(",", -1)))
         .anyMatch(founder -> founder.substring(founder.indexOf('@') + 1).equals(address));
   }
@@ -86,14 +67,5 @@ final class LocalBrokers {
     return at < 0 || at == arguments.size() - 1
         ? Optional.empty()
         : Optional.of(arguments.get(at + 1));
-  }
-
-  private static boolean rejectsConnections(String address) {
-    try (var socket = new Socket()) {
-      socket.connect(ConnectionProbe.resolve(address), CONNECT_TIMEOUT_MS);
-      return false;
-    } catch (IOException | IllegalArgumentException e) {
-      return e instanceof ConnectException;
-    }
   }
 }

@@ -1,6 +1,5 @@
 package io.dure.cli.client;
 
-import io.dure.cli.client.ConnectionProbe.Result;
 import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import java.io.IOException;
@@ -87,6 +86,7 @@ public final class LocalClientFile {
 
   private static boolean responds(String bootstrap, Map<String, String> settings) {
     var path = new ConnectionProbe(ClientSockets.of(settings));
-    return path.probe(bootstrap.split(",")[0], PROBE_TIMEOUT_MS) instanceof Result.Kafka;
+    var results = path.probeAll(List.of(bootstrap.split(",")), PROBE_TIMEOUT_MS);
+    return !ConnectionProbe.responding(results).isEmpty();
   }
 }

@@ -103,12 +103,17 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private List<String> probeBootstrap() {
     var reached = new ArrayList<String>();
-    for (String address : cluster.bootstrap().split(",", -1)) {
-      ConnectionProbe.Result end = cluster.probe().probe(address.strip());
-      Optional<Finding> wrong = ConnectionProbe.bootstrap(address.strip(), end);
-      steps.add(new Step(address.strip(), wrong.isEmpty(), ConnectionProbe.describe(end)));
+    if (cluster.selection().isEmpty()) {
+      cluster.probeBootstrap();
+    }
+    List<String> addresses = List.of(cluster.bootstrap().split(",", -1));
+    List<ConnectionProbe.Result> ends = Parallel.map(addresses, cluster.probe()::probe);
+    for (int i = 0; i < addresses.size(); i++) {
+      String address = addresses.get(i);
+      Optional<Finding> wrong = ConnectionProbe.bootstrap(address, ends.get(i));
+      steps.add(new Step(address, wrong.isEmpty(), ConnectionProbe.describe(ends.get(i))));
       if (wrong.isEmpty()) {
-        reached.add(address.strip());
+        reached.add(address);
       }
       wrong.ifPresent(findings::add);
     }

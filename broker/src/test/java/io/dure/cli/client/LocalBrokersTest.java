@@ -20,6 +20,14 @@ class LocalBrokersTest {
   }
 
   @Test
+  void brokerThatHasJoinedIsFound() {
+    var joined =
+        List.of("io.dure.server.Main", "--listen", "127.0.0.1:9095", "--join", "127.0.0.1:9092");
+
+    assertThat(LocalBrokers.others("127.0.0.1:9092", Stream.of(joined))).contains("127.0.0.1:9095");
+  }
+
+  @Test
   void otherClustersAndOtherProgramsAreIgnored() {
     Stream<List<String>> processes =
         Stream.of(
