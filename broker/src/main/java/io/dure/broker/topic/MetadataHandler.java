@@ -41,9 +41,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * <p>Topics that the client may not describe are omitted or rejected, whether or not they exist.
  *
- * <p>A topic is reported as unknown only if this node's metadata is current, because clients act on
- * that error immediately. For example, librdkafka drops all records buffered for the topic. A node
- * that has just started or is partitioned from the majority returns the retriable
+ * <p>A topic is created or reported as unknown only if this node's metadata is current, because
+ * clients act on that error immediately. For example, librdkafka drops all records buffered for the
+ * topic. A node that has just started or is partitioned from the majority returns the retriable
  * LEADER_NOT_AVAILABLE instead.
  */
 public final class MetadataHandler implements Handler<MetadataRequestData, MetadataResponseData> {
@@ -129,6 +129,7 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
   private Set<String> topicsToCreate(MetadataRequestData request, RequestContext context) {
     Set<String> missing = new LinkedHashSet<>();
     if (!settings.autoCreateTopics()
+        || !cluster.isCurrent()
         || !request.allowAutoTopicCreation()
         || isAllTopics(request, context.version())) {
       return missing;

@@ -250,6 +250,18 @@ class MetadataHandlerTest {
   }
 
   @Test
+  void topicIsNeitherCreatedNorAuditedWhileMetadataIsNotCurrent() {
+    cluster.current = false;
+
+    var reply = send(named("perhaps").setAllowAutoTopicCreation(true), 8);
+    cluster.loop.advance(60_000);
+
+    assertThat(only(reply.get()).errorCode()).isEqualTo(WireError.LEADER_NOT_AVAILABLE.code());
+    assertThat(cluster.sentToController).isEmpty();
+    assertThat(cluster.audited).isEmpty();
+  }
+
+  @Test
   void topicIsNotCreatedWhenAutoCreationIsDisabled() {
     settings =
         new BrokerSettings(
