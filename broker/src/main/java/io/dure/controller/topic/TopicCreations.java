@@ -157,9 +157,10 @@ public final class TopicCreations {
     }
     int partitions =
         topic.partitions() == -1 ? context.settings().defaultPartitions() : topic.partitions();
+    // The balancer would add an internal topic's missing replicas, with an election per partition.
     int replicationFactor =
-        topic.replicationFactor() == -1
-            ? defaultReplicationFactor(topic)
+        topic.replicationFactor() == -1 || isInternal(topic)
+            ? Math.max(topic.replicationFactor(), defaultReplicationFactor(topic))
             : topic.replicationFactor();
     return assignments.place(partitions, replicationFactor, List.of());
   }

@@ -288,6 +288,14 @@ class TopicCommandsTest {
   }
 
   @Test
+  void internalTopicBeginsWithTheReplicasThatTheBalancerWouldAdd() {
+    cluster.create("__consumer_offsets", 2, 1);
+
+    assertThat(cluster.topic("__consumer_offsets").partitions())
+        .allMatch(it -> it.replicas().size() == 3);
+  }
+
+  @Test
   void topicsAreDeletedByNameOrId() {
     cluster.create("a", 1, 1);
     cluster.create("b", 1, 1);
