@@ -55,7 +55,8 @@ public final class MemberRemovals {
    */
   public static void onResume(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
-    group.members().forEach(new ConsumerMembership(group, environment, recordSink)::expect);
+    new ConsumerMembership(group, environment, recordSink)
+        .resume(() -> TargetAssignments.startEpoch(group, environment, recordSink));
     if (environment.refresh().hasCredit()) {
       TargetAssignments.onTopics(group, environment, recordSink);
     } else {

@@ -2,6 +2,7 @@ package io.dure.group.member;
 
 import io.dure.group.member.MemberAssignment.Stage;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,15 +117,30 @@ public abstract class Membership<K extends Comparable<K>, M extends Participant<
         .ifPresent(former -> replace(former, memberId));
   }
 
-  protected void replace(M former, String memberId) {
-    PartitionSet<K> target = group.targetOf(former.id());
+  /**
+   * Stores the successor's target first. If only a part of the decision is committed, the next
+   * coordinator finds a target without a member; see {@link #resume}.
+   */
+  private void replace(M former, String memberId) {
+    storeTarget(memberId, group.targetOf(former.id()));
     forget(former.id());
     storeSuccessor(memberId, former);
-    if (!Objects.equals(target, group.targets().get(memberId))) {
-      storeTarget(memberId, target);
-    }
     storeAssignment(
         memberId, new MemberAssignment<>(0, 0, Stage.STABLE, former.memberAssignment().assigned()));
+  }
+
+  /**
+   * Gives every member a full session on a new coordinator, and has the partitions of an
+   * interrupted replacement reassigned.
+   */
+  public void resume(Runnable startEpoch) {
+    List<String> absent =
+        group.targets().keySet().stream().filter(it -> group.member(it).isEmpty()).toList();
+    if (!absent.isEmpty()) {
+      startEpoch.run();
+      absent.forEach(this::forget);
+    }
+    group.members().forEach(this::expect);
   }
 
   /** Keeps a member's partitions until it rejoins with its instance ID or its session expires. */

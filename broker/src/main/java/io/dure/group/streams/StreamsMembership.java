@@ -43,16 +43,6 @@ public final class StreamsMembership extends Membership<TaskKey, StreamsMember> 
     return TaskKey.recast(tasks, Role.ACTIVE, Role.STANDBY);
   }
 
-  /**
-   * Stores the successor's target first. If only a part of the decision is committed, the next
-   * coordinator finds a target without a member, and reassigns the tasks.
-   */
-  @Override
-  protected void replace(StreamsMember former, String memberId) {
-    storeTarget(memberId, group.targetOf(former.id()));
-    super.replace(former, memberId);
-  }
-
   /** Takes from a joining member the tasks that another member of the process has. */
   private void dropCollisions(StreamsMember member, String processId) {
     MemberAssignment<TaskKey> now = member.memberAssignment();

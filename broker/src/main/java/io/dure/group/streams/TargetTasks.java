@@ -76,13 +76,7 @@ public final class TargetTasks {
    * member whose replacement was interrupted.
    */
   public void onResume() {
-    List<String> absent =
-        group.targets().keySet().stream().filter(it -> group.member(it).isEmpty()).toList();
-    if (!absent.isEmpty()) {
-      startEpoch();
-      absent.forEach(membership::forget);
-    }
-    group.members().forEach(membership::expect);
+    membership.resume(this::startEpoch);
     assignIfDue();
   }
 
