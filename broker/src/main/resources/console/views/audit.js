@@ -17,7 +17,7 @@ addWords({
     au_none: 'No matching entries.',
     au_truncated: 'Older entries are not shown. Narrow the search.',
     au_missing:
-      'The entries of these brokers are missing, because they did not respond or run an earlier release: {brokers}.',
+      'The entries of these brokers are missing, because they did not respond: {brokers}.',
   },
   ko: {
     audit: '감사 로그',
@@ -28,7 +28,7 @@ addWords({
     au_change: '변경 내용',
     au_none: '일치하는 항목이 없습니다.',
     au_truncated: '더 오래된 항목은 표시되지 않습니다. 검색 범위를 좁히세요.',
-    au_missing: '다음 브로커는 응답하지 않거나 이전 릴리스를 실행 중이어서 항목이 빠져 있습니다: {brokers}.',
+    au_missing: '다음 브로커는 응답하지 않아 항목이 빠져 있습니다: {brokers}.',
   },
 });
 

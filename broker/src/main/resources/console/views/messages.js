@@ -319,7 +319,7 @@ export function messages(topic, values) {
           ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message}))
           : null,
       answer && !missing
-        ? GAPS.filter(what => answer[what].some(partition => !answer.unsupported.includes(partition))).map(what =>
+        ? GAPS.filter(what => answer[what].length).map(what =>
             h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])})),
           )
         : null,

@@ -13,7 +13,6 @@ const KOREAN_NOTICES = {
   not_comparable: '조건을 데이터에 적용할 수 없습니다. 비교하는 값의 타입을 확인하세요.',
   too_costly: '레코드 하나에 필요한 연산이 너무 많습니다. 더 단순한 조건을 사용하세요.',
   missing_field: '검사한 레코드 중에 이 필드를 가진 것이 없습니다. 철자와 경로를 확인하세요.',
-  unsupported: '이전 릴리스의 리더는 이 검색을 실행할 수 없습니다. 업그레이드가 끝날 때까지 명령줄을 사용하세요.',
 };
 
 export function noticeOf({code, count, message}) {

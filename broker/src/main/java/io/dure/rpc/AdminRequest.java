@@ -242,7 +242,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     }
 
     /**
-     * @param states the state of each offset before the redrive; empty from the previous release
+     * @param states the state of each offset before the redrive
      */
     public record Response(int redriven, @Tag(0) List<DeadRecords.State> states) {}
   }

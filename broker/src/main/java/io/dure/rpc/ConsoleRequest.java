@@ -149,8 +149,7 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   record Search(Records page, Conditions conditions) implements ConsoleRequest<Search.Response> {
     /**
      * @param decodeError why some values were searched as stored instead of as decoded text
-     * @param fields for each field that was looked up, whether a record had it; empty if the leader
-     *     runs a release that ignores the tagged conditions
+     * @param fields for each field that was looked up, whether a record had it
      */
     public record Response(
         List<PartitionPage> parts,
@@ -179,13 +178,6 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
               Optional.empty(),
               Optional.empty(),
               Optional.empty());
-
-      /** Returns whether there is no expression, type, quoted value or operator other than "=". */
-      public boolean isKnownToEveryRelease() {
-        return where.isEmpty()
-            && types.isEmpty()
-            && fields.stream().allMatch(field -> field.matches("[^=!<>~]+=([^=~\"' ].*)?"));
-      }
     }
   }
 

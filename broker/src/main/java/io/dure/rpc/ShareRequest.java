@@ -176,7 +176,7 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
     public static final int MAX_OFFSETS = 1_000;
 
     /**
-     * @param states the state of each offset before the redrive; empty from the previous release
+     * @param states the state of each offset before the redrive
      */
     public record Response(
         short errorCode,

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.broker.quota.QuotaKind;
-import io.dure.broker.request.ForwardedRequestCodec;
-import io.dure.broker.request.ResourcePermission;
 import io.dure.rpc.PeerRequest.UserKafka;
 import io.dure.rpc.RequestCodec;
 import io.dure.security.AclOperation;
@@ -14,20 +12,11 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests the quotas of console users, and their requests to brokers of this and earlier releases.
- */
+/** Tests the quotas of console users, and their requests to other brokers. */
 class UserRequestsTest {
   private static final NodeId OTHER = new NodeId(2);
-  private static final UserKafka.User ANN = new UserKafka.User("User:ann", "10.0.0.9");
   private static final String WRITE = "POST messages?topic=" + TOPIC + "&partition=0&value=";
 
   private final ConsoleFixture console = new ConsoleFixture(false);
@@ -80,93 +69,8 @@ class UserRequestsTest {
     assertThat(console.cluster.sentToController).isEmpty();
   }
 
-  /** Returns the rules of the requests that the console sends to leaders and coordinators. */
-  static List<PermissionsRule> remoteRules() {
-    var apis =
-        Set.of(
-            ApiKeys.PRODUCE,
-            ApiKeys.LIST_OFFSETS,
-            ApiKeys.DELETE_RECORDS,
-            ApiKeys.OFFSET_COMMIT,
-            ApiKeys.OFFSET_DELETE,
-            ApiKeys.DELETE_GROUPS);
-    return PermissionsTable.rules().stream()
-        .filter(it -> apis.contains(it.api()) && !it.what().equals("transactional"))
-        .toList();
-  }
-
-  /**
-   * Sends a request to a broker that knows only the requests of nodes, and responds with success.
-   */
-  private static Optional<UserKafka.Response> sendToEarlierRelease(
-      ConsoleFixture console, PermissionsRule rule) {
-    ApiMessage request = rule.request().apply(console.broker);
-    var leader = new AuthorizationFixture();
-    ApiMessage response = leader.call(rule.api(), rule.version(), rule.request().apply(leader));
-    short version = (short) rule.version();
-    console.cluster.nodes.put(
-        OTHER,
-        (_, respond) ->
-            respond.accept(Optional.of(ForwardedRequestCodec.response(response, version))));
-    console.broker.resign();
-    console.broker.audited.clear();
-    return console.nodes.sendAs(ANN, OTHER, version, request, 1_000);
-  }
-
   @Test
-  void earlierReleaseReceivesNoRequestThatLacksPermission() {
-    assertThat(remoteRules()).hasSize(6).allSatisfy(UserRequestsTest::assertEachIsRequired);
-  }
-
-  private static void assertEachIsRequired(PermissionsRule rule) {
-    for (ResourcePermission missing : rule.needs().keySet()) {
-      var each = new ConsoleFixture(false);
-      rule.needs().keySet().stream()
-          .filter(it -> !it.equals(missing))
-          .forEach(it -> each.allow("ann", it));
-
-      assertThat(sendToEarlierRelease(each, rule))
-          .contains(new UserKafka.Denied(missing.operation(), missing.type(), missing.name()));
-      assertThat(each.cluster.sentToNodes).doesNotContainKey(OTHER);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("remoteRules")
-  void earlierReleaseReceivesPermittedRequest(PermissionsRule rule) {
-    rule.needs().keySet().forEach(it -> console.allow("ann", it));
-
-    assertThat(sendToEarlierRelease(console, rule)).containsInstanceOf(UserKafka.Handled.class);
-
-    assertThat(console.cluster.sentToNodes.get(OTHER)).hasSize(1);
-  }
-
-  @Test
-  void senderAuditsTheChangeThatAnEarlierReleaseMakes() {
-    PermissionsRule rule =
-        remoteRules().stream()
-            .filter(it -> it.api() == ApiKeys.OFFSET_COMMIT)
-            .findFirst()
-            .orElseThrow();
-    rule.needs().keySet().forEach(it -> console.allow("ann", it));
-
-    sendToEarlierRelease(console, rule);
-
-    assertThat(console.broker.audited)
-        .singleElement()
-        .asString()
-        .startsWith("User:ann, console at 10.0.0.9");
-  }
-
-  @Test
-  void earlierReleaseReceivesNoListingThatItWouldNotFilter() {
-    assertThat(console.nodes.sendAs(ANN, OTHER, (short) 5, new ListGroupsRequestData(), 1_000))
-        .isEmpty();
-    assertThat(console.cluster.sentToNodes).doesNotContainKey(OTHER);
-  }
-
-  @Test
-  void currentReleaseReceivesTheUserAndDecides() {
+  void otherBrokerReceivesTheUserAndDecides() {
     List<UserKafka.User> received = new ArrayList<>();
     console
         .cluster

@@ -121,7 +121,7 @@ public record RequestContext(
   }
 
   /** Returns a console user as the audit log names it. */
-  public static String consoleActor(String principal, String host) {
+  private static String consoleActor(String principal, String host) {
     return host.isEmpty()
         ? "console without login"
         : "%s, console at %s".formatted(principal, host);

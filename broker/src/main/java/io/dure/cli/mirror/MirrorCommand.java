@@ -151,12 +151,6 @@ public final class MirrorCommand {
       var changed =
           admin.call(
               new AlterMirror(target.name, from, rate.bytesPerSecond, Optional.empty(), options));
-      // A broker or controller of an earlier release ignores the options.
-      if (options.isPresent()
-          && !admin.describe(target.name).options().withRate(1).equals(options.get().withRate(1))) {
-        throw new CommandException(
-            "the cluster has not applied the options; upgrade all brokers, and try again");
-      }
       target.print(changed, "mirror " + target.name + " " + String.join(" and ", changes));
       return 0;
     }

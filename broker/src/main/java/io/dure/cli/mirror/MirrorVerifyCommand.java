@@ -114,13 +114,10 @@ final class MirrorVerifyCommand implements Callable<Integer> {
       return List.of(
           "It is unknown whether every selected topic has a copy, because the mirror is paused, is switching or has not reached the source. To compare only the existing copies, add: --topics '.*'");
     }
-    // A controller of the previous release reports no codes.
-    return sync.problemCodes().isEmpty()
-        ? sync.problems()
-        : sync.problemCodes().stream()
-            .filter(it -> MISSING.contains(it.code()))
-            .map(MirrorFinding::message)
-            .toList();
+    return sync.problemCodes().stream()
+        .filter(it -> MISSING.contains(it.code()))
+        .map(MirrorFinding::message)
+        .toList();
   }
 
   private void showUnequal(List<Verifier.Result> results) {

@@ -137,7 +137,7 @@ record SourceConfig(
     }
     Optional<JaasEntry> entry = Optional.ofNullable(file.remove(JAAS)).flatMap(JaasEntry::parse);
     if (entry.isPresent()) {
-      // Brokers of release e10bb8d3 accept only the mechanism's module and the options it uses.
+      // The metadata stores only the mechanism's module and the options that it uses.
       var options = new TreeMap<>(entry.get().options());
       String module =
           entry.get().isFor(mechanism) ? JaasEntry.moduleOf(mechanism) : entry.get().module();

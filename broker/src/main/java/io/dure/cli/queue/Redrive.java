@@ -46,9 +46,6 @@ final class Redrive {
     Optional<String> topicId = Optional.empty();
     long redriven;
 
-    /** The pending records that a broker of the previous release has counted, but not named. */
-    long unnamed;
-
     Set<Long> with(State state) {
       return state.isRedrivable() ? offsets : refused.computeIfAbsent(state, _ -> new HashSet<>());
     }
@@ -114,7 +111,6 @@ final class Redrive {
     try {
       RedriveRecords.Response response = broker.redrive(partition, part.topicId, offsets);
       part.redriven += response.redriven();
-      part.unnamed += response.states().isEmpty() ? offsets.size() - response.redriven() : 0;
       for (int i = 0; i < response.states().size(); i++) {
         if (!response.states().get(i).isRedrivable()) {
           part.refuse(offsets.get(i), response.states().get(i));
@@ -161,7 +157,7 @@ final class Redrive {
                 at.partition(),
                 it.offsets.size() + it.refused.values().stream().mapToLong(Set::size).sum(),
                 it.redriven,
-                it.with(State.PENDING).size() + it.unnamed,
+                it.with(State.PENDING).size(),
                 it.with(State.DELETED).size(),
                 it.with(State.COMPLETED).size(),
                 it.with(State.REPLACED).size(),

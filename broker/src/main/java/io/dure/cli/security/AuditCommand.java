@@ -86,7 +86,7 @@ public final class AuditCommand implements Callable<Integer>, RequiredAccess.Kno
     }
     if (!log.missingBrokers().isEmpty()) {
       throw new CommandException(
-          ("the entries of %s are missing: no response, or an earlier release of Dure; read"
+          ("the entries of %s are missing: no response; read"
                   + " audit.log in the data directory there")
               .formatted(Plural.list("broker", log.missingBrokers())));
     }

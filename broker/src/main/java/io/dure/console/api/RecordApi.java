@@ -27,7 +27,6 @@ import io.dure.search.SearchReport.Notice;
 import io.dure.search.Verdict.Reason;
 import io.dure.search.Verdict.Unexamined;
 import io.dure.text.JsonWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -124,34 +123,25 @@ record RecordApi(NodeView nodeView) {
     json.put(
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
-    json.put("unsupported", pages.unsupported());
+    json.put("unsupported", List.of()); // a released field
     // A missing field is known only at the end of a search, and following a topic has no end.
     boolean follows =
         request.parts().stream()
             .flatMap(part -> part.left().stream())
             .anyMatch(range -> range.to() == Part.OPEN);
-    List<Notice> notices =
-        notices(parts, pages, rest.isEmpty() && !follows ? presence.toMap() : Map.of());
+    List<Notice> notices = notices(parts, rest.isEmpty() && !follows ? presence.toMap() : Map.of());
     json.put("unexamined", notices.stream().mapToLong(Notice::count).sum()).put("notices", notices);
     return json.raw("records", RecordJson.array(page.records())).end().toString();
   }
 
   private static List<Notice> notices(
-      List<PartitionPage> parts, LeaderPages pages, Map<String, Boolean> fieldPresence) {
+      List<PartitionPage> parts, Map<String, Boolean> fieldPresence) {
     var report = new SearchReport();
     parts.stream()
         .flatMap(part -> part.skipped().stream())
         .forEach(each ->
             report.add(new Unexamined(Reason.valueOf(each.reason()), each.detail()), each.count()));
-    List<Notice> notices = new ArrayList<>(report.notices(fieldPresence));
-    if (!pages.unsupported().isEmpty()) {
-      notices.add(
-          new Notice(
-              "unsupported",
-              0,
-              "a leader runs an earlier release that cannot run this search; use the command line until the upgrade is complete"));
-    }
-    return notices;
+    return report.notices(fieldPresence);
   }
 
   /**
@@ -178,7 +168,7 @@ record RecordApi(NodeView nodeView) {
   /** Returns the exact content of one record. The caller checks permissions and quotas. */
   RecordContent content(String topic, int index, long offset) {
     var partition = new TopicPartition(topic, index);
-    String failure = "did not respond, or runs an earlier release that cannot copy records";
+    String failure = "did not respond; try again in a moment";
     return switch (requestLeader(partition, new Content(partition, offset), failure).result()) {
       case Content.Stored stored -> stored.record();
       case Content.Missing _ -> throw new ClusterClient.Rejected(noRecord(partition, offset));

@@ -18,11 +18,9 @@ import java.util.Optional;
 /**
  * The responses of all leaders to a request for a page of records.
  *
- * @param unsupported the partitions whose leader runs a release that would misread the conditions
  * @param decodeError why some values were searched as stored instead of as decoded text
  */
-public record LeaderPages(
-    List<PartitionPage> parts, List<Integer> unsupported, Optional<String> decodeError) {
+public record LeaderPages(List<PartitionPage> parts, Optional<String> decodeError) {
 
   /** Sends each leader its share of the request, and notes the fields that it found. Blocks. */
   public static LeaderPages fetch(
@@ -39,17 +37,12 @@ public record LeaderPages(
       searches.put(leader, new Search(share, conditions));
     });
     List<PartitionPage> parts = new ArrayList<>();
-    List<Integer> unsupported = new ArrayList<>();
     Optional<String> decodeError = Optional.empty();
     for (Search.Response response : PeerConsoles.each(nodeView, searches).values()) {
-      if (response.fields().isEmpty() && !conditions.isKnownToEveryRelease()) {
-        response.parts().forEach(part -> unsupported.add(part.partition()));
-      } else {
-        parts.addAll(response.parts());
-        response.fields().ifPresent(fields -> fields.forEach(presence::note));
-        decodeError = decodeError.or(response::decodeError);
-      }
+      parts.addAll(response.parts());
+      response.fields().ifPresent(fields -> fields.forEach(presence::note));
+      decodeError = decodeError.or(response::decodeError);
     }
-    return new LeaderPages(parts, unsupported, decodeError);
+    return new LeaderPages(parts, decodeError);
   }
 }

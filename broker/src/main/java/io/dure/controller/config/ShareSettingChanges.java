@@ -73,7 +73,7 @@ final class ShareSettingChanges {
     return result;
   }
 
-  /** Until the upgrade is finalized, a broker of the previous release may apply the settings. */
+  /** Until the upgrade is finalized, a release before 0.2.0 may apply the settings. */
   private static Optional<String> levelProblem(
       ControllerContext context, Map<String, String> after) {
     Map<String, String> previous = ShareKeys.inPreviousRelease(context.settings().groups().share());

@@ -2,9 +2,7 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.NodeId;
 import io.dure.broker.request.InternalTopics;
-import io.dure.config.Feature;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureMismatch;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.model.GroupUse;
 import io.dure.model.MirrorFinding;
@@ -27,9 +25,7 @@ public enum GroupOwner {
   MIRROR,
   CLUSTER,
   /** The group's coordinator is unavailable. */
-  UNKNOWN,
-  /** The group's coordinator runs e10bb8d3, which cannot tell, and stores offsets for any group. */
-  UNSUPPORTED;
+  UNKNOWN;
 
   private static final int CONCURRENT_REQUESTS = 64;
 
@@ -76,12 +72,6 @@ public enum GroupOwner {
       done.accept(MIRROR);
     } else if (coordinator.isEmpty()) {
       done.accept(UNKNOWN);
-    } else if (image
-        .broker(coordinator.get())
-        .filter(it ->
-            FeatureMismatch.range(it.features(), Feature.DURE_VERSION.featureName()).max() == 0)
-        .isPresent()) {
-      done.accept(UNSUPPORTED);
     } else {
       services
           .cluster()
@@ -140,12 +130,6 @@ public enum GroupOwner {
                   Code.OFFSETS_PENDING,
                   "is not copied yet, because its coordinator in this cluster is unavailable.",
                   "If this persists, run: " + ProgramName.DURE + " doctor"));
-      case UNSUPPORTED ->
-          Optional.of(
-              new Problem(
-                  Code.GROUPS_UNKNOWN,
-                  "gets no new ACLs or settings, because its coordinator in this cluster runs an earlier release.",
-                  "Upgrade all brokers."));
     };
   }
 }

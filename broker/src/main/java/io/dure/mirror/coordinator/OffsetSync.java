@@ -84,7 +84,7 @@ final class OffsetSync {
       List<MirrorTopics.Partition> partitions,
       Map<PartitionId, Long> ends,
       Consumer<List<MirrorFinding>> done) {
-    SourceGroups source = all.ownedBy(GroupOwner.MIRROR, GroupOwner.UNSUPPORTED);
+    SourceGroups source = all.ownedBy(GroupOwner.MIRROR);
     Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
     partitions.stream()
         .filter(it -> ends.containsKey(it.id()))

@@ -83,10 +83,10 @@ record SourceGroups(
     return new SourceGroups(groups, unreadable, incomplete, unselected, found);
   }
 
-  /** Returns the groups whose IDs have one of these owners. */
-  SourceGroups ownedBy(GroupOwner... wanted) {
+  /** Returns the groups whose IDs have this owner. */
+  SourceGroups ownedBy(GroupOwner wanted) {
     Map<String, Positions> found = new TreeMap<>(groups);
-    found.keySet().removeIf(id -> !List.of(wanted).contains(owner(id)));
+    found.keySet().removeIf(id -> owner(id) != wanted);
     return new SourceGroups(found, unreadable, incomplete, unselected, owners);
   }
 
@@ -98,7 +98,7 @@ record SourceGroups(
   boolean isComplete() {
     return incomplete.isEmpty()
         && unreadable.isEmpty()
-        && ownedBy(GroupOwner.UNKNOWN, GroupOwner.UNSUPPORTED).groups.isEmpty();
+        && ownedBy(GroupOwner.UNKNOWN).groups.isEmpty();
   }
 
   /** Returns the reasons why offsets may be missing, and why groups are not copied. */

@@ -64,7 +64,7 @@ public record VerifiedStops(
         || stopped.filter(CopyStop.Cause::isDivergence).isPresent()) {
       return Optional.empty();
     }
-    // The previous release cannot read the exact cause.
+    // Releases before 0.2.0 cannot read the exact cause.
     CopyStop.Cause cause =
         FeatureLevel.RELEASE_0_2.isReached(image)
             ? CopyStop.Cause.RECORDS_DIFFER

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /**
  * Measures the round-trip time to the connected peers, for the timeouts of elections. A peer's time
  * is the shortest of its recent samples, so it reflects the distance rather than a queue or a
- * pause. Earlier releases do not respond and count as near. Accessed only from the metadata loop.
+ * pause. Accessed only from the metadata loop.
  */
 final class RoundTrips {
   private static final long INTERVAL_MS = 1_000;

@@ -13,7 +13,6 @@ import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MirrorVerifyCommandTest {
@@ -48,14 +47,5 @@ class MirrorVerifyCommandTest {
     assertThat(
             with(SampleMirrors.finding(List.of(Code.SETTINGS_NOT_COPIED.ofTopic("a", "No room.")))))
         .containsExactly("No room.");
-  }
-
-  @Test
-  void problemsOfAControllerWithoutCodesCount() {
-    assertThat(
-            with(
-                SampleMirrors.sync(
-                    Optional.empty(), List.of(), List.of("Topic b exists."), List.of())))
-        .containsExactly("Topic b exists.");
   }
 }

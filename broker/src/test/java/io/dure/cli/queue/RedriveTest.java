@@ -9,6 +9,7 @@ import io.dure.rpc.AdminRequest.RedriveRecords.Response;
 import io.dure.rpc.DeadRecords.State;
 import io.dure.text.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,9 @@ class RedriveTest {
 
     redrive.run((_, _, offsets) -> {
       batches.add(offsets);
-      return new Response(offsets.size() - 1, List.of());
+      var states = new ArrayList<>(Collections.nCopies(offsets.size(), State.DEAD));
+      states.set(0, State.PENDING);
+      return new Response(offsets.size() - 1, states);
     });
 
     assertThat(batches).extracting(List::size).containsExactly(1_000, 1_000, 500);

@@ -2,8 +2,6 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.Incarnation;
-import io.dure.controller.TestCluster;
 import io.dure.group.GroupCommand;
 import io.dure.group.MemberRef;
 import io.dure.group.OffsetKey;
@@ -207,24 +205,6 @@ class LocalGroupsTest {
 
     assertAdopted();
     assertThat(node.offset(GROUP, "orders").orElseThrow().offset()).isEqualTo(9);
-  }
-
-  @Test
-  void coordinatorOfAnEarlierReleaseGetsOnlyOffsets() {
-    var broker = node.image().broker(node.self()).orElseThrow();
-    node.controller.configure(
-        new MetadataRecord.BrokerRegistered(
-            broker.node(),
-            broker.process(),
-            new Incarnation(1_000),
-            broker.endpoint(),
-            broker.rack(),
-            TestCluster.featuresWithout("dure.version"),
-            false,
-            false));
-    assertUntouchedAndBlocked(Code.GROUPS_UNKNOWN);
-    assertThat(node.offset(GROUP, "orders")).isPresent();
-    assertThat(node.sent).noneMatch(MirrorRequest.DescribeGroup.class::isInstance);
   }
 
   /** Release e10bb8d3 copied offsets into any group. */
