@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.dure</groupId>
     <artifactId>dure-parent</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
 
   <!-- Users get this library with packaging/dure-test.pom, which has no parent and adds the broker runtime. -->
