@@ -8,6 +8,7 @@ import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -73,6 +74,28 @@ class ReleasedDataIT {
     try {
       check(broker, address, "e10bb8d3");
       FeatureSampleData.check(address);
+      assertThat(broker.stop()).isZero();
+      assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");
+    } finally {
+      broker.kill();
+    }
+  }
+
+  @Test
+  void dataOfReleaseWithBackupsIsReadable() throws Exception {
+    extract("3d4232ef", directory);
+    TieredSampleData.link(directory.resolve("store"));
+    int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
+    List<String> options = new ArrayList<>(withoutExpiration());
+    options.addAll(TieredSampleData.OPTIONS);
+    // At a new address, the backup waits until its last claim is two intervals old.
+    options.addAll(List.of("-c", "backup.interval.ms=1000"));
+    BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, options);
+    try {
+      check(broker, address, "3d4232ef");
+      FeatureSampleData.check(address);
+      TieredSampleData.check(address);
       assertThat(broker.stop()).isZero();
       assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");
     } finally {

@@ -31,8 +31,8 @@ import org.awaitility.Awaitility;
  * committed, an aborted and an open transaction, settings, and the offsets of both group types.
  *
  * <p>The main method stores the data with a released version, kills the broker, and archives its
- * data directory for {@link ReleasedDataIT}: {@code SampleData DURE_DIRECTORY PORT ARCHIVE}. The
- * source of its mirror listens on the next port.
+ * data directory and backup for {@link ReleasedDataIT}: {@code SampleData DURE_DIRECTORY PORT
+ * ARCHIVE}. The source of its mirror listens on the next port.
  */
 final class SampleData {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -55,36 +55,31 @@ final class SampleData {
     Path directory = Files.createTempDirectory("released-");
     String address = "127.0.0.1:" + args[1];
     String sourceAddress = "127.0.0.1:" + (Integer.parseInt(args[1]) + 1);
-    Process broker = start(args[0], address, directory.resolve("data"));
-    Process source = start(args[0], sourceAddress, directory.resolve("source"));
+    TieredSampleData.link(Files.createDirectory(directory.resolve("store")));
+    Process broker = start(args[0], address, directory.resolve("data"), TieredSampleData.OPTIONS);
+    Process source = start(args[0], sourceAddress, directory.resolve("source"), List.of());
     try {
       store(address);
       FeatureSampleData.store(address, sourceAddress);
+      TieredSampleData.store(address);
       NewerSampleData.store(address);
     } finally {
       broker.destroyForcibly().waitFor();
       source.destroyForcibly().waitFor();
     }
-    new ProcessBuilder("tar", "--sparse", "-czf", args[2], "-C", directory.toString(), "data")
+    new ProcessBuilder(
+            "tar", "--sparse", "-czf", args[2], "-C", directory.toString(), "data", "store")
         .inheritIO()
         .start()
         .waitFor();
   }
 
-  private static Process start(String home, String address, Path data) throws IOException {
-    return new ProcessBuilder(
-            home + "/dure",
-            "start",
-            "--node",
-            "1",
-            "--listen",
-            address,
-            "--console",
-            "off",
-            "--data",
-            data.toString())
-        .redirectError(Path.of(data + ".log").toFile())
-        .start();
+  private static Process start(String home, String address, Path data, List<String> options)
+      throws IOException {
+    var builder = new ProcessBuilder(home + "/dure", "start", "--node", "1", "--listen", address);
+    builder.command().addAll(List.of("--console", "off", "--data", data.toString()));
+    builder.command().addAll(options);
+    return builder.redirectError(Path.of(data + ".log").toFile()).start();
   }
 
   // ---- storing ----
