@@ -28,7 +28,7 @@ final class FatalErrors implements FatalHandler {
     } else {
       log.error("fatal error, stopping the broker: {}", reason, cause);
     }
-    Runtime.getRuntime().halt(1);
+    LogSetup.halt(1);
   }
 
   /**
@@ -46,10 +46,7 @@ final class FatalErrors implements FatalHandler {
    */
   static void exitOnUnsupportedFeatureLevel(ClusterImage image, NodeIdentity identity) {
     FeatureMismatch.between(image.features(), Feature.supported())
-        .ifPresent(featureMismatch -> {
-          System.err.println(
-              "dure: " + featureMismatch.message(identity.node(), identity.address()));
-          Runtime.getRuntime().halt(1);
-        });
+        .ifPresent(
+            mismatch -> LogSetup.haltWith(mismatch.message(identity.node(), identity.address())));
   }
 }

@@ -3,16 +3,25 @@ package io.dure.server;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.dure.broker.security.AccessLog;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures logging for a broker process: short lines on standard error. This is done in code
- * because parsing XML would slow down startup.
+ * Configures logging for a broker process: short lines on standard error, through a {@link
+ * LogQueue}. This is done in code because parsing XML would slow down startup. Thread-safe.
  */
 final class LogSetup {
+  /** About 15,000 lines, which is enough for a line about each partition of a large broker. */
+  private static final int QUEUE_CHARS = 2 << 20;
+
+  private static final long FLUSH_TIMEOUT_MS = 2_000;
+
+  private static volatile Optional<LogQueue> queue = Optional.empty();
+
   private LogSetup() {}
 
   /**
@@ -20,6 +29,11 @@ final class LogSetup {
    * example {@code debug}.
    */
   static void toStandardError() {
+    to(System.err::print);
+  }
+
+  /** Directs the log to an output that may block. */
+  static void to(Consumer<String> output) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return;
     }
@@ -28,14 +42,17 @@ final class LogSetup {
     layout.setContext(context);
     layout.setPattern("%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n%rEx{12}");
     layout.start();
-    var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
-    encoder.setContext(context);
-    encoder.setLayout(layout);
-    encoder.start();
-    var appender = new ConsoleAppender<ILoggingEvent>();
+    LogQueue entries =
+        LogQueue.start(QUEUE_CHARS, output, count -> layout.doLayout(gapNotice(context, count)));
+    queue = Optional.of(entries);
+    var appender =
+        new UnsynchronizedAppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            entries.add(layout.doLayout(event));
+          }
+        };
     appender.setContext(context);
-    appender.setTarget("System.err");
-    appender.setEncoder(encoder);
     appender.start();
     var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
@@ -47,5 +64,42 @@ final class LogSetup {
     context.getLogger(AccessLog.LOGGER).setLevel(Level.INFO);
     // The backup reports the failures of its store itself, at a limited rate.
     context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
+  }
+
+  private static ILoggingEvent gapNotice(LoggerContext context, long count) {
+    String message = "dropped %d log lines because the log's output was blocked".formatted(count);
+    return new LoggingEvent("", context.getLogger(LogQueue.class), Level.WARN, message, null, null);
+  }
+
+  /** Returns the number of lines that were dropped because the output was blocked. */
+  static long droppedLines() {
+    return queue.map(LogQueue::dropped).orElse(0L);
+  }
+
+  /** Waits until the lines logged so far are written, but not for a blocked output. */
+  static void flush() {
+    Optional<LogQueue> entries = queue;
+    try {
+      if (entries.isPresent()) {
+        entries.get().awaitWritten(FLUSH_TIMEOUT_MS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Ends the process after a {@link #flush}, without running its shutdown hooks. */
+  static void halt(int status) {
+    try {
+      flush();
+    } finally {
+      Runtime.getRuntime().halt(status);
+    }
+  }
+
+  /** Ends the process with status 1 and a message for the operator, which is not a log line. */
+  static void haltWith(String message) {
+    queue.ifPresent(entries -> entries.add("dure: " + message + System.lineSeparator()));
+    halt(1);
   }
 }

@@ -40,15 +40,19 @@ public final class Main {
           Config.of(
               SecureSettings.complete(
                   Arguments.settings(arguments, System.getenv()), System.getenv()));
-      new Server(config, ReadyFile.writer(config, System.getenv()).andThen(System.out::println))
-          .run();
+      new Server(config, ReadyFile.writer(config, System.getenv()).andThen(Main::print)).run();
     } catch (ConfigException | DiskException e) {
-      System.err.println("dure: " + e.getMessage());
-      Runtime.getRuntime().halt(1);
+      LogSetup.haltWith(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
       LoggerFactory.getLogger(Main.class)
           .error("fatal error, stopping the broker: the main thread failed", e);
-      Runtime.getRuntime().halt(1); // running event loops would keep the process alive
+      LogSetup.halt(1); // running event loops would keep the process alive
     }
+  }
+
+  /** Prints a line on standard output, after the log lines that precede it. */
+  private static void print(String line) {
+    LogSetup.flush();
+    System.out.println(line);
   }
 }

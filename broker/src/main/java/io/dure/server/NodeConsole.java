@@ -72,6 +72,7 @@ final class NodeConsole {
             threads.loops(),
             threads.sockets(),
             threads.flusher(),
+            LogSetup::droppedLines,
             peers,
             rpcClient,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),

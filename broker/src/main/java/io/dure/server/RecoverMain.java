@@ -13,6 +13,7 @@ public final class RecoverMain {
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // number formatting must not depend on the machine's locale
     LogSetup.toStandardError();
+    Runtime.getRuntime().addShutdownHook(new Thread(LogSetup::flush));
     System.exit(new RecoverMetadata(System.out).run(List.of(args), System.err));
   }
 }

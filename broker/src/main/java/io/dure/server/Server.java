@@ -145,7 +145,7 @@ final class Server {
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
     CompressionLibraries.load(disk.root());
     threads = new NodeThreads(config.sizing(), disk, clock, fatalErrors);
-    watchdog = new Watchdog(listeners::disconnectClients, task -> post(task::run), fatalErrors);
+    watchdog = new Watchdog(listeners::disconnectClients, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::handleJoin);
     peers =
         new PeerLinks(

@@ -42,7 +42,7 @@ final class Shutdown {
     } else {
       log.warn("shutdown did not complete within {} ms", CLOSE_TIMEOUT_MS);
     }
-    Runtime.getRuntime().halt(clean ? 0 : 1);
+    LogSetup.halt(clean ? 0 : 1);
   }
 
   private void handOver() {

@@ -5,7 +5,6 @@ import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.text.ErrorText;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,18 +20,11 @@ final class Watchdog implements AutoCloseable {
   private static final int CHECKS_PER_DISCONNECT = 5;
 
   private final Runnable disconnectClients;
-  private final Executor logger;
   private final FatalHandler fatal;
   private volatile boolean closed;
 
-  /**
-   * Creates the watchdog.
-   *
-   * @param logger writes the log messages, because the log may be on the stalled disk
-   */
-  Watchdog(Runnable disconnectClients, Executor logger, FatalHandler fatal) {
+  Watchdog(Runnable disconnectClients, FatalHandler fatal) {
     this.disconnectClients = disconnectClients;
-    this.logger = logger;
     this.fatal = fatal;
   }
 
@@ -52,16 +44,16 @@ final class Watchdog implements AutoCloseable {
       Optional<String> reason = node.withdrawal().reason();
       if (reason.isPresent()) {
         if (withdrawnChecks == 0) {
-          logger.execute(() ->
-              log.warn(
-                  "{}. The other brokers take over its partitions. Check the disk", reason.get()));
+          log.warn(
+              "{}. The other brokers take over its partitions. Check the disk and the load",
+              reason.get());
         }
         if (withdrawnChecks++ % CHECKS_PER_DISCONNECT == 0) {
           disconnectClients.run();
         }
       } else if (withdrawnChecks > 0) {
         withdrawnChecks = 0;
-        logger.execute(() -> log.info("this broker returns to the cluster"));
+        log.info("this broker returns to the cluster");
       }
     }
   }

@@ -282,6 +282,7 @@ public final class FakeNode
         0,
         0,
         0,
+        0,
         0);
   }
 

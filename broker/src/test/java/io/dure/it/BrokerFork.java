@@ -2,6 +2,10 @@ package io.dure.it;
 
 import io.dure.test.BrokerCommand;
 import io.dure.test.BrokerProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +73,13 @@ public final class BrokerFork {
   /** Returns the address of the broker's console, if it was started with one. */
   public String console() {
     return "http://" + process.awaitReady(READY_WITHIN).replaceFirst(".*console=", "");
+  }
+
+  /** Returns the page {@code /metrics}, if the broker was started with a console. */
+  String metrics() throws IOException {
+    try (InputStream page = URI.create(console() + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   long pid() {

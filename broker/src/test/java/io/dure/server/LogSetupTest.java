@@ -2,14 +2,10 @@ package io.dure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.ContextInitializer;
-import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
-import java.nio.charset.StandardCharsets;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,12 +54,11 @@ class LogSetupTest {
         .doesNotContain("\nforged");
   }
 
-  private String encoded(String message, @Nullable Throwable failure) {
-    LogSetup.toStandardError();
-    var appender =
-        (ConsoleAppender<ILoggingEvent>) context.getLogger("ROOT").iteratorForAppenders().next();
-    var event =
-        new LoggingEvent("", context.getLogger("io.dure.Any"), Level.WARN, message, failure, null);
-    return new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
+  private static String encoded(String message, @Nullable Throwable failure) {
+    var written = new StringBuffer();
+    LogSetup.to(written::append);
+    LoggerFactory.getLogger("io.dure.Any").warn(message, failure);
+    Awaitility.await().until(() -> !written.isEmpty());
+    return written.toString();
   }
 }

@@ -129,6 +129,10 @@ public final class MetricsPage implements Page {
         "dure_withdrawals",
         "Withdrawals from the cluster because an event loop or the disk stalled",
         nodeMetrics.withdrawals());
+    page.counter(
+        "dure_log_lines_dropped",
+        "Log lines that were dropped because the log's output was blocked",
+        nodeMetrics.droppedLogLines());
     page.gauge("dure_tasks_waiting", "Tasks queued on the event loops", nodeMetrics.tasksWaiting());
     page.gauge(
         "dure_peer_queue_bytes",

@@ -20,6 +20,7 @@ import java.util.Map;
  * @param tasksWaiting the number of tasks in the mailboxes of the event loops
  * @param peerBytes the bytes queued for other brokers
  * @param withdrawals the number of withdrawals because of a stalled event loop or disk
+ * @param droppedLogLines the number of log lines dropped because the log's output was blocked
  */
 public record NodeMetrics(
     Map<String, Latencies> requests,
@@ -40,7 +41,8 @@ public record NodeMetrics(
     int flushesWaiting,
     int tasksWaiting,
     long peerBytes,
-    long withdrawals) {
+    long withdrawals,
+    long droppedLogLines) {
   /**
    * The results of scrubbing, which rereads all stored records.
    *

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -49,6 +50,7 @@ public final class InProcessNodeView implements LocalNode {
   private final List<EventLoop> loops;
   private final List<SocketLoop> socketLoops;
   private final Flusher flusher;
+  private final LongSupplier droppedLogLines;
   private final PeerLinks peers;
   private final ConsoleRpcClient consoleRpc;
   private final File directory;
@@ -68,6 +70,7 @@ public final class InProcessNodeView implements LocalNode {
       List<EventLoop> loops,
       List<SocketLoop> socketLoops,
       Flusher flusher,
+      LongSupplier droppedLogLines,
       PeerLinks peers,
       ConsoleRpcClient consoleRpc,
       File directory,
@@ -82,6 +85,7 @@ public final class InProcessNodeView implements LocalNode {
     this.loops = loops;
     this.socketLoops = socketLoops;
     this.flusher = flusher;
+    this.droppedLogLines = droppedLogLines;
     this.peers = peers;
     this.consoleRpc = consoleRpc;
     this.directory = directory;
@@ -244,7 +248,8 @@ public final class InProcessNodeView implements LocalNode {
         flusher.waiting(),
         tasks,
         peerBytes(),
-        node.get().map(here -> here.withdrawal().count()).orElse(0L));
+        node.get().map(here -> here.withdrawal().count()).orElse(0L),
+        droppedLogLines.getAsLong());
   }
 
   private static Map<String, Latencies> byName(RequestMetrics requestMetrics) {

@@ -42,6 +42,7 @@ class HistoryTest {
             0,
             0,
             0,
+            0,
             0),
         40,
         START_MS + afterMs);
