@@ -99,6 +99,11 @@ final class NodeThreads implements ThreadActivity, AutoCloseable {
     return flusher.longestRunningMs();
   }
 
+  @Override
+  public long completedFlushes() {
+    return flusher.completed();
+  }
+
   void start() {
     loops.forEach(EventLoop::start);
   }

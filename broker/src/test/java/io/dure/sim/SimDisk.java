@@ -48,6 +48,7 @@ public final class SimDisk implements Disk {
   private int flushesUntilFailure = -1;
   private String flushFailsBelow = "";
   private long flushes;
+  private long flushedBytes;
   private long writes;
 
   private boolean outOfFiles;
@@ -275,6 +276,11 @@ public final class SimDisk implements Disk {
     return flushes;
   }
 
+  /** Returns the bytes that flushes have written to the device. */
+  long flushedBytes() {
+    return flushedBytes;
+  }
+
   /** Returns the number of writes to files. */
   public long writes() {
     return writes;
@@ -373,6 +379,7 @@ public final class SimDisk implements Disk {
       long end = position + sectors.stream().mapToInt(ByteBuffer::remaining).sum();
       handle.write(position, sectors.stream().map(ByteBuffer::duplicate).toList());
       countFlush(name);
+      flushedBytes += end - position;
       handle.inode.flush(position, end);
     };
   }
@@ -699,6 +706,7 @@ public final class SimDisk implements Disk {
         inode.flushFailed();
         throw e;
       }
+      flushedBytes += inode.dirtyBytes();
       inode.flush();
     }
 

@@ -129,6 +129,10 @@ final class SimInode {
     unreadable.clear((to + SECTOR - 1) / SECTOR, Math.max(unreadable.length(), to / SECTOR + 1));
   }
 
+  long dirtyBytes() {
+    return (long) dirty.cardinality() * SECTOR;
+  }
+
   void flush() {
     flushed = grown(flushed, written.length);
     dirty.stream().forEach(this::copySector);

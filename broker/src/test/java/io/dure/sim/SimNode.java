@@ -21,6 +21,7 @@ import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.FatalHandler;
+import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
@@ -98,6 +99,7 @@ public final class SimNode {
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final SimDisk disk;
+  private final SimDevice device;
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
   private final Node node;
@@ -149,6 +151,7 @@ public final class SimNode {
     this.scheduler = scheduler;
     this.rng = rng;
     this.disk = disk;
+    this.device = new SimDevice(scheduler, () -> stall.isPresent());
     this.clock = newClock();
     long maxWaitUs = timeouts.quorum().electionTimeoutMs() * 1000 / 4;
     for (int i = 0; i < loopCount; i++) {
@@ -189,8 +192,8 @@ public final class SimNode {
                 clock,
                 rng,
                 List.copyOf(loops),
-                this::flush,
-                loop -> new SimAsyncWrites(disk, this::access, loop, rng),
+                new Flushes(),
+                loop -> new SimAsyncWrites(disk, this::writeAsync, loop, rng),
                 this::access,
                 this::access,
                 this::plan,
@@ -261,11 +264,40 @@ public final class SimNode {
     scheduler.afterUs(rng.between(100, maxUs), () -> finish(work, owner, done));
   }
 
-  private void flush(Runnable work, Executor owner, Runnable done) {
-    if (stall.isPresent() && oldestStalledFlushMs.isEmpty()) {
-      oldestStalledFlushMs = OptionalLong.of(scheduler.nowMs());
+  private final class Flushes implements FlushQueue {
+    @Override
+    public void submit(Runnable work, Executor owner, Runnable done) {
+      flush(work, false, owner, done);
     }
-    access(work, owner, done);
+
+    @Override
+    public void submitFirst(Runnable work, Executor owner, Runnable done) {
+      flush(work, true, owner, done);
+    }
+
+    private void flush(Runnable work, boolean first, Executor owner, Runnable done) {
+      if (stall.isPresent() && oldestStalledFlushMs.isEmpty()) {
+        oldestStalledFlushMs = OptionalLong.of(scheduler.nowMs());
+      }
+      write(work, first, owner, done);
+    }
+  }
+
+  private void writeAsync(Runnable work, Executor owner, Runnable done) {
+    write(work, false, owner, done);
+  }
+
+  /** The work takes effect first, and is reported when the device has had the time for it. */
+  private void write(Runnable work, boolean first, Executor owner, Runnable done) {
+    long[] bytes = new long[1];
+    access(
+        () -> {
+          long before = disk.flushedBytes();
+          work.run();
+          bytes[0] = disk.flushedBytes() - before;
+        },
+        Runnable::run,
+        () -> device.transfer(bytes[0], first, () -> finish(() -> {}, owner, done)));
   }
 
   private void access(Runnable work, Executor owner, Runnable done) {
@@ -290,8 +322,28 @@ public final class SimNode {
 
     @Override
     public long longestFlushMs() {
-      return scheduler.nowMs() - oldestStalledFlushMs.orElse(scheduler.nowMs());
+      long stalledMs = scheduler.nowMs() - oldestStalledFlushMs.orElse(scheduler.nowMs());
+      return Math.max(stalledMs, device.longestRunningMs());
     }
+
+    @Override
+    public long completedFlushes() {
+      return device.completed();
+    }
+  }
+
+  /** Limits the bandwidth of this process's flushes. */
+  public void limitDisk(long bytesPerSecond) {
+    device.limit(bytesPerSecond);
+  }
+
+  public void unlimitDisk() {
+    device.limit(SimDevice.UNLIMITED);
+  }
+
+  /** Returns the longest time since {@link #limitDisk} in which flushes ran and none ended. */
+  public long longestFlushGapMs() {
+    return device.longestGapMs();
   }
 
   /** Makes new disk operations wait. An event loop that performs one is blocked after that turn. */

@@ -157,7 +157,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
   }
 
   /** Returns the number of tasks that have completed. */
-  long completed() {
+  public long completed() {
     lock.lock();
     try {
       return latencies.count();

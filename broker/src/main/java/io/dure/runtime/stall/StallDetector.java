@@ -5,16 +5,14 @@ import java.util.Optional;
 /**
  * Samples the progress of the event loops and of the flushes. Accessed only from the watchdog.
  *
- * <p>A long turn that uses the processor is overload, which an election would only add to, so it
- * gets more time than one that waits.
+ * <p>A stall is a lack of progress. A disk that completes any flush is merely slow, however long
+ * the others have waited. A long turn that uses the processor, or waits while the disk completes
+ * flushes, is overload. An election would only add to that, so such a turn gets more time.
  */
 final class StallDetector {
   static final long BLOCKED_LOOP_MS = 1_500;
   static final long BUSY_LOOP_MS = 8_000;
   static final long FLUSH_MS = 2_000;
-
-  /** A loop is waiting until it has used this much CPU time. */
-  private static final long WORKING_CPU_MS = 30;
 
   /** A longer gap between two samples means that the whole process was paused. */
   private static final long PAUSE_MS = 500;
@@ -49,7 +47,7 @@ final class StallDetector {
     private long turnedMs;
     private long workedMs;
 
-    /** The CPU time at {@link #workedMs}, or -1. It is read only during a long turn. */
+    /** The CPU time at the last sample, or -1. It is read only during a long turn. */
     private long cpuMs = -1;
   }
 
@@ -57,6 +55,8 @@ final class StallDetector {
   private final LoopState[] loops;
   private long sampledMs = Long.MIN_VALUE / 2;
   private long resumedMs;
+  private long flushes;
+  private long flushedMs = Long.MIN_VALUE / 2;
 
   StallDetector(ThreadActivity activity, int loopCount) {
     this.activity = activity;
@@ -71,14 +71,20 @@ final class StallDetector {
       resumedMs = nowMs;
     }
     sampledMs = nowMs;
-    Optional<Delay> worst =
-        worse(Optional.empty(), "a flush has been waiting", activity.longestFlushMs(), FLUSH_MS);
+    long completed = activity.completedFlushes();
+    if (completed != flushes) {
+      flushes = completed;
+      flushedMs = nowMs;
+    }
+    long idleMs = Math.min(activity.longestFlushMs(), nowMs - flushedMs);
+    Optional<Delay> worst = worse(Optional.empty(), "no flush has completed", idleMs, FLUSH_MS);
     long lateMs = 0;
     for (int i = 0; i < loops.length; i++) {
       LoopState loop = update(i, nowMs);
       if (loop.turnedMs < nowMs) {
         String name = "event loop " + i;
-        worst = worse(worst, name + " has been blocked", nowMs - loop.workedMs, BLOCKED_LOOP_MS);
+        long blockedMs = nowMs - Math.max(loop.workedMs, flushedMs);
+        worst = worse(worst, name + " has been blocked", blockedMs, BLOCKED_LOOP_MS);
         worst = worse(worst, name + " has been busy", nowMs - loop.turnedMs, BUSY_LOOP_MS);
         lateMs = Math.max(lateMs, nowMs - loop.turnedMs);
       }
@@ -97,12 +103,10 @@ final class StallDetector {
       return loop;
     }
     long cpuMs = activity.cpuMs(index);
-    if (loop.cpuMs < 0) {
-      loop.cpuMs = cpuMs;
-    } else if (cpuMs - loop.cpuMs >= WORKING_CPU_MS) {
-      loop.cpuMs = cpuMs;
+    if (loop.cpuMs >= 0 && cpuMs > loop.cpuMs) {
       loop.workedMs = nowMs;
     }
+    loop.cpuMs = cpuMs;
     return loop;
   }
 

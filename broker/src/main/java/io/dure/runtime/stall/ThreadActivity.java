@@ -10,4 +10,7 @@ public interface ThreadActivity {
 
   /** Returns how long the oldest flush in progress has been running, or 0 if there is none. */
   long longestFlushMs();
+
+  /** Returns the number of flushes that have completed. */
+  long completedFlushes();
 }

@@ -14,6 +14,7 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
   private long nowMs;
   private long cpuMs;
   private long flushMs;
+  private long flushes;
 
   @Override
   public long turns(int loop) {
@@ -28,6 +29,11 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
   @Override
   public long longestFlushMs() {
     return flushMs;
+  }
+
+  @Override
+  public long completedFlushes() {
+    return flushes;
   }
 
   @Override
@@ -70,7 +76,7 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
     assertThat(withdrawal.reason())
         .get()
         .asString()
-        .contains("event loop 1 has been blocked for 1500 ms", "for 2 s");
+        .contains("event loop 1 has been blocked for 1500 ms");
     assertThat(announced.getFirst().withdrawn()).isFalse();
     assertThat(announced.getLast().withdrawn()).isTrue();
   }
@@ -84,6 +90,29 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
         .asString()
         .contains("event loop 0 has been busy for 8000 ms");
     assertThat(announced).as("the first loop cannot send").isEmpty();
+  }
+
+  @Test
+  void loopThatRarelyGetsTheProcessorIsNotBlocked() {
+    assertThat(untilChange(() -> cpuMs += nowMs % 1_000 == 0 ? 3 : 0)).isEqualTo(8_100);
+  }
+
+  @Test
+  void loopThatWaitsForAWorkingDiskGetsMoreTime() {
+    assertThat(untilChange(() -> flushes += nowMs % 1_000 == 0 ? 1 : 0)).isEqualTo(8_100);
+  }
+
+  @Test
+  void diskIsStalledOnlyWhenNoFlushCompletes() {
+    untilChange(() -> {
+      turnAll();
+      flushMs = nowMs;
+      flushes += nowMs % 1_900 == 0 || nowMs == 100_000 ? 1 : 0;
+    });
+    assertThat(withdrawal.count()).isZero();
+
+    assertThat(untilChange(this::turnAll)).isEqualTo(2_000);
+    assertThat(withdrawal.reason()).get().asString().contains("no flush has completed for 2000 ms");
   }
 
   @Test

@@ -5,16 +5,25 @@ import io.dure.metadata.VotingSet;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
+import io.dure.sim.Violation;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Stalls disks. In half of the runs, one disk stalls among the other faults. In a third of the
- * runs, one disk of the healthy cluster stalls, and every partition with a quorum on the other
- * nodes must accept each write within five seconds.
+ * Stalls disks and limits their bandwidth. Among the other faults, one disk stalls in half of the
+ * runs, and one is slow in a third.
+ *
+ * <p>In a third of the runs, one disk of the healthy cluster then stalls or is very slow. Every
+ * partition with a quorum on the other nodes must accept each write in time, and the node must not
+ * withdraw while its disk completes flushes.
  */
 final class DiskStalls {
   private static final long WRITABLE_MS = 5_000;
+  private static final long WRITABLE_WHILE_SLOW_MS = 10_000;
+
+  /** A disk that ends a flush at least this often is not stalled. */
+  private static final long PROGRESS_MS = 1_800;
+
   private static final long RETURN_TIMEOUT_MS = 20_000;
 
   private final NodeWorld world;
@@ -33,6 +42,21 @@ final class DiskStalls {
     if (rng.below(2) == 0) {
       scheduler.afterMs(rng.between(1, 3_000), this::stallBriefly);
     }
+    if (rng.below(3) == 0) {
+      scheduler.afterMs(rng.between(1, 3_000), this::slowDown);
+    }
+  }
+
+  private void slowDown() {
+    NodeId node = rng.pick(world.nodes());
+    if (!ended && world.isUp(node)) {
+      limit(node, rng.between(20_000, 500_000));
+    }
+  }
+
+  private void limit(NodeId node, long bytesPerSecond) {
+    world.log(node, "its disk writes " + bytesPerSecond + " bytes per second");
+    world.sim(node).limitDisk(bytesPerSecond);
   }
 
   private void stallBriefly() {
@@ -45,6 +69,7 @@ final class DiskStalls {
 
   void end() {
     ended = true;
+    world.nodes().stream().filter(world::isUp).map(world::sim).forEach(SimNode::unlimitDisk);
     resume();
   }
 
@@ -59,7 +84,7 @@ final class DiskStalls {
                 .noneMatch(SimNode::isWithdrawn));
   }
 
-  /** Stalls a disk of the healthy cluster in some runs, and returns whether it did. */
+  /** Stalls or slows a disk of the healthy cluster in some runs, and returns whether it did. */
   boolean check() {
     if (!Switches.ALWAYS_STALL && rng.below(3) > 0) {
       return false;
@@ -67,12 +92,13 @@ final class DiskStalls {
     world.await("all replicas are complete", RETURN_TIMEOUT_MS, world::areAllComplete);
     NodeId node =
         world.controllerNode().filter(_ -> rng.chance(400)).orElse(rng.pick(world.nodes()));
-    stall(node);
-    for (long untilMs = world.nowMs() + rng.between(3_000, 8_000); world.nowMs() < untilMs; ) {
-      requireProgress(node);
-      scheduler.runForMs(rng.between(1, 700));
+    if (rng.below(3) == 0) {
+      checkSlowDisk(node);
+    } else {
+      stall(node);
+      keepWriting(node, WRITABLE_MS);
+      resume();
     }
-    resume();
     awaitReturn();
     world.await(
         "the node is live again",
@@ -81,18 +107,39 @@ final class DiskStalls {
     return true;
   }
 
-  private void requireProgress(NodeId node) {
+  private void checkSlowDisk(NodeId node) {
+    SimNode sim = world.sim(node);
+    long withdrawals = sim.node().withdrawal().count();
+    limit(node, rng.between(3_000, 20_000));
+    keepWriting(node, WRITABLE_WHILE_SLOW_MS);
+    if (sim.node().withdrawal().count() > withdrawals && sim.longestFlushGapMs() < PROGRESS_MS) {
+      throw new Violation(
+          "%s has withdrawn although its disk ended a flush at least every %d ms"
+              .formatted(node, sim.longestFlushGapMs()));
+    }
+    world.log(node, "its disk is fast again");
+    sim.unlimitDisk();
+  }
+
+  private void keepWriting(NodeId node, long withinMs) {
+    for (long untilMs = world.nowMs() + rng.between(3_000, 8_000); world.nowMs() < untilMs; ) {
+      requireProgress(node, withinMs);
+      scheduler.runForMs(rng.between(1, 700));
+    }
+  }
+
+  private void requireProgress(NodeId node, long withinMs) {
     List<Producer> producers = ConvergenceCheck.activeProducers(world);
     producers.stream().filter(each -> hasQuorumWithout(node, each)).forEach(Producer::createBatch);
     world.await(
         () ->
-            "writes commit while the disk of %s is stalled: %s"
+            "writes commit while the disk of %s is stalled or slow: %s"
                 .formatted(
                     node,
                     waiting(producers, node).stream()
                         .map(each -> each + ", " + world.newestImage().partition(each.partition()))
                         .toList()),
-        WRITABLE_MS,
+        withinMs,
         () -> waiting(producers, node).isEmpty());
   }
 

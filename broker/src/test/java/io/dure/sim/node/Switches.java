@@ -55,7 +55,7 @@ final class Switches {
    */
   static final int BIT_ROT_ROUNDS = Integer.getInteger("sim.rots", 1);
 
-  /** {@code -Dsim.stalls=true}: a disk of the healthy cluster stalls in every run. */
+  /** {@code -Dsim.stalls=true}: a disk of the healthy cluster stalls or is slow in every run. */
   static final boolean ALWAYS_STALL = Boolean.getBoolean("sim.stalls");
 
   /** Enables {@link LongPartitions}. */
