@@ -269,6 +269,8 @@ public final class Controller {
       case ControllerEvent.RoundTripMeasured e -> active.context.setRoundTripMs(e.ms());
       case ControllerEvent.BrokerGone e ->
           active.partitionElections.onLost(active.liveness.onGone(e.node()));
+      case ControllerEvent.BrokerWithdrawn e ->
+          active.preferredLeaderElection.onWithdrawn(e.node());
       case ControllerEvent.Tick e -> {
         active.context.advanceTo(e.nowMs());
         active.partitionElections.onLost(active.liveness.tick());
@@ -286,6 +288,7 @@ public final class Controller {
 
   private static void notifyLive(State.Active active, Optional<NodeId> node) {
     node.ifPresent(active.partitionElections::onLive);
+    node.ifPresent(active.preferredLeaderElection::onLive);
   }
 
   /** Returns the job that decides a command and responds to it. */

@@ -384,7 +384,8 @@ public final class Quorum {
     if ((removed && !transfer.isInProgress())
         || !context.liveness.hasMajorityContact(voters(), context.nowMs())) {
       context.stepReplica(new ReplicaEvent.Fenced(epoch() + 1));
-      context.waitForLeader();
+      // Not the adaptive timeout, which would keep the quorum idle after the majority has returned.
+      context.attempt.resetTimer(context.settings.electionTimeoutMs(), epoch(), context.nowMs());
       return;
     }
     if (context.nowMs() - lastHeartbeatMs >= context.settings.heartbeatIntervalMs()) {

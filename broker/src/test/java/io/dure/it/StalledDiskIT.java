@@ -3,9 +3,6 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,14 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests three brokers, one of whose block devices stops completing requests. The device of each
- * broker is a file on a second file system, which is frozen.
+ * Tests brokers, one of whose block devices stops completing requests. The device of each broker is
+ * a file on a second file system, which is frozen.
  */
 class StalledDiskIT {
   private static final int PARTITIONS = 6;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STALL = Duration.ofSeconds(3);
 
   @TempDir Path directory;
 
@@ -63,6 +62,35 @@ class StalledDiskIT {
     assertThat(ms).isLessThan(5_000);
   }
 
+  @Tag("soak")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void repeatedStallsOfANeededReplicaCostLittleMoreThanTheyLast(int loops) throws Exception {
+    LoopVolume device = mountData(1);
+    String[] settings = {"num.network.threads=" + loops, "console=127.0.0.1:0"};
+    try (var cluster = ClusterFork.start(3, directory, settings)) {
+      cluster.join(directory, settings);
+      cluster.create("t", List.of(1, 2, 4), Map.of());
+      cluster.broker(4).stop();
+      var load = new SteadyLoad(cluster.bootstrap(), Map.of(), "t", 1, 15, 10 << 10);
+      try (load) {
+        for (int i = 0; i < 3; i++) {
+          load.awaitMore(150);
+          load.startWindow();
+          try (var _ = device.freeze()) {
+            Thread.sleep(STALL); // the duration of the fault
+          }
+          load.awaitMore(50);
+          System.out.printf("%d loops: writes stopped for %d ms%n", loops, load.longestGapMs());
+          assertThat(load.longestGapMs()).isLessThan(STALL.toMillis() + 2_500);
+        }
+      }
+      assertThat(cluster.broker(1).metrics()).containsPattern("dure_withdrawals_total [1-9]");
+      assertThat(load.errors()).isEmpty();
+      PowerLossIT.assertAllRead(cluster, "t", 1, load.acknowledged().size());
+    }
+  }
+
   /** Stalls a disk until {@code records} have been acknowledged without its broker. */
   private long longestLatencyMs(int loops, boolean ioUring, boolean controller, int records)
       throws Exception {
@@ -74,6 +102,7 @@ class StalledDiskIT {
                 "num.network.threads=" + loops,
                 "log.io.uring.enable=" + ioUring,
                 "console=127.0.0.1:0");
+        var writes = new TimedWrites(cluster, 3);
         Admin admin = cluster.admin()) {
       admin.createTopics(List.of(new NewTopic("t", PARTITIONS, (short) 3))).all().get();
       var load = new SteadyLoad(cluster.bootstrap(), Map.of(), "t", PARTITIONS, 15, 100 << 10);
@@ -93,6 +122,7 @@ class StalledDiskIT {
         try (var _ = devices.get(stalled - 1).freeze();
             Admin healthy =
                 Admin.create(Map.of("bootstrap.servers", cluster.address(1 + stalled % 3)))) {
+          writes.assertSucceedInTime();
           // On a busy machine, the broker may have withdrawn and returned before.
           Awaitility.await()
               .atMost(TIMEOUT)
@@ -127,16 +157,10 @@ class StalledDiskIT {
 
   private static void assertWithdrawn(BrokerFork broker) throws IOException {
     assertThat(broker.logTail()).contains("this broker has withdrawn");
-    assertThat(metrics(broker))
+    assertThat(broker.metrics())
         .containsPattern("dure_withdrawals_total [1-9]")
         .contains("dure_ready 0")
         .doesNotContain("dure_partitions_offline");
-  }
-
-  private static String metrics(BrokerFork broker) throws IOException {
-    try (InputStream page = URI.create(broker.console() + "/metrics").toURL().openStream()) {
-      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 
   private static boolean isLed(TopicPartitionInfo partition, int notBy) {

@@ -169,6 +169,9 @@ public sealed interface ControllerEvent {
    */
   record BrokerGone(NodeId node) implements ControllerEvent {}
 
+  /** The node has announced that it withdraws because of a stall. It is also reported as gone. */
+  record BrokerWithdrawn(NodeId node) implements ControllerEvent {}
+
   /**
    * The process is shutting down and requests that its leaderships be transferred. It repeats the
    * request until it no longer leads any partition.

@@ -29,6 +29,7 @@ public final class PreferredLeaderElection {
   private final PartitionElections partitionElections;
   private final StuckLeaders stuckLeaders;
   private final InterimLeaders interim;
+  private final LeadershipBackoff backoff;
   private final Backlog.Pass check;
   private final Backlog.Pass scan;
   private Map<PartitionId, Long> readySinceMs = new HashMap<>();
@@ -50,9 +51,18 @@ public final class PreferredLeaderElection {
     this.partitionElections = partitionElections;
     this.stuckLeaders = stuckLeaders;
     interim = new InterimLeaders(context, stuckLeaders);
+    backoff = new LeadershipBackoff(context);
     scan = context.backlog().pass(Backlog.Lane.MAINTENANCE, () -> new Scan().job());
     check = context.backlog().pass(Backlog.Lane.MAINTENANCE, this::checkInterimLeaders);
     lastCheckMs = context.nowMs();
+  }
+
+  public void onWithdrawn(NodeId node) {
+    backoff.onWithdrawn(node);
+  }
+
+  public void onLive(NodeId node) {
+    backoff.onLive(node);
   }
 
   public void tick() {
@@ -109,7 +119,7 @@ public final class PreferredLeaderElection {
     long nowMs = context.nowMs();
     long sinceMs = readySinceMs.computeIfAbsent(partition.id(), _ -> nowMs);
     Attempt attempt = attempts.get(partition.id());
-    return nowMs - sinceMs >= context.settings().preferredLeaderDelayMs()
+    return (nowMs - sinceMs >= context.settings().preferredLeaderDelayMs())
         && (attempt == null || nowMs >= attempt.retryAtMs);
   }
 
@@ -161,6 +171,7 @@ public final class PreferredLeaderElection {
   private boolean isReady(PartitionImage partition, NodeId wanted) {
     return partition.leader().filter(context.image()::isLive).isPresent()
         && isCandidate(partition, wanted)
+        && !(backoff.isDelayed(wanted) && partition.leader().filter(context::canLead).isPresent())
         && !partitionElections.isOpen(partition.id());
   }
 

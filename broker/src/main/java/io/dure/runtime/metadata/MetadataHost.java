@@ -296,6 +296,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
 
   public void onPeerWithdrawn(NodeId peer) {
     processes.onPeerGone(peer);
+    controller.submit(new ControllerEvent.BrokerWithdrawn(peer));
     on(new QuorumEvent.PeerWithdrawn(peer));
   }
 

@@ -7,19 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Decides when a node with a stalled loop or disk withdraws from the cluster, and when it returns.
  * A withdrawn node exchanges no messages with its peers. To them it looks like a failed node, so
- * the ordinary elections replace it, and safety does not depend on this class.
+ * the ordinary elections replace it, and safety does not depend on this class. The node returns as
+ * soon as the stall ends, because a partition may have no majority without it.
  *
  * <p>{@link #check} is called only from the watchdog, and the other methods from any thread.
  */
 public final class Withdrawal {
   /** The interval at which {@link #check} must be called. */
   public static final long CHECK_MS = 100;
-
-  /** The time without a stall before the node returns, after its first and later withdrawals. */
-  private static final long[] PROBATION_MS = {2_000, 15_000, 60_000};
-
-  /** After this long in the cluster, a withdrawal counts as the first one again. */
-  private static final long STABLE_MS = 120_000;
 
   /** The node and its peers. Called from the watchdog, so no method may wait for a loop. */
   public interface Host {
@@ -44,9 +39,6 @@ public final class Withdrawal {
   private final Host host;
   private volatile Optional<String> reason = Optional.empty();
   private final AtomicLong count = new AtomicLong();
-  private int repeats;
-  private long stalledMs;
-  private long returnedMs = Long.MIN_VALUE / 2;
   private long lastLateMs;
 
   public Withdrawal(ThreadActivity activity, int loops, Host host) {
@@ -71,16 +63,12 @@ public final class Withdrawal {
     lastLateMs = sample.lateMs();
     Optional<String> stall =
         sample.worst().filter(StallDetector.Delay::isStall).map(StallDetector.Delay::toString);
-    if (sample.worst().isPresent()) {
-      stalledMs = nowMs;
-    }
     if (reason.isEmpty()) {
       if (stall.isPresent() && host.isDispensable(lateMs)) {
-        withdraw(stall.get(), nowMs);
+        withdraw(stall.get());
       }
-    } else if (nowMs - stalledMs >= PROBATION_MS[repeats] || !host.isDispensable(lateMs)) {
+    } else if (sample.worst().isEmpty() || !host.isDispensable(lateMs)) {
       reason = Optional.empty();
-      returnedMs = nowMs;
       host.onReturned();
     }
     // Announcements would only accumulate while the loop that sends them is blocked.
@@ -89,12 +77,11 @@ public final class Withdrawal {
     }
   }
 
-  private void withdraw(String cause, long nowMs) {
-    repeats = nowMs - returnedMs > STABLE_MS ? 0 : Math.min(repeats + 1, PROBATION_MS.length - 1);
+  private void withdraw(String cause) {
     reason =
         Optional.of(
-            "this broker has withdrawn because %s; it returns once it has had no delay for %d s"
-                .formatted(cause, PROBATION_MS[repeats] / 1000));
+            "this broker has withdrawn because %s; it returns as soon as that ends"
+                .formatted(cause));
     count.incrementAndGet();
     host.onWithdrawn();
   }

@@ -1,100 +1,22 @@
 package io.dure.runtime.stall;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
-import io.dure.base.TopicId;
 import io.dure.runtime.Node;
-import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimNode.DiskStall;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests complete nodes whose disks stall. */
-class StallTest {
-  private SimCluster cluster;
-  private SimClient client;
-  private List<PartitionId> partitions;
-
-  private void start(int nodes, int loops, int partitionCount) {
-    cluster = new SimCluster(3, nodes, loops).startAll();
-    client = new SimClient(cluster);
-    client.awaitServing();
-    TopicId topic = client.createTopic("t", partitionCount, nodes);
-    partitions =
-        IntStream.range(0, partitionCount).mapToObj(i -> new PartitionId(topic, i)).toList();
-    partitions.forEach(partition -> client.produceUntilCommitted(partition, "first"));
-    cluster.runForMs(3_000);
-  }
-
-  private SimNode node(boolean isController) {
-    return cluster.alive().stream()
-        .filter(sim -> sim.node().metadata().controllerHere() == isController)
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private Optional<NodeId> leader(SimNode asked, PartitionId partition) {
-    return asked.node().image().partition(partition).orElseThrow().leader();
-  }
-
-  /** Sends a record to each partition every 100 ms until one is committed. Returns the time. */
-  private long writeToAll(SimNode asked) {
-    long startMs = cluster.scheduler().nowMs();
-    List<PartitionId> left = new ArrayList<>(partitions);
-    while (!left.isEmpty() && cluster.scheduler().nowMs() - startMs < 30_000) {
-      List<Runnable> checks = new ArrayList<>();
-      for (PartitionId partition : left) {
-        leader(asked, partition)
-            .map(leader -> client.send(leader, partition, "next"))
-            .ifPresent(response ->
-                checks.add(() -> {
-                  if (response.isDone() && response.get() instanceof AppendOutcome.Committed) {
-                    left.remove(partition);
-                  }
-                }));
-      }
-      cluster.runForMs(100);
-      checks.forEach(Runnable::run);
-    }
-    return cluster.scheduler().nowMs() - startMs;
-  }
-
-  /** Writes for the given time, and returns the longest time that a round of writes took. */
-  private long longestWrite(SimNode stalled, long forMs) {
-    SimNode asked =
-        cluster.alive().stream().filter(sim -> sim != stalled).findFirst().orElseThrow();
-    long longestMs = 0;
-    for (long untilMs = cluster.scheduler().nowMs() + forMs;
-        cluster.scheduler().nowMs() < untilMs; ) {
-      longestMs = Math.max(longestMs, writeToAll(asked));
-    }
-    return longestMs;
-  }
-
-  private void awaitAllEqual() {
-    cluster.runForMs(3_000);
-    for (PartitionId partition : partitions) {
-      long end = client.produceUntilCommitted(partition, "last") + 1;
-      for (SimNode sim : cluster.alive()) {
-        cluster.runUntil(
-            sim.id() + " has caught up",
-            200,
-            () -> sim.node().describe(partition).contains(" end " + end + " "));
-      }
-    }
-  }
-
+class StallTest extends WrittenCluster {
   @ParameterizedTest
   @CsvSource({
     "1, WRITES, false", "1, WRITES, true", "4, WRITES, false", "4, WRITES, true",
@@ -116,6 +38,56 @@ class StallTest {
     cluster.runUntil("the broker is live", 3_000, () -> other.node().image().isLive(stalled.id()));
     awaitAllEqual();
     assertThat(stalled.node().withdrawal().count()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 1, WRITES", "4, 8, WRITES", "5, 2, FLUSHES", "3, 2, WRITES"})
+  void repeatedStallsOfANeededReplicaCostNoMoreThanTheyLast(int nodes, int loops, DiskStall kind) {
+    start(new SimCluster(3, nodes, loops), 12, 3);
+    List<NodeId> voters = client.controller().image().voters();
+    NodeId down =
+        cluster.voters().stream().max(comparing(id -> !voters.contains(id))).orElseThrow();
+    cluster.stop(down);
+    cluster.runForMs(3_000);
+    SimNode stalled = node(false);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(stall(stalled, kind)).isBetween(3_000L, 3_500L);
+    }
+
+    cluster.start(down);
+    awaitAllEqual();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1", "3, 8"})
+  void repeatedStallsWithTwoReplicasCostNoMoreThanTheyLast(int nodes, int loops) {
+    start(new SimCluster(3, nodes, loops), 6, 2);
+    SimNode stalled = node(false);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(stall(stalled, DiskStall.WRITES)).isBetween(3_000L, 3_500L);
+    }
+
+    awaitAllEqual();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, WRITES", "4, FLUSHES"})
+  void leadershipBacksOffAfterRepeatedStallsButTheBrokerFollows(int loops, DiskStall kind) {
+    start(3, loops, 3);
+    SimNode stalled = node(false);
+    List<Long> delaysS = new ArrayList<>();
+
+    for (int i = 0; i < 4; i++) {
+      cluster.runForMs(i == 3 ? 60_000 : 0);
+      stall(stalled, kind);
+      assertThat(client.controller().image().isLive(stalled.id())).isTrue();
+      delaysS.add(
+          cluster.runUntil("it leads", 70_000, () -> leaderships(stalled.id()) > 0) / 5_000 * 5);
+    }
+
+    assertThat(delaysS).containsExactly(0L, 15L, 60L, 0L);
   }
 
   @Test

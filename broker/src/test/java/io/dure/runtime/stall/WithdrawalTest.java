@@ -128,18 +128,13 @@ class WithdrawalTest implements ThreadActivity, Withdrawal.Host {
   }
 
   @Test
-  void probationGrowsWithRepeatedStallsUntilTheNodeIsStable() {
-    List<Long> probations = new ArrayList<>();
+  void nodeReturnsAtTheFirstCheckAfterEveryStall() {
     for (int i = 0; i < 5; i++) {
       untilChange(() -> {});
-      probations.add(untilChange(this::turnAll));
-      if (i == 3) {
-        untilChange(this::turnAll);
-        untilChange(this::turnAll);
-      }
+
+      assertThat(untilChange(this::turnAll)).isEqualTo(Withdrawal.CHECK_MS);
     }
 
-    assertThat(probations).containsExactly(2_000L, 15_000L, 60_000L, 60_000L, 2_000L);
     assertThat(withdrawal.count()).isEqualTo(5);
   }
 }
