@@ -44,19 +44,25 @@ final class FollowerSender {
   private final LoopContext context;
   private final ReplicaServices services;
   private final LongConsumer onDamage;
+  private final Runnable retry;
   private final GroupCommitLog groupCommitLog;
   private final PreparedCopies preparedCopies;
 
+  /**
+   * @param retry makes the core request again the records that were not sent
+   */
   FollowerSender(
       PartitionId id,
       LoopContext context,
       ReplicaServices services,
       GroupCommitLog groupCommitLog,
-      LongConsumer onDamage) {
+      LongConsumer onDamage,
+      Runnable retry) {
     this.id = id;
     this.context = context;
     this.services = services;
     this.onDamage = onDamage;
+    this.retry = retry;
     this.groupCommitLog = groupCommitLog;
     this.preparedCopies = new PreparedCopies(id, groupCommitLog.log(), services);
   }
@@ -86,9 +92,8 @@ final class FollowerSender {
     try {
       records =
           image.isLearner(wanted.to())
-              ? forLearner(wanted.to(), wanted.from(), upTo)
-              : groupCommitLog.readForPush(
-                  wanted.from(), upTo, context.sender().hasRoom(wanted.to(), CATCH_UP_BYTES));
+              ? forLearner(wanted, upTo)
+              : read(wanted, upTo, GroupCommitLog.PUSH_BYTES, CATCH_UP_BYTES);
     } catch (DiskException e) {
       if (!e.isCorrupt()) {
         throw e;
@@ -106,18 +111,40 @@ final class FollowerSender {
    * Reads records for a learner. Returns empty if a throttle or queue limit applies; the core
    * retries on the next tick.
    */
-  private Optional<BatchSpan> forLearner(NodeId to, long from, long upTo) {
-    List<ReplicationThrottle.Limit> limits = services.copyLimits(id, to);
+  private Optional<BatchSpan> forLearner(ReplicaEffect.SendRecords wanted, long upTo) {
+    List<ReplicationThrottle.Limit> limits = services.copyLimits(id, wanted.to());
     long nowMs = context.clock().nowMs();
     int allowed = context.replicationThrottle().allowed(limits, GroupCommitLog.PUSH_BYTES, nowMs);
     if (allowed == 0) {
       return Optional.empty();
     }
-    Optional<BatchSpan> records =
-        groupCommitLog.readForPush(
-            from, upTo, context.sender().hasRoom(to, LEARNER_BYTES), allowed);
+    Optional<BatchSpan> records = read(wanted, upTo, allowed, LEARNER_BYTES);
     records.ifPresent(span -> context.replicationThrottle().sent(limits, span.sizeBytes(), nowMs));
     return records;
+  }
+
+  /**
+   * Reads records from memory, or else from the file unless {@code queuedBytes} are queued for the
+   * follower. A follower that needs committed records from the file is catching up.
+   */
+  private Optional<BatchSpan> read(
+      ReplicaEffect.SendRecords wanted, long upTo, int maxBytes, long queuedBytes) {
+    long from = wanted.from();
+    Optional<BatchSpan> recent = groupCommitLog.readForPush(from, upTo, false, maxBytes);
+    if (recent.isPresent() || !context.sender().hasRoom(wanted.to(), queuedBytes)) {
+      return recent;
+    }
+    if (from >= wanted.highWatermark()) {
+      return groupCommitLog.readForPush(from, upTo, true, maxBytes);
+    }
+    CatchUpWindow window = services.catchUpWindow(wanted.to());
+    int allowed = (int) Math.min(maxBytes, window.allowedBytes(id, retry));
+    if (allowed == 0) {
+      return Optional.empty();
+    }
+    Optional<BatchSpan> old = groupCommitLog.readForPush(from, upTo, true, allowed);
+    old.ifPresent(span -> window.onSent(id, span.end(), span.sizeBytes()));
+    return old;
   }
 
   /**

@@ -78,7 +78,8 @@ final class ReplicaEffects {
     this.markers = markers;
     this.next = next;
     this.followers =
-        new FollowerSender(id, context, parts.services(), groupCommitLog, host::requestScrub);
+        new FollowerSender(
+            id, context, parts.services(), groupCommitLog, host::requestScrub, this::tick);
   }
 
   /** Records a fence request, whose sender receives the next fence response. */
@@ -141,6 +142,10 @@ final class ReplicaEffects {
 
   private void onPacingTick() {
     isPacingTickScheduled = false;
+    tick();
+  }
+
+  private void tick() {
     host.on(new ReplicaEvent.Tick(context.clock().nowMs()));
   }
 
@@ -201,6 +206,7 @@ final class ReplicaEffects {
   void onResigned(int epoch) {
     partition.onResigned();
     parts.leaderState().resigned();
+    parts.services().onResigned(id);
     groupCommitLog.dropRecentRecords();
     markers.clear();
     parts.start().onResigned();

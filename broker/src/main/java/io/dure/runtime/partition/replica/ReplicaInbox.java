@@ -67,6 +67,11 @@ public final class ReplicaInbox {
             .deferIfEmptying(message, replica.epoch(), () -> receive(from, message))) {
       return;
     }
+    if (message instanceof ReplicaMessage.FollowerAck ack) {
+      host.services().catchUpWindow(from).onDurable(host.id(), ack.flushedEnd());
+    } else if (message instanceof ReplicaMessage.Began began) {
+      host.services().catchUpWindow(from).onLost(host.id(), began.end());
+    }
     boolean wasComplete = !replica.state().isIncomplete();
     long acknowledged = host.work().stuckLeader().acknowledged();
     host.on(new ReplicaEvent.Received(from, message));

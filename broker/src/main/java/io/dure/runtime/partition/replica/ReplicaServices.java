@@ -45,6 +45,8 @@ public final class ReplicaServices {
    */
   private final Map<NodeId, Long> progressMs = new HashMap<>();
 
+  private final Map<NodeId, CatchUpWindow> catchUpWindows = new HashMap<>();
+
   /**
    * Creates an instance.
    *
@@ -114,6 +116,21 @@ public final class ReplicaServices {
   /** Returns the throttles for a learner on {@code to} that replicates from this node. */
   List<ReplicationThrottle.Limit> copyLimits(PartitionId partition, NodeId to) {
     return ReplicationThrottle.limits(appliedImage.get(), context.settings().self(), partition, to);
+  }
+
+  /** Returns the window for old records. All loops together start with half a partition's. */
+  CatchUpWindow catchUpWindow(NodeId follower) {
+    CatchUpWindow window = catchUpWindows.get(follower);
+    if (window == null) {
+      long minBytes = Math.ceilDiv(replicaSettings.windowBytes(), 2 * context.loopCount());
+      window = new CatchUpWindow(minBytes, context.clock(), context.loop());
+      catchUpWindows.put(follower, window);
+    }
+    return window;
+  }
+
+  void onResigned(PartitionId partition) {
+    catchUpWindows.values().forEach(window -> window.remove(partition));
   }
 
   void onFollowerProgress(NodeId node) {
