@@ -271,6 +271,7 @@ public final class Controller {
           active.partitionElections.onLost(active.liveness.onGone(e.node()));
       case ControllerEvent.BrokerWithdrawn e ->
           active.preferredLeaderElection.onWithdrawn(e.node());
+      case ControllerEvent.FullDisksReported e -> active.context.setFullDisks(e.nodes());
       case ControllerEvent.Tick e -> {
         active.context.advanceTo(e.nowMs());
         active.partitionElections.onLost(active.liveness.tick());

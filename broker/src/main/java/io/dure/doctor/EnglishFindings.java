@@ -140,9 +140,8 @@ final class EnglishFindings {
                   + " {mib} MiB free ({folder}).",
               "Producers retry, reads continue, and acknowledged records are safe. Free up"
                   + " space (lower retention.ms or retention.bytes, use DeleteRecords, or delete"
-                  + " topics) or add capacity; writes then resume automatically. In the meantime, "
-                  + DURE
-                  + " broker drain {broker} moves its leaders to other brokers. disk.reserve.bytes"
+                  + " topics) or add capacity; writes then resume automatically. In the meantime,"
+                  + " replicas with free space lead its partitions. disk.reserve.bytes"
                   + " sets how much space is kept free.");
       case DISK_FULL ->
           new FindingText(

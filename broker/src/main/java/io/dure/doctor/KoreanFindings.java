@@ -121,9 +121,7 @@ final class KoreanFindings {
               "프로듀서는 재시도하고, 읽기는 계속되며, 확인 응답된 레코드는 안전합니다. 공간을"
                   + " 확보하거나(retention.ms 또는 retention.bytes 축소,"
                   + " DeleteRecords, 토픽 삭제) 용량을 늘리면 쓰기가 자동으로 재개됩니다. 그동안"
-                  + " "
-                  + DURE
-                  + " broker drain {broker} 명령으로 리더를 다른 브로커로 옮길 수 있습니다."
+                  + " 여유 공간이 있는 복제본이 이 브로커의 파티션 리더를 맡습니다."
                   + " 남겨 둘 여유 공간은 disk.reserve.bytes로 설정합니다.");
       case DISK_FULL ->
           new FindingText(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.DiskException;
 import io.dure.runtime.storage.FileDisk;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,15 +27,15 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests a broker whose 64 MB volume fills up. Skipped if the current user cannot mount a file
- * system.
- */
+/** Tests a broker whose volume fills up. Skipped if the current user cannot mount a file system. */
 @Timeout(420)
 @Tag("soak")
 class FullDiskIT {
@@ -94,6 +95,41 @@ class FullDiskIT {
       assertThat(read(cluster.bootstrap(), kept))
           .isEqualTo(acknowledged.subList(kept, acknowledged.size()));
       assertThat(cluster.broker(1).logTail()).doesNotContain("fatal error");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 8", "5, 2"})
+  void leadershipLeavesTheFullDiskAndReturnsWithSpace(int brokers, int loops) throws Exception {
+    long reserve = 100 << 20;
+    try (var volume = SmallVolume.mount(directory.resolve("volume"), "400m")) {
+      Files.createSymbolicLink(
+          directory.resolve("node1"), Files.createDirectory(volume.path().resolve("data")));
+      try (var cluster =
+              ClusterFork.start(
+                  brokers,
+                  directory,
+                  "disk.reserve.bytes=" + reserve,
+                  "num.network.threads=" + loops);
+          var writes = new TimedWrites(cluster, 3)) {
+        writes.awaitRecovery();
+        assertThat(writes.partitions()).anyMatch(each -> each.leader().id() == 1);
+        Path ballast = volume.path().resolve("ballast");
+        try (var out = Files.newOutputStream(ballast)) {
+          while (Files.getFileStore(ballast).getUsableSpace() > reserve * 85 / 100) {
+            out.write(new byte[1 << 20]);
+          }
+        }
+        Awaitility.await()
+            .until(() -> cluster.broker(1).logTail().contains("the disk is nearly full"));
+
+        long ms = writes.assertSucceedInTime();
+
+        System.out.printf("%d brokers, %d loops: writes took %d ms%n", brokers, loops, ms);
+        Files.delete(ballast);
+        writes.awaitRecovery();
+        writes.assertSucceedInTime();
+      }
     }
   }
 

@@ -172,6 +172,13 @@ public sealed interface ControllerEvent {
   /** The node has announced that it withdraws because of a stall. It is also reported as gone. */
   record BrokerWithdrawn(NodeId node) implements ControllerEvent {}
 
+  /** The brokers that currently reject produce requests because their disks are nearly full. */
+  record FullDisksReported(Set<NodeId> nodes) implements ControllerEvent {
+    public FullDisksReported {
+      nodes = Set.copyOf(nodes);
+    }
+  }
+
   /**
    * The process is shutting down and requests that its leaderships be transferred. It repeats the
    * request until it no longer leads any partition.

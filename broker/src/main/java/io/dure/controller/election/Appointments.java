@@ -159,7 +159,8 @@ public final class Appointments {
    * the leader reports otherwise. Returns an empty list if no replica is live.
    */
   public static List<MetadataRecord> firstLeader(
-      ClusterImage image, PartitionId id, VotingSet votingSet) {
+      ControllerContext context, PartitionId id, VotingSet votingSet) {
+    ClusterImage image = context.image();
     List<BrokerImage> live =
         votingSet.replicas().stream()
             .flatMap(node -> image.broker(node).stream())
@@ -168,7 +169,7 @@ public final class Appointments {
     List<MetadataRecord> records = new ArrayList<>(2);
     live.stream()
         .min(
-            Comparator.comparing((BrokerImage broker) -> image.isDrained(broker.node()))
+            Comparator.comparing((BrokerImage broker) -> !context.canLead(broker.node()))
                 .thenComparingInt(broker -> image.leaderRank(broker.node())))
         .ifPresent(leader -> records.add(appointment(id, 0, leader, votingSet, 0)));
     if (live.size() > 1) {

@@ -420,7 +420,9 @@ public final class PartitionElections {
           .topic(partition.id().topic())
           .map(topic ->
               Appointments.firstLeader(
-                  image, partition.id(), context.votingSet(topic.configs(), partition.replicas())))
+                  context,
+                  partition.id(),
+                  context.votingSet(topic.configs(), partition.replicas())))
           .ifPresent(records -> records.forEach(context::enqueue));
     } else {
       start(partition, partition.epoch() + 1, false);

@@ -119,7 +119,8 @@ public final class PreferredLeaderElection {
     long nowMs = context.nowMs();
     long sinceMs = readySinceMs.computeIfAbsent(partition.id(), _ -> nowMs);
     Attempt attempt = attempts.get(partition.id());
-    return (nowMs - sinceMs >= context.settings().preferredLeaderDelayMs())
+    boolean rejectsWrites = partition.leader().filter(context::hasFullDisk).isPresent();
+    return (rejectsWrites || nowMs - sinceMs >= context.settings().preferredLeaderDelayMs())
         && (attempt == null || nowMs >= attempt.retryAtMs);
   }
 

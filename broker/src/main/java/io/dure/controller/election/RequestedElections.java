@@ -98,6 +98,10 @@ public final class RequestedElections {
               + preferred.value()
               + ", is drained or is being decommissioned.");
     }
+    if (context.hasFullDisk(preferred)) {
+      return notAvailable(
+          "The disk of the preferred leader, broker " + preferred.value() + ", is nearly full.");
+    }
     if (!partitionElections.isOpen(partition.id())) {
       partitionElections.startPlanned(partition);
     }

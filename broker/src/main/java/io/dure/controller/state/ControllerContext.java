@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -54,6 +55,7 @@ public final class ControllerContext {
   private final Backlog backlog;
   private final Map<String, String> namesByCanonical = new HashMap<>();
   private final Map<NodeId, Incarnation> stopping = new HashMap<>();
+  private Set<NodeId> fullDisks = Set.of();
   private Consumer<List<PartitionId>> onCreated = _ -> {};
   private Optional<String> cause = Optional.empty();
   private ClusterImage image;
@@ -170,9 +172,21 @@ public final class ControllerContext {
     revision++;
   }
 
+  /** Sets the brokers that reject produce requests because their disks are nearly full. */
+  public void setFullDisks(Set<NodeId> nodes) {
+    if (!nodes.equals(fullDisks)) {
+      fullDisks = nodes;
+      revision++;
+    }
+  }
+
+  public boolean hasFullDisk(NodeId node) {
+    return fullDisks.contains(node);
+  }
+
   /**
-   * Returns a counter that changes with the image and when a broker starts to shut down. While it
-   * is unchanged, a scan of all partitions that found no work need not be repeated.
+   * Returns a counter that changes with the image and with the brokers that {@link #canLead}. While
+   * it is unchanged, a scan of all partitions that found no work need not be repeated.
    */
   public long revision() {
     return revision;
@@ -193,19 +207,20 @@ public final class ControllerContext {
     return !image.isDrained(node) && !isStopping(node) && !NodeRoles.isControllerOnly(image, node);
   }
 
-  /** Returns whether the broker is live and {@link #mayLead}. */
+  /** Returns whether the broker is live, {@link #mayLead} and has disk space. */
   public boolean canLead(NodeId node) {
-    return image.isLive(node) && mayLead(node);
+    return image.isLive(node) && mayLead(node) && !hasFullDisk(node);
   }
 
   /**
-   * Sorts the brokers: those that {@link #canLead} first, then by leader rank, then by ascending
-   * number of partitions led. The sort is stable.
+   * Sorts the brokers: those that {@link #canLead} first, then those that are not shutting down,
+   * then by leader rank, then by ascending number of partitions led. The sort is stable.
    */
   public List<NodeId> byLeadership(Collection<NodeId> nodes) {
     return nodes.stream()
         .sorted(
             Comparator.comparing((NodeId node) -> !canLead(node))
+                .thenComparing(this::isStopping)
                 .thenComparingInt(image::leaderRank)
                 .thenComparingInt(leaders::of))
         .toList();

@@ -148,7 +148,7 @@ public final class PartitionCreations {
       }
       if (i < context.settings().maxRecordsPerBatch()) { // as in TopicCreations
         VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
-        records.addAll(Appointments.firstLeader(context.image(), id, votingSet));
+        records.addAll(Appointments.firstLeader(context, id, votingSet));
       }
     }
     return records;

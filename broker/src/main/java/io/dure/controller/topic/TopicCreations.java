@@ -238,8 +238,7 @@ public final class TopicCreations {
       }
       if (i < context.settings().maxRecordsPerBatch()) {
         records.addAll(
-            Appointments.firstLeader(
-                context.image(), id, context.votingSet(overrides, replicas.get(i))));
+            Appointments.firstLeader(context, id, context.votingSet(overrides, replicas.get(i))));
       }
     }
     return records;

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * Tracks the processes of other brokers as observed by this node, and reports to the local
- * controller, while it is active, which are alive and which have exited. Accessed only from the
- * metadata loop.
+ * controller, while it is active, which are alive, have exited or have a full disk. Accessed only
+ * from the metadata loop.
  */
 final class BrokerProcesses {
   /**
@@ -74,6 +74,16 @@ final class BrokerProcesses {
     }
   }
 
+  /** Reports the brokers whose last heartbeat reported a full disk, and this one if it has one. */
+  void reportFullDisks() {
+    Set<NodeId> full = new HashSet<>(processes.keySet());
+    full.removeIf(node -> !context.peerLiveness().diskIsLow(node));
+    if (context.diskSpace().isLow()) {
+      full.add(context.settings().self());
+    }
+    controller.submit(new ControllerEvent.FullDisksReported(full));
+  }
+
   void onLeader(NodeId leader) {
     if (!leader.equals(context.settings().self())) {
       lastOtherLeader = Optional.of(leader);
@@ -87,6 +97,7 @@ final class BrokerProcesses {
    * @param timeoutFactor the factor by which the quorum currently extends its timeouts
    */
   void reportGone(int timeoutFactor) {
+    reportFullDisks(); // before the first elections are decided
     gone.forEach(node -> controller.submit(new ControllerEvent.BrokerGone(node)));
     processes.forEach((node, process) -> {
       if (!gone.contains(node) && isReplaced(node, process)) {
