@@ -99,7 +99,7 @@ public final class FakeNode
       SampleMirrors.mirror(
           SampleMirrors.HEALTHY, SampleMirrors.orders(SampleMirrors.lagging(0, 5, 100)));
 
-  /** The response to {@code DescribeBackup}; a broker of the previous release has none. */
+  /** The response to {@code DescribeBackup}, if the broker responds. */
   public volatile Optional<BackupStatus> backup = Optional.empty();
 
   public volatile int plannedMoves = 1;
