@@ -7,6 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.KeyStore.PrivateKeyEntry;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,10 +18,12 @@ public final class CertificateAuthority {
   }
 
   private final Path directory;
+  private final PrivateKeyEntry ca;
   private final Issuer issuer;
 
   private CertificateAuthority(Path directory, PrivateKeyEntry ca, Issuer issuer) throws Exception {
     this.directory = directory;
+    this.ca = ca;
     this.issuer = issuer;
     Files.writeString(certificate(), pem("CERTIFICATE", ca.getCertificate().getEncoded()));
   }
@@ -64,7 +67,15 @@ public final class CertificateAuthority {
    * that name.
    */
   public PrivateKeyEntry issue(String name, int days) throws Exception {
-    PrivateKeyEntry entry = issuer.issue("CN=" + name, days);
+    return store(name, issuer.issue("CN=" + name, days));
+  }
+
+  /** Issues a broker's certificate that is valid only for this host, and is named after it. */
+  public void issueForHost(String host) throws Exception {
+    store(host, TestCertificates.issue(ca, "CN=broker", Duration.ofDays(30), List.of(host)));
+  }
+
+  private PrivateKeyEntry store(String name, PrivateKeyEntry entry) throws Exception {
     Path fresh = directory.resolve(name + ".new");
     Files.writeString(
         fresh,
