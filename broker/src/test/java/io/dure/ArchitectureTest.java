@@ -46,6 +46,7 @@ class ArchitectureTest {
           "replication",
           "durability",
           "quorum",
+          "link",
           "controller",
           "balance",
           "coordinator",
@@ -187,6 +188,7 @@ class ArchitectureTest {
     allowedDependencies.put("replication", DATA);
     allowedDependencies.put("durability", union(DATA, Set.of("replication")));
     allowedDependencies.put("quorum", union(DATA, Set.of("replication")));
+    allowedDependencies.put("link", Set.of("base"));
     allowedDependencies.put("balance", Set.of("base", "metadata"));
     allowedDependencies.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
     allowedDependencies.put("coordinator", Set.of());

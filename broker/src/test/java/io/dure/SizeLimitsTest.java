@@ -27,7 +27,6 @@ class SizeLimitsTest {
       Map.of(
           "java/io/dure/log/PartitionLog.java", 625,
           "java/io/dure/replication/Replica.java", 590,
-          "java/io/dure/net/peer/PeerLink.java", 570,
           "java/io/dure/log/segment/Segment.java", 560,
           "java/io/dure/durability/Durability.java", 505);
 

@@ -7,7 +7,6 @@ import io.dure.net.tls.TrustWatch;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
 import io.dure.wire.RequestSink;
-import io.dure.wire.ResponseFrame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -47,7 +46,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
   private final Optional<ConnectionLogin> login;
 
   /** The remote broker; empty for a client. */
-  private Optional<PeerHello> peer = Optional.empty();
+  private Optional<IncomingPeer> peer = Optional.empty();
 
   /** Written by the connection's event loop and read by any thread. */
   private volatile long lastTrafficMs;
@@ -161,6 +160,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     lastTrafficMs = inbound.nowMs();
     if (peer.isEmpty()) {
       sockets.traffic().read(n);
+    } else if (n > 0) {
+      peer.get().onData(lastTrafficMs);
     }
     frames.parse(in.flip());
   }
@@ -218,8 +219,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       close(TrustWatch.WITHDRAWN);
     } else if (peer.isPresent()) {
       frames.free(frame);
-      if (!inbound.peers().onFrame(peer.get(), this, frame)) {
-        close("broker " + peer.get().node().value() + " sent a malformed frame");
+      if (!inbound.peers().onFrame(peer.get().hello(), this, frame)) {
+        close("broker " + peer.get().hello().node().value() + " sent a malformed frame");
       }
     } else if (!requests.mayStart(frame)) {
       frames.hold(frame);
@@ -305,7 +306,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     PeerHello.Response response = inbound.peers().onHello(hello, this);
     remoteEnd.sendHelloResponse(correlationId, response);
     if (response instanceof PeerHello.Response.Welcome) {
-      peer = Optional.of(hello);
+      peer = Optional.of(new IncomingPeer(hello, unsent));
       admission.exempt(hello.forReplication());
       remoteEnd.watchBrokerCertificate();
       sockets.traffic().connected(-1);
@@ -400,8 +401,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       return;
     }
     if (peer.isPresent()) {
-      if (peer.get().forReplication() && unsent.isEmpty()) {
-        unsent.add(new ResponseFrame.Bytes(ByteBuffer.allocate(1))); // shows that the path works
+      if (!peer.get().check(idleMs())) {
+        close("timed out; broker " + peer.get().hello().node().value() + " has sent no data");
       }
       return;
     }
@@ -457,7 +458,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       log.debug("failed to close the connection from {}", remote, e);
     }
     requests.close();
-    peer.ifPresent(from -> inbound.peers().onClosed(from.node(), this));
+    peer.ifPresent(from -> inbound.peers().onClosed(from.hello().node(), this));
   }
 
   /** The operations that authentication may perform on this connection. */

@@ -75,6 +75,11 @@ final class PeerGate implements Outbox {
   }
 
   @Override
+  public boolean isConnected(NodeId to) {
+    return outbox.isConnected(to);
+  }
+
+  @Override
   public long waitingBytes(NodeId to) {
     return outbox.waitingBytes(to);
   }

@@ -23,12 +23,19 @@ public final class Main {
    */
   private static final String DNS_CACHE_TTL_SECONDS = "1";
 
+  /**
+   * How long the last address of a name is used while its lookups fail, in seconds. An outage of
+   * the name service would otherwise prevent brokers from replacing their connections.
+   */
+  private static final String DNS_STALE_TTL_SECONDS = "3600";
+
   private Main() {}
 
   public static void main(String[] args) throws InterruptedException {
     Locale.setDefault(Locale.ROOT); // number formatting must not depend on the machine's locale
     Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
     Security.setProperty("networkaddress.cache.negative.ttl", DNS_CACHE_TTL_SECONDS);
+    Security.setProperty("networkaddress.cache.stale.ttl", DNS_STALE_TTL_SECONDS);
     List<String> arguments = List.of(args);
     if (Arguments.isHelpRequested(arguments)) {
       System.out.print(Arguments.help());

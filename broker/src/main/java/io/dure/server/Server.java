@@ -14,7 +14,6 @@ import io.dure.config.NodeKeys;
 import io.dure.config.StorageKeys;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
-import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.peer.PeerLinks;
 import io.dure.rpc.PeerRequest.ReadAuditFile;
@@ -29,6 +28,7 @@ import io.dure.runtime.storage.FileDisk;
 import io.dure.server.bootstrap.ClusterEntry;
 import io.dure.server.bootstrap.ClusterEntry.Task;
 import io.dure.server.bootstrap.InitialResources;
+import io.dure.server.bootstrap.Members;
 import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.server.bootstrap.NodeStarter;
 import io.dure.server.bootstrap.OnlyVoterCheck;
@@ -109,6 +109,7 @@ final class Server {
   private final Watchdog watchdog;
   private final PeerEventForwarder peerEvents;
   private final PeerLinks peers;
+  private final Members members;
   private final NodeConsole console;
   private final ClusterEntry entry;
   private final OnlyVoterCheck onlyVoterCheck;
@@ -156,6 +157,7 @@ final class Server {
             listeners.brokers(),
             identity.hello(),
             peerEvents);
+    members = new Members(identity, peers);
     console =
         new NodeConsole(
             config,
@@ -284,8 +286,13 @@ final class Server {
     }
 
     @Override
-    public void greet(Endpoint address) {
-      peers.repeatHandshake(address);
+    public void dialStored(List<Endpoint> stored) {
+      peers.dialStored(stored);
+    }
+
+    @Override
+    public void greet(NodeId peer) {
+      peers.repeatHandshake(peer);
     }
 
     @Override
@@ -416,7 +423,7 @@ final class Server {
       log.info("cluster ID is {}", image.clusterId().get());
       storeIdentity(identity.meta().withCluster(image.clusterId().get()));
     }
-    storeMembers(image);
+    members.onImage(image);
     int connections = config.get(NetworkKeys.MAX_CONNECTIONS);
     listeners.setMaxConnections(
         connectionLimit.limitFor(
@@ -446,20 +453,6 @@ final class Server {
 
   private void printIntroduction() throws ConfigException {
     security.introduction().forEach(announce);
-  }
-
-  /** Connects to brokers at new addresses and stores all addresses for the next startup. */
-  private void storeMembers(ClusterImage image) {
-    List<Endpoint> others =
-        image.brokers().stream()
-            .filter(broker -> !broker.node().equals(identity.node()))
-            .map(BrokerImage::endpoint)
-            .toList();
-    List<String> members = others.stream().map(Endpoint::toString).toList();
-    if (!members.isEmpty() && !members.equals(identity.meta().members())) {
-      storeIdentity(identity.meta().withMembers(members));
-      others.forEach(peers::dial);
-    }
   }
 
   // ---- periodic checks and failures

@@ -63,11 +63,14 @@ public record PeerHello(
      * The versions that this release supports. A new message or tagged field does not require a new
      * version; a change that older nodes must not ignore does.
      */
-    public static final Versions CURRENT = new Versions(11, 12);
+    public static final Versions CURRENT = new Versions(12, 13);
 
-    /** Returns whether the node accepts replication connections. */
-    public boolean hasReplicationConnections() {
-      return max >= 12;
+    /**
+     * Returns whether the node sends data on all its connections every second, and confirms the
+     * data that it receives. In version 12, only replication connections are confirmed.
+     */
+    public boolean confirmsData() {
+      return max >= 13;
     }
 
     /** Describes the conflict and its remedy if the ranges have no version in common. */
@@ -75,14 +78,10 @@ public record PeerHello(
       if (min <= other.max && other.min <= max) {
         return Optional.empty();
       }
-      String remedy =
-          Math.min(max, other.max) == HANDSHAKE_VERSION
-              ? "upgrade all brokers to release e10bb8d3 first"
-              : "upgrade one release at a time";
       return Optional.of(
-          ("no peer protocol version in common: the first supports %s, the second %s; %s,"
-                  + " or stop all brokers and restart them with the same release")
-              .formatted(this, other, remedy));
+          ("no peer protocol version in common: the first supports %s, the second %s; upgrade one"
+                  + " release at a time, or stop all brokers and restart them with the same release")
+              .formatted(this, other));
     }
 
     @Override

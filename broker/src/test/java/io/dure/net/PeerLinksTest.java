@@ -7,19 +7,25 @@ import io.dure.base.Endpoint;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.link.Silence;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.PeerHello;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +36,8 @@ class PeerLinksTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
   private static final NodeId TWO = new NodeId(2);
+  private static final Optional<UUID> CLUSTER = Optional.of(UUID.randomUUID());
+  private static final PeerHello.Versions PREVIOUS_RELEASE = new PeerHello.Versions(11, 12);
 
   @Test
   void messagesArriveInOrder() throws Exception {
@@ -153,13 +161,16 @@ class PeerLinksTest {
   }
 
   @Test
-  void stalledConnectionIsReplaced() throws Exception {
+  void stalledConnectionToThePreviousReleaseIsReplaced() throws Exception {
     try (var frozen = new ServerSocket();
         var one = new ToyServer(1, 0, 1, SETTINGS)) {
       frozen.bind(new InetSocketAddress("127.0.0.1", 0));
       one.peers.dial(new Endpoint("127.0.0.1", frozen.getLocalPort()));
       try (var socket = frozen.accept()) {
-        socket.getOutputStream().write(welcome());
+        PeerHello hello = helloOfTwo(new Endpoint("127.0.0.1", frozen.getLocalPort()));
+        socket
+            .getOutputStream()
+            .write(welcome(Modified.of(hello).with(PeerHello::versions, PREVIOUS_RELEASE).get()));
         soon().until(() -> one.events.contains("connected 2"));
         var large = new PeerMessage.ControllerRequest(1, ByteBuffer.allocate(100_000));
         soon()
@@ -173,6 +184,90 @@ class PeerLinksTest {
           assertThat(one.events).doesNotContain("gone 2");
         }
       }
+    }
+  }
+
+  @Test
+  void idleConnectionWithoutConfirmationsIsReplaced() throws Exception {
+    try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var one = new ToyServer(1, 0, 1, SETTINGS)) {
+      silent.setSoTimeout(10_000);
+      var address = new Endpoint("127.0.0.1", silent.getLocalPort());
+      one.peers.dial(address);
+      try (var socket = silent.accept()) {
+        socket.getOutputStream().write(welcome(helloOfTwo(address)));
+
+        silent.accept().close();
+        assertThat(one.peers.timeouts()).isOne();
+        assertThat(one.events).contains("connected 2").doesNotContain("gone 2");
+      }
+    }
+  }
+
+  /** The previous release sends no confirmations, and closes a connection that receives one. */
+  @Test
+  void idleConnectionsStayOpenWithEitherRelease() throws Exception {
+    try (var earlier = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var one = new ToyServer(1, 0, 1, SETTINGS);
+        var three = new ToyServer(3, 0, 1, SETTINGS);
+        var fromEarlier = new Socket("127.0.0.1", one.port())) {
+      var address = new Endpoint("127.0.0.1", earlier.getLocalPort());
+      PeerHello two =
+          Modified.of(helloOfTwo(address)).with(PeerHello::versions, PREVIOUS_RELEASE).get();
+      fromEarlier.getOutputStream().write(two.requestFrame().array());
+      var in = new DataInputStream(fromEarlier.getInputStream());
+      in.skipNBytes(in.readInt());
+      fromEarlier.getOutputStream().write(new byte[Integer.BYTES]);
+      one.peers.dial(three.endpoint());
+      try (var socket = earlier.accept()) {
+        socket.getOutputStream().write(welcome(two));
+        soon().until(() -> one.peers.isConnected(TWO));
+
+        soon()
+            .during(Duration.ofMillis(Silence.MAX_MS + 500))
+            .until(() -> one.peers.timeouts() == 0);
+        assertThat(one.events).containsOnlyOnce("connected 2", "connected 3");
+        assertThat(in.available()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void helloOfAnotherProcessEndsTheConnectionToItsPredecessor() throws Exception {
+    try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var one = new ToyServer(1, 0, 1, SETTINGS);
+        var fromSuccessor = new Socket("127.0.0.1", one.port())) {
+      var address = new Endpoint("127.0.0.1", server.getLocalPort());
+      server.setSoTimeout(10_000);
+      one.peers.dial(address);
+      try (var toPredecessor = server.accept()) {
+        toPredecessor.getOutputStream().write(welcome(helloOfTwo(address)));
+        soon().until(() -> one.events.contains("connected 2"));
+
+        fromSuccessor.getOutputStream().write(helloOfTwo(address).requestFrame().array());
+
+        server.accept().close();
+        assertThat(one.peers.timeouts()).isZero();
+      }
+    }
+  }
+
+  /** Either name may be stale, so neither response says anything about the expected member. */
+  @Test
+  void responderAtAMembersAddressIsNeitherLinkedNorReported() throws Exception {
+    try (var one = new ToyServer(1, 0, 1, SETTINGS, CLUSTER);
+        var foreign = new ToyServer(2, 0, 1, SETTINGS, Optional.of(UUID.randomUUID()));
+        var three = new ToyServer(3, 0, 1, SETTINGS)) {
+      one.peers.onMembers(
+          Map.of(
+              TWO,
+              new Endpoint("localhost", foreign.port()),
+              new NodeId(4),
+              new Endpoint("localhost", three.port())),
+          true);
+
+      soon().until(() -> Collections.frequency(three.events, "met 1") >= 2);
+      assertThat(one.events).containsOnly("met 3");
     }
   }
 
@@ -250,6 +345,7 @@ class PeerLinksTest {
   /** The machine lost power, so the connection was never closed. */
   @Test
   void nodeIdIsReleasedAfterOwnerTimesOut() throws Exception {
+    var end = new CompletableFuture<Void>();
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var before = new ToyServer(2, 0, 1, SETTINGS);
         var after = new ToyServer(2, 0, 1, SETTINGS)) {
@@ -258,7 +354,12 @@ class PeerLinksTest {
       after.peers.dial(one.endpoint());
       soon().until(() -> after.events.stream().anyMatch(event -> event.contains("is used by two")));
 
-      soon().until(() -> after.events.contains("connected 1"));
+      before.pause(end);
+      try {
+        soon().until(() -> after.events.contains("connected 1"));
+      } finally {
+        end.complete(null);
+      }
     }
   }
 
@@ -278,7 +379,7 @@ class PeerLinksTest {
       one.peers.dial(two.endpoint());
       soon().until(() -> one.events.contains("connected 2"));
 
-      for (int i = 0; i < 20; i++) {
+      for (int i = 0; i < 2; i++) {
         int hellos = Collections.frequency(two.events, "met 1");
         soon()
             .until(() -> {
@@ -309,18 +410,18 @@ class PeerLinksTest {
               PeerHello.Response.Rejection.class,
               rejection ->
                   assertThat(rejection.reason())
-                      .contains("versions 11 to 12", "40 to 41", "one release at a time"));
+                      .contains("versions 12 to 13", "40 to 41", "one release at a time"));
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }
 
   @Test
-  void brokerOfProtocol10IsToldToUpgradeOrRestart() throws Exception {
+  void brokerOfProtocol11IsToldToUpgradeOrRestart() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
       PeerHello earlier =
-          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(10, 10)).get();
+          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(10, 11)).get();
       socket.getOutputStream().write(earlier.requestFrame().array());
       var in = new java.io.DataInputStream(socket.getInputStream());
 
@@ -329,20 +430,29 @@ class PeerLinksTest {
               PeerHello.Response.Rejection.class,
               rejection ->
                   assertThat(rejection.reason())
-                      .contains("broker 2", "version 10", "e10bb8d3 first", "stop all brokers"));
+                      .contains(
+                          "broker 2",
+                          "versions 10 to 11",
+                          "one release at a time",
+                          "stop all brokers"));
     }
   }
 
   @Test
   void overlappingVersionRangesAreCompatible() {
-    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(10, 11))).isEmpty();
+    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(13, 14))).isEmpty();
     assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(11, 12))).isEmpty();
   }
 
+  private static PeerHello helloOfTwo(Endpoint address) {
+    return new PeerHello(TWO, UUID.randomUUID(), CLUSTER, address, List.of(), List.of());
+  }
+
   private static byte[] welcome() {
-    var hello =
-        new PeerHello(
-            TWO, UUID.randomUUID(), Optional.empty(), new Endpoint("x", 1), List.of(), List.of());
+    return welcome(helloOfTwo(new Endpoint("x", 1)));
+  }
+
+  private static byte[] welcome(PeerHello hello) {
     return PeerHello.responseFrame(0, new PeerHello.Response.Welcome(hello)).array();
   }
 

@@ -32,9 +32,19 @@ class ReplicationLinksTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
   private static final NodeId TWO = new NodeId(2);
+
+  /** A broker of the previous release, whose control connection needs no confirmations. */
   private static final PeerHello FAKE =
-      new PeerHello(
-          TWO, UUID.randomUUID(), Optional.empty(), new Endpoint("x", 1), List.of(), List.of());
+      Modified.of(
+              new PeerHello(
+                  TWO,
+                  UUID.randomUUID(),
+                  Optional.empty(),
+                  new Endpoint("x", 1),
+                  List.of(),
+                  List.of()))
+          .with(PeerHello::versions, new PeerHello.Versions(11, 12))
+          .get();
 
   private int sent;
 
@@ -55,18 +65,6 @@ class ReplicationLinksTest {
       } finally {
         unblocked.complete(null);
       }
-    }
-  }
-
-  @Test
-  void earlierReleaseReceivesEverythingOnTheControlConnection() throws Exception {
-    try (var one = new ToyServer(1, 0, 2, SETTINGS);
-        var two = new ToyServer(2, 0, 3, SETTINGS)) {
-      two.peers.setHello(
-          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(11, 11)).get());
-      connect(one, two.endpoint());
-
-      assertOneReaderReceivesAll(one, two);
     }
   }
 
@@ -118,7 +116,7 @@ class ReplicationLinksTest {
     try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var one = new ToyServer(1, 0, 2, SETTINGS)) {
       server.setSoTimeout(10_000);
-      one.peers.dial(new Endpoint("127.0.0.1", server.getLocalPort()));
+      dialFake(one, server);
       try (Socket control = welcome(server, FAKE)) {
         soon().until(() -> one.events.remove("connected 2"));
         replicate(one, 1);
@@ -138,7 +136,7 @@ class ReplicationLinksTest {
     try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var one = new ToyServer(1, 0, 2, SETTINGS)) {
       server.setSoTimeout(10_000);
-      one.peers.dial(new Endpoint("127.0.0.1", server.getLocalPort()));
+      dialFake(one, server);
       try (Socket _ = welcome(server, FAKE)) {
         soon().until(() -> one.events.contains("connected 2"));
         replicate(one, 1);
@@ -174,6 +172,11 @@ class ReplicationLinksTest {
       assertThat(replication.getInputStream().readNBytes(3)).hasSizeLessThan(3);
       assertThat(one.messages).isEmpty();
     }
+  }
+
+  /** Connects as to a member, so that the address is not tried again while its link is open. */
+  private static void dialFake(ToyServer from, ServerSocket server) {
+    from.peers.onMembers(Map.of(TWO, new Endpoint("127.0.0.1", server.getLocalPort())), true);
   }
 
   private static void connect(ToyServer from, Endpoint to) {

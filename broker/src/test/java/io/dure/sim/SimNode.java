@@ -122,6 +122,11 @@ public final class SimNode {
     int CONTROL = -1;
 
     void send(NodeId from, NodeId to, int connection, byte[] frame);
+
+    /** Returns whether the sender has an open control connection, which may be dead. */
+    default boolean isConnected(NodeId from, NodeId to) {
+      return true;
+    }
   }
 
   public SimNode(
@@ -177,6 +182,11 @@ public final class SimNode {
           @Override
           public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
             wire.send(id, to, loop, frame(messages));
+          }
+
+          @Override
+          public boolean isConnected(NodeId to) {
+            return wire.isConnected(id, to);
           }
         };
     FatalHandler stop = (reason, _) -> die(reason);

@@ -3,38 +3,55 @@ package io.dure.net.peer;
 import io.dure.base.NodeId;
 import io.dure.net.Connection;
 import io.dure.wire.PeerHello;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The control connections on which peers send messages to this broker. Thread-safe.
  *
- * <p>A peer that knows two addresses for this broker connects to both and keeps the connection that
- * it opened first. An additional connection from the same process therefore replaces the earlier
- * connection only when a message arrives on it.
+ * <p>A hello does not replace an earlier connection of the same process, because the peer closes
+ * the new one if it was looking for another broker. The first frame does.
  */
 final class IncomingStreams {
   /**
-   * @param before the earlier connection from the same process, kept until a message arrives on the
-   *     newer connection
+   * @param connections the connections of this process, the oldest first
    */
-  private record Incoming(PeerHello hello, Connection newest, Optional<Connection> before) {}
+  private record Incoming(PeerHello hello, List<Connection> connections) {
+    /** The oldest connection is the one that has carried frames, if any has. */
+    long idleMs() {
+      return connections.getFirst().idleMs();
+    }
+  }
 
   /** Ten heartbeat intervals. */
   private static final long IDLE_TIMEOUT_MS = 2_000;
 
   private final Map<NodeId, Incoming> incoming = new ConcurrentHashMap<>();
 
+  Set<NodeId> nodes() {
+    return Set.copyOf(incoming.keySet());
+  }
+
+  /** Returns the hello of the process that has a control connection with this node ID. */
+  Optional<PeerHello> process(NodeId node) {
+    return Optional.ofNullable(incoming.get(node)).map(Incoming::hello);
+  }
+
   /**
-   * Returns the hello of the process that is connected with a node ID, unless the connection is
-   * idle. Peers send heartbeats, but the connection from a machine that has lost power is never
-   * closed.
+   * Like {@link #process}, but empty if the connection is idle. Peers send heartbeats, but a
+   * machine that has lost power does not close its connections.
    */
   Optional<PeerHello> owner(NodeId node) {
-    return Optional.ofNullable(incoming.get(node))
-        .filter(each -> each.newest().idleMs() < IDLE_TIMEOUT_MS)
-        .map(Incoming::hello);
+    return idleMs(node).filter(ms -> ms < IDLE_TIMEOUT_MS).flatMap(_ -> process(node));
+  }
+
+  /** Returns the time since the last data from the peer, or empty if it has no connection. */
+  Optional<Long> idleMs(NodeId node) {
+    return Optional.ofNullable(incoming.get(node)).map(Incoming::idleMs);
   }
 
   /** Returns whether this process of the peer has a control connection. */
@@ -47,54 +64,50 @@ final class IncomingStreams {
     incoming.compute(
         hello.node(),
         (node, now) -> {
-          if (now == null) {
-            return new Incoming(hello, connection, Optional.empty());
+          List<Connection> earlier = now == null ? List.of() : now.connections();
+          if (now != null && !now.hello().process().equals(hello.process())) {
+            close(node, earlier);
+            earlier = List.of();
           }
-          if (now.hello().process().equals(hello.process())) {
-            // No message has arrived on the newest connection, so keep the earlier connection.
-            now.before().ifPresent(_ -> replaced(node, now.newest()));
-            return new Incoming(
-                hello, connection, now.before().or(() -> Optional.of(now.newest())));
-          }
-          replaced(node, now.newest());
-          now.before().ifPresent(old -> replaced(node, old));
-          return new Incoming(hello, connection, Optional.empty());
+          return new Incoming(
+              hello, Stream.concat(earlier.stream(), Stream.of(connection)).toList());
         });
   }
 
-  void onMessage(NodeId node, Connection connection) {
+  /** Closes the peer's earlier connections, so that their messages cannot arrive much later. */
+  void onFrame(NodeId node, Connection connection) {
     Incoming seen = incoming.get(node);
-    if (seen == null || seen.newest() != connection || seen.before().isEmpty()) {
+    if (seen == null || seen.connections().indexOf(connection) <= 0) {
       return;
     }
     incoming.computeIfPresent(
         node,
         (_, now) -> {
-          if (now.newest() != connection) {
-            return now;
-          }
-          now.before().ifPresent(old -> replaced(node, old));
-          return new Incoming(now.hello(), connection, Optional.empty());
+          List<Connection> all = now.connections();
+          int index = Math.max(0, all.indexOf(connection));
+          close(node, all.subList(0, index));
+          return new Incoming(now.hello(), List.copyOf(all.subList(index, all.size())));
         });
   }
 
-  void closed(NodeId node, Connection connection) {
-    incoming.computeIfPresent(
-        node,
-        (_, now) -> {
-          if (now.newest() == connection) {
-            return now.before()
-                .map(old -> new Incoming(now.hello(), old, Optional.empty()))
-                .orElse(null);
-          }
-          boolean wasBefore = now.before().filter(old -> old == connection).isPresent();
-          return wasBefore ? new Incoming(now.hello(), now.newest(), Optional.empty()) : now;
-        });
+  /** Forgets a connection, and returns whether the peer has no control connection left. */
+  boolean closed(NodeId node, Connection connection) {
+    Incoming left =
+        incoming.computeIfPresent(
+            node,
+            (_, now) -> {
+              List<Connection> others =
+                  now.connections().stream().filter(each -> !each.equals(connection)).toList();
+              return others.isEmpty() ? null : new Incoming(now.hello(), others);
+            });
+    return left == null;
   }
 
-  private static void replaced(NodeId node, Connection old) {
-    old.sockets()
-        .loop()
-        .execute(() -> old.close("broker " + node.value() + " opened a new connection"));
+  private static void close(NodeId node, List<Connection> replaced) {
+    for (Connection old : replaced) {
+      old.sockets()
+          .loop()
+          .execute(() -> old.close("broker " + node.value() + " opened a new connection"));
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.codec.MalformedData;
+import io.dure.link.ControlLinks;
 import io.dure.memory.MemoryBudgets;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.Connection;
@@ -17,21 +18,17 @@ import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The connections between this broker and its peers. A broker sends only on connections that it has
- * opened: a control connection to each peer, which is confined to the first event loop, and the
- * {@link ReplicationLinks} that last as long as that connection. Thread-safe.
+ * opened: one of the {@link ControlConnections} to each peer, and the {@link ReplicationLinks} that
+ * last as long as that connection. Thread-safe.
  */
 public final class PeerLinks implements Outbox {
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -41,22 +38,14 @@ public final class PeerLinks implements Outbox {
 
   private static final String NO_CONTROL_CONNECTION = "the broker has no control connection";
 
-  /** The outgoing connections to a peer, and the bytes that wait on its control connection. */
-  private record Open(PeerLink control, AtomicLong controlBytes, ReplicationLinks replication) {}
-
-  private final List<SocketLoop> loops;
   private final SocketLoop sockets;
   private final Clock clock;
   private final PeerEvents events;
   private final InboundConnections inboundConnections;
-  private volatile PeerHello self;
-  private final Map<NodeId, Open> openLinks = new ConcurrentHashMap<>();
-
-  // Confined to the first event loop.
-  private final Map<Endpoint, PeerLink> links = new HashMap<>();
-  private boolean closed;
-
   private final IncomingStreams incoming = new IncomingStreams();
+  private final LinkMonitor monitor;
+  private final ControlConnections outgoing;
+  private volatile PeerHello self;
 
   /**
    * @param loops the event loops that serve the connections
@@ -71,13 +60,15 @@ public final class PeerLinks implements Outbox {
       BrokerSecurity security,
       PeerHello self,
       PeerEvents events) {
-    this.loops = List.copyOf(loops);
     this.sockets = loops.getFirst();
     this.clock = clock;
     this.events = events;
     this.self = self;
     this.inboundConnections =
         new InboundConnections(settings, memory, clock, security, new Streams());
+    this.monitor = new LinkMonitor(clock, incoming);
+    this.outgoing =
+        new ControlConnections(loops, inboundConnections, this::currentHello, events, monitor);
   }
 
   public InboundConnections inbound() {
@@ -93,79 +84,83 @@ public final class PeerLinks implements Outbox {
     self = as;
   }
 
-  /**
-   * Connects to the peer at {@code address} and reconnects whenever the connection breaks. Does
-   * nothing if it has already been called for this address.
-   */
+  /** See {@link ControlLinks#addConfigured}. */
   public void dial(Endpoint address) {
-    sockets
-        .loop()
-        .run(() -> {
-          if (!closed && !address.equals(self.endpoint())) {
-            links.computeIfAbsent(address, this::newLink).dial();
-          }
-        });
+    sockets.loop().run(() -> outgoing.links().addConfigured(address));
   }
 
-  private PeerLink newLink(Endpoint address) {
-    var queuedBytes = new AtomicLong();
-    return new PeerLink(
-        address, sockets, inboundConnections, queuedBytes, new ControlLink(queuedBytes));
+  /** See {@link ControlLinks#addStored}. */
+  public void dialStored(List<Endpoint> addresses) {
+    sockets.loop().run(() -> outgoing.links().addStored(addresses));
+  }
+
+  /** See {@link ControlLinks#onMembers}. */
+  public void onMembers(Map<NodeId, Endpoint> members, boolean isCurrent) {
+    sockets.loop().run(() -> outgoing.links().onMembers(members, isCurrent));
   }
 
   /** Closes and reopens the outgoing connections, so that both sides exchange hellos again. */
   public void repeatHandshake() {
-    sockets
-        .loop()
-        .run(() ->
-            List.copyOf(openLinks.values())
-                .forEach(open -> open.control().close("reconnecting to repeat the handshake")));
+    sockets.loop().run(outgoing::reopenAll);
   }
 
-  /** Exchanges hellos with the peer at {@code address}, even if a connection to it is open. */
-  public void repeatHandshake(Endpoint address) {
+  /** Exchanges hellos with a peer that has connected, even if a connection to it is open. */
+  public void repeatHandshake(NodeId peer) {
     sockets
         .loop()
-        .run(() ->
-            Optional.ofNullable(links.get(address))
-                .ifPresent(link -> link.close("reconnecting to repeat the handshake")));
-    dial(address);
+        .run(() -> {
+          outgoing.reopen(peer);
+          connectBack(peer);
+        });
+  }
+
+  /** Connects to the process that has a control connection to this broker, if there is one. */
+  private void connectBack(NodeId peer) {
+    incoming
+        .process(peer)
+        .ifPresent(hello -> outgoing.links().onIncoming(ControlConnections.processOf(hello)));
+  }
+
+  /** Returns the state of the link to a peer, as of about a second ago. */
+  public LinkState state(NodeId peer) {
+    return monitor.state(peer);
+  }
+
+  /** Returns the number of open connections that were closed because they were dead. */
+  public long timeouts() {
+    return monitor.timeouts();
+  }
+
+  @Override
+  public boolean isConnected(NodeId peer) {
+    return outgoing.find(peer).isPresent();
   }
 
   @Override
   public long waitingBytes(NodeId peer) {
-    Open open = openLinks.get(peer);
-    return open == null ? 0 : open.controlBytes().get() + open.replication().queuedBytes();
+    return outgoing.find(peer).map(ControlConnections.Open::waitingBytes).orElse(0L);
   }
 
   /** Closes the outgoing connections permanently. */
   public void close() {
-    sockets
-        .loop()
-        .run(() -> {
-          closed = true;
-          links.values().forEach(PeerLink::retire);
-        });
+    sockets.loop().run(outgoing::close);
   }
 
   @Override
   public void send(NodeId to, List<PeerMessage> messages) {
-    Open open = openLinks.get(to);
-    if (open != null) {
-      sendFrames(open.control(), messages);
-    }
+    outgoing.find(to).ifPresent(open -> sendFrames(open.control(), messages));
   }
 
   @Override
   public void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages) {
-    Open open = openLinks.get(to);
-    if (open != null) {
-      sendFrames(open.replication().use(loop).orElse(open.control()), messages);
-    }
+    outgoing
+        .find(to)
+        .ifPresent(
+            open -> sendFrames(open.replication().use(loop).orElse(open.control()), messages));
   }
 
   /** Sends the messages in one frame, or in several if it would be too large. */
-  private static void sendFrames(PeerLink link, List<PeerMessage> messages) {
+  private static void sendFrames(PeerConnection link, List<PeerMessage> messages) {
     List<ByteBuffer> body = PeerCodec.encode(messages);
     long bytes = 0;
     for (ByteBuffer part : body) {
@@ -213,7 +208,7 @@ public final class PeerLinks implements Outbox {
         // The local metadata may not contain this address: either this broker is joining through
         // another member, or the peer restarted at a new address, which appears in the metadata
         // only after it votes.
-        dial(hello.endpoint());
+        sockets.loop().run(() -> connectBack(hello.node()));
       }
       return new PeerHello.Response.Welcome(currentHello().missing(events.missingProcess(hello)));
     }
@@ -249,7 +244,9 @@ public final class PeerLinks implements Outbox {
         connection.close(NO_CONTROL_CONNECTION); // another process may have taken over the node ID
         return true;
       }
-      incoming.onMessage(from, connection);
+      if (!peer.forReplication()) {
+        incoming.onFrame(from, connection);
+      }
       List<PeerMessage> messages;
       try {
         messages = PeerCodec.decode(frame);
@@ -265,78 +262,15 @@ public final class PeerLinks implements Outbox {
 
     @Override
     public void onClosed(NodeId from, Connection connection) {
-      incoming.closed(from, connection);
-    }
-  }
-
-  /** Handles a control connection that this broker opens. Called on the first event loop. */
-  private final class ControlLink implements PeerLink.Owner {
-    private final AtomicLong queuedBytes;
-
-    ControlLink(AtomicLong queuedBytes) {
-      this.queuedBytes = queuedBytes;
-    }
-
-    @Override
-    public PeerHello self() {
-      return currentHello();
-    }
-
-    @Override
-    public boolean welcomed(PeerLink link, PeerHello peer) {
-      events.accepted(link.address());
-      var replication =
-          new ReplicationLinks(
-              loops,
-              inboundConnections,
-              link.address(),
-              peer,
-              this::self,
-              () -> events.connected(peer.node()));
-      if (openLinks.putIfAbsent(peer.node(), new Open(link, queuedBytes, replication)) != null) {
-        return false;
+      if (incoming.closed(from, connection)) {
+        sockets
+            .loop()
+            .execute(() -> {
+              if (incoming.process(from).isEmpty()) {
+                outgoing.links().onIncomingClosed(from);
+              }
+            });
       }
-      log.info("connected to broker {} at {}", peer.node().value(), link.address());
-      events.onPeerHello(peer);
-      peer.missing().ifPresent(events::onMissingProcess);
-      events.connected(peer.node());
-      return true;
-    }
-
-    @Override
-    public void closed(PeerLink link, Optional<NodeId> peer, String reason) {
-      if (peer.isEmpty()) {
-        log.debug("cannot connect to {}: {}", link.address(), reason);
-        return;
-      }
-      log.info("disconnected from broker {} at {}: {}", peer.get().value(), link.address(), reason);
-      Objects.requireNonNull(openLinks.remove(peer.get())).replication().close();
-    }
-
-    @Override
-    public void onPeerExited(NodeId peer) {
-      log.info("broker {} has stopped", peer.value());
-      events.onPeerExited(peer);
-    }
-
-    @Override
-    public void onQueueDrained(NodeId peer) {
-      events.connected(peer);
-    }
-
-    @Override
-    public void onHelloRejected(String reason) {
-      events.onHelloRejected(reason);
-    }
-
-    @Override
-    public void onAuthenticationFailed(Endpoint address, String reason) {
-      events.onAuthenticationFailed(address, reason);
-    }
-
-    @Override
-    public void onClosedImmediately(Endpoint address) {
-      events.onClosedImmediately(address);
     }
   }
 }

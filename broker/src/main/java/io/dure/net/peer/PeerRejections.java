@@ -1,6 +1,7 @@
 package io.dure.net.peer;
 
 import java.io.IOException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
@@ -32,6 +33,10 @@ public final class PeerRejections {
   /** A connection that is closed later than this may have been waiting in a proxy. */
   public static final int IMMEDIATE_CLOSE_MS = 1_000;
 
+  /** The JDK reports a mismatch of the host name only in the text of its exception. */
+  private static final Pattern OTHER_NAME =
+      Pattern.compile("No (subject alternative (DNS )?names?|name) matching");
+
   private PeerRejections() {}
 
   /** Returns whether TLS itself failed, rather than the underlying connection. */
@@ -39,6 +44,11 @@ public final class PeerRejections {
     Throwable cause = e.getCause();
     boolean broken = cause instanceof IOException && !(cause instanceof SSLException);
     return !broken && !String.valueOf(e.getMessage()).contains("terminated the handshake");
+  }
+
+  /** Returns whether the certificate is trusted, but not valid for the host name. */
+  static boolean isOtherName(SSLException e) {
+    return OTHER_NAME.matcher(String.valueOf(e.getMessage())).find();
   }
 
   /** Returns the cause of a failed handshake and how to fix it. */

@@ -1,5 +1,6 @@
 package io.dure.net.peer;
 
+import io.dure.link.Silence;
 import io.dure.net.InboundConnections;
 import io.dure.net.SendQueue;
 import io.dure.net.SocketLoop;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.network.TransportLayer;
 /**
  * The frames waiting to be sent to a peer, limited in bytes. Frames that exceed the limit are
  * dropped, and the protocols resend what was lost. Confined to the event loop of its {@link
- * PeerLink}, except for {@link #reserve}.
+ * PeerConnection}, except for {@link #reserve}.
  */
 final class PeerSendQueue {
   /**
@@ -70,10 +71,10 @@ final class PeerSendQueue {
     droppedFrames++;
   }
 
-  /** Queues the first frame of a connection, even if the queue is full. */
-  void addHello(ByteBuffer hello) {
-    queuedBytes.addAndGet(hello.remaining());
-    add(List.of(hello));
+  /** Queues a frame of the connection itself, such as its hello, even if the queue is full. */
+  void addOwn(ByteBuffer frame) {
+    queuedBytes.addAndGet(frame.remaining());
+    add(List.of(frame));
   }
 
   /** Queues the parts of a frame for which {@link #reserve} has reserved space. */
@@ -96,6 +97,11 @@ final class PeerSendQueue {
    */
   long progressMs() {
     return progressMs;
+  }
+
+  /** Returns whether the socket has accepted all frames, or some data since the last check. */
+  boolean isAdvancing() {
+    return isEmpty() || inbound.nowMs() - progressMs <= Silence.CHECK_MS;
   }
 
   void flush(TransportLayer transport) throws IOException {

@@ -1,10 +1,10 @@
 package io.dure.net.peer;
 
 import io.dure.base.Endpoint;
-import io.dure.base.NodeId;
 import io.dure.net.InboundConnections;
 import io.dure.net.SocketLoop;
 import io.dure.wire.PeerHello;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,10 +22,6 @@ import org.slf4j.LoggerFactory;
 final class ReplicationLinks {
   private static final Logger log = LoggerFactory.getLogger(ReplicationLinks.class);
 
-  /** The peer sends a byte every second. Without it, a blocked path would go unnoticed. */
-  private static final long SILENCE_MS = 4_000;
-
-  private static final long CHECK_MS = 1_000;
   private static final long FIRST_RETRY_MS = 100;
   private static final long MAX_RETRY_MS = 30_000;
 
@@ -35,34 +31,41 @@ final class ReplicationLinks {
   private final List<LoopLink> byLoop;
   private final InboundConnections inbound;
   private final Endpoint address;
+  private final InetAddress resolved;
   private final PeerHello peer;
   private final Supplier<PeerHello> self;
   private final Runnable onLoss;
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean isLossPending = new AtomicBoolean();
+  private final Runnable onSilence;
   private volatile boolean isClosed;
 
   /**
+   * @param control the control connection, whose IP address the links use
    * @param peer the hello with which the peer has accepted the control connection
    * @param onLoss runs on the first event loop after messages may have been lost
+   * @param onSilence runs on the loop of an open link that has turned out to be dead
    */
   ReplicationLinks(
       List<SocketLoop> loops,
       InboundConnections inbound,
-      Endpoint address,
+      PeerConnection control,
       PeerHello peer,
       Supplier<PeerHello> self,
-      Runnable onLoss) {
+      Runnable onLoss,
+      Runnable onSilence) {
     this.byLoop = loops.stream().map(LoopLink::new).toList();
     this.inbound = inbound;
-    this.address = address;
+    this.address = control.address();
+    this.resolved = control.resolved();
     this.peer = peer;
     this.self = self;
     this.onLoss = onLoss;
+    this.onSilence = onSilence;
   }
 
   /** Returns the calling loop's link if it is open, and otherwise tries to open it. */
-  Optional<PeerLink> use(int loop) {
+  Optional<PeerConnection> use(int loop) {
     return byLoop.get(loop).use();
   }
 
@@ -74,7 +77,8 @@ final class ReplicationLinks {
   /** Closes the links permanently. Called on the first event loop. */
   void close() {
     isClosed = true;
-    byLoop.forEach(each -> each.sockets.loop().run(() -> each.link.ifPresent(PeerLink::retire)));
+    byLoop.forEach(
+        each -> each.sockets.loop().run(() -> each.link.ifPresent(PeerConnection::discard)));
   }
 
   private void reportLoss() {
@@ -91,11 +95,11 @@ final class ReplicationLinks {
   }
 
   /** The link of one event loop, to which it is confined. */
-  private final class LoopLink implements PeerLink.Owner {
+  private final class LoopLink implements PeerConnection.Owner {
     private final SocketLoop sockets;
-    private Optional<PeerLink> link = Optional.empty();
+    private Optional<PeerConnection> link = Optional.empty();
     private boolean isOpen;
-    private long heardMs;
+    private long openedMs;
     private long nextAttemptMs = Long.MIN_VALUE;
     private long retryMs = FIRST_RETRY_MS;
 
@@ -103,13 +107,11 @@ final class ReplicationLinks {
       this.sockets = sockets;
     }
 
-    Optional<PeerLink> use() {
-      if (link.isEmpty()
-          && !isClosed
-          && peer.versions().hasReplicationConnections()
-          && inbound.nowMs() >= nextAttemptMs) {
-        link = Optional.of(new PeerLink(address, sockets, inbound, queuedBytes, this));
-        link.get().dial();
+    Optional<PeerConnection> use() {
+      if (link.isEmpty() && !isClosed && inbound.nowMs() >= nextAttemptMs) {
+        var connection = new PeerConnection(address, sockets, inbound, queuedBytes, this);
+        link = Optional.of(connection);
+        connection.connect(resolved);
       }
       return isOpen ? link : Optional.empty();
     }
@@ -120,48 +122,47 @@ final class ReplicationLinks {
     }
 
     @Override
-    public boolean welcomed(PeerLink opened, PeerHello responder) {
-      isOpen = responder.process().equals(peer.process());
-      heardMs = inbound.nowMs();
-      checkSilence(opened);
-      return isOpen;
-    }
-
-    private void checkSilence(PeerLink opened) {
-      if (isOpen && link.equals(Optional.of(opened))) {
-        if (inbound.nowMs() - heardMs > SILENCE_MS) {
-          opened.close("timed out");
-        } else {
-          sockets.loop().schedule(CHECK_MS, () -> checkSilence(opened));
+    public void onResponse(PeerConnection connection, PeerHello.Response response) {
+      switch (response) {
+        case PeerHello.Response.Rejection(String reason, PeerHello _) -> connection.close(reason);
+        case PeerHello.Response.Welcome(PeerHello responder) -> {
+          isOpen = responder.process().equals(peer.process());
+          if (isOpen) {
+            connection.open(responder);
+            openedMs = connection.confirmedMs();
+          } else {
+            connection.close("another process has responded");
+          }
         }
       }
     }
 
     @Override
-    public boolean onData() {
-      heardMs = inbound.nowMs();
-      retryMs = FIRST_RETRY_MS;
-      return true;
-    }
-
-    @Override
-    public void closed(PeerLink ended, Optional<NodeId> openTo, String reason) {
-      ended.retire();
+    public void onClosed(ConnectionFailure failure) {
+      if (isOpen) {
+        reportLoss();
+        if (link.orElseThrow().confirmedMs() > openedMs) {
+          retryMs = FIRST_RETRY_MS;
+        }
+      }
+      if (failure.kind() == ConnectionFailure.Kind.SILENT) {
+        onSilence.run();
+      }
       link = Optional.empty();
       isOpen = false;
       if (retryMs == MAX_RETRY_MS && !isClosed) {
         inbound
             .rejections()
-            .connectFailed(address, reason + "; replicating through the control connection");
+            .connectFailed(
+                address, failure.reason() + "; replicating through the control connection");
       }
-      log.debug("a replication connection to {} has closed: {}", address, reason);
+      log.debug("a replication connection to {} has closed: {}", address, failure.reason());
       nextAttemptMs = inbound.nowMs() + retryMs;
       retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
-      openTo.ifPresent(_ -> reportLoss());
     }
 
     @Override
-    public void onQueueDrained(NodeId to) {
+    public void onQueueDrained() {
       reportLoss();
     }
   }

@@ -24,6 +24,9 @@ public interface Outbox {
    */
   void sendToReplicas(int loop, NodeId to, List<PeerMessage> messages);
 
+  /** Returns whether the control connection to the node is open. Callable from any event loop. */
+  boolean isConnected(NodeId to);
+
   /** Returns the approximate number of bytes queued for the node. Callable from any event loop. */
   default long waitingBytes(NodeId to) {
     return 0;

@@ -14,7 +14,6 @@ import io.dure.server.directory.MetaProperties;
 import io.dure.server.listener.BrokerCredentialsCheck;
 import io.dure.server.listener.ServerListeners;
 import io.dure.wire.PeerHello;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +37,14 @@ public final class ClusterEntry {
     /** Runs the task on the main thread. May be called from any thread. */
     void post(Task task);
 
+    /** Connects to an address at which any broker may respond. */
     void dial(Endpoint address);
 
+    /** Connects to the addresses that the members advertised at the last run. */
+    void dialStored(List<Endpoint> stored);
+
     /** Exchanges hellos with the peer again. */
-    void greet(Endpoint address);
+    void greet(NodeId peer);
 
     /** Returns the peers that this node is connected to. May be called from any thread. */
     Set<NodeId> connected();
@@ -65,7 +68,8 @@ public final class ClusterEntry {
   private final NodeIdentity identity;
   private final Clock clock;
   private final Host host;
-  private final List<Endpoint> addresses;
+  private final List<Endpoint> configured;
+  private final List<Endpoint> stored;
   private final VoterSource source;
   private final Optional<VoterListParts> listed;
   private final OnlyVoterCheck onlyVoterCheck;
@@ -75,7 +79,7 @@ public final class ClusterEntry {
   private final boolean returning;
 
   /** Peers without a cluster ID that connected before this node had one. */
-  private final Map<NodeId, Endpoint> earlyPeers = new HashMap<>();
+  private final Set<NodeId> earlyPeers = new HashSet<>();
 
   /** Addresses that {@link #onHungUp} is probing. */
   private final Set<Endpoint> probing = new HashSet<>();
@@ -93,7 +97,8 @@ public final class ClusterEntry {
     returning = meta.cluster().isPresent();
     clusterAnnounced = returning;
     Membership membership = Membership.of(config, meta, identity.address());
-    addresses = membership.addresses();
+    configured = Membership.addresses(config, Optional.empty());
+    stored = Membership.storedAddresses(meta);
     onlyVoterCheck =
         membership.onlyVoterCheck(
             config, List.of(identity.address(), config.get(NodeKeys.LISTENERS)));
@@ -128,7 +133,8 @@ public final class ClusterEntry {
 
   /** Connects to the known addresses, and opens the node if its voters are known. */
   public void start() {
-    addresses.forEach(host::dial);
+    host.dialStored(stored);
+    configured.forEach(host::dial);
     listed.ifPresent(parts -> parts.discovery().start(new LocatorResults(parts)));
     source.voters().ifPresent(voters -> host.open(Optional.empty(), voters));
   }
@@ -156,7 +162,7 @@ public final class ClusterEntry {
       onlyVoterCheck.onMember(peer.node());
     } else {
       if (!clusterAnnounced && earlyPeers.size() < MAX_EARLY_PEERS) {
-        earlyPeers.put(peer.node(), peer.endpoint());
+        earlyPeers.add(peer.node());
       }
       if (listed.isPresent() && !peer.founders().isEmpty()) {
         // Founders need connections in both directions, and this peer may not have been located
@@ -176,7 +182,7 @@ public final class ClusterEntry {
   public void onClusterKnown() {
     clusterAnnounced = true;
     identity.meta().voters().forEach(earlyPeers::remove);
-    earlyPeers.values().forEach(host::greet);
+    earlyPeers.forEach(host::greet);
     earlyPeers.clear();
   }
 

@@ -115,7 +115,16 @@ public final class Membership implements VoterSource {
       throws ConfigException {
     var addresses = new ArrayList<>(founderAddresses(config));
     addresses.addAll(joinAddresses(config));
-    for (String member : stored.map(MetaProperties::members).orElse(List.of())) {
+    if (stored.isPresent()) {
+      addresses.addAll(storedAddresses(stored.get()));
+    }
+    return addresses;
+  }
+
+  /** Returns the addresses that the other members advertised when the data directory was used. */
+  static List<Endpoint> storedAddresses(MetaProperties meta) throws ConfigException {
+    var addresses = new ArrayList<Endpoint>();
+    for (String member : meta.members()) {
       addresses.add(address("the member list in the data directory", member));
     }
     return addresses;
@@ -176,11 +185,6 @@ public final class Membership implements VoterSource {
       throw new ConfigException(
           "%s: invalid address %s: %s".formatted(where, address, e.getMessage()));
     }
-  }
-
-  /** Returns the addresses of possible members, which may include this broker's own. */
-  List<Endpoint> addresses() {
-    return addresses;
   }
 
   /**

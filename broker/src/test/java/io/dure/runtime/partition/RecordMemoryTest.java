@@ -93,6 +93,11 @@ class RecordMemoryTest {
           }
 
           @Override
+          public boolean isConnected(NodeId to) {
+            return true;
+          }
+
+          @Override
           public long waitingBytes(NodeId to) {
             return waiting[0];
           }

@@ -35,7 +35,7 @@ class MembershipTest {
   @Test
   void initialVoterWaitsForOthersEvenIfIdsAreListed() throws ConfigException {
     Membership membership = membership(Map.of("cluster", "1@h1:1,2@h2:2,3@h3:3"), fresh(1), "h1:1");
-    assertThat(membership.addresses()).hasSize(3);
+    assertThat(membership.waitsFor()).contains("h1:1", "h2:2", "h3:3");
 
     // Another initial voter may already belong to a cluster in which this broker had data.
     assertThat(membership.voters()).isEmpty();
@@ -92,7 +92,7 @@ class MembershipTest {
     Membership membership = membership(Map.of(), meta, "h1:1");
 
     assertThat(membership.voters()).contains(ids(1, 2));
-    assertThat(membership.addresses()).containsExactly(new Endpoint("h2", 2));
+    assertThat(Membership.storedAddresses(meta)).containsExactly(new Endpoint("h2", 2));
   }
 
   @Test

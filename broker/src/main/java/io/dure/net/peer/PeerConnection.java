@@ -1,13 +1,14 @@
 package io.dure.net.peer;
 
 import io.dure.base.Endpoint;
-import io.dure.base.NodeId;
+import io.dure.link.Silence;
 import io.dure.net.FrameLimits;
 import io.dure.net.FrameReader;
 import io.dure.net.InboundConnections;
 import io.dure.net.RequestMemory;
 import io.dure.net.SocketLoop;
 import io.dure.net.login.OutgoingLogin;
+import io.dure.net.peer.ConnectionFailure.Kind;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
@@ -31,63 +32,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An outgoing connection to a peer address. Connects, sends a hello, sends frames, and reconnects
- * whenever the connection breaks. Confined to an event loop, except for {@link #offer}.
+ * One outgoing connection to a peer's address, from the lookup of the name until it closes.
+ * Confined to an event loop, except for {@link #offer} and {@link #confirmedMs}.
  *
  * <pre>
- *   Waiting ── delay over ─▶ Connecting ── connected ─▶ Greeting ── welcome ─▶ Streaming
- *      ▲──────────────── rejected, disconnected, or timed out ◀──────────────────┘
+ *   Connecting ─▶ Handshaking (TLS) ─▶ Authenticating (SASL) ─▶ Greeting ─▶ Streaming ─▶ Closed
  * </pre>
- *
- * Between Connecting and Greeting, the link performs the TLS handshake if TLS is enabled, and then
- * SASL authentication if an inter-broker account is configured.
  */
-final class PeerLink implements SocketLoop.Channel {
-  private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
-  private static final long FIRST_DELAY_MS = 5;
-  private static final long MAX_DELAY_MS = 100;
-  private static final long REJECTED_DELAY_MS = 1_000;
+final class PeerConnection implements SocketLoop.Channel {
+  private static final Logger log = LoggerFactory.getLogger(PeerConnection.class);
   private static final long PEER_TIMEOUT_MS = 2_000;
   private static final long HANDSHAKE_TIMEOUT_MS = 5_000;
   private static final int RESPONSE_BYTES = 1 << 20;
 
-  /** Decides what a link is used for, and receives its events. */
+  /** Decides what a connection is used for, and receives its events. */
   interface Owner {
     PeerHello self();
 
-    /** Called when a peer has accepted the connection. Returns false if it is not wanted. */
-    boolean welcomed(PeerLink link, PeerHello peer);
+    /** Called with the response to the hello. Must call {@link #open} or {@link #discard}. */
+    void onResponse(PeerConnection connection, PeerHello.Response response);
 
-    /** Called when an attempt has failed, or when the connection to {@code peer} has closed. */
-    void closed(PeerLink link, Optional<NodeId> peer, String reason);
+    /** Called when the connection has closed, unless it was discarded. */
+    void onClosed(ConnectionFailure failure);
 
-    /** Called when the peer sends data on an open connection. Returns false if it should not. */
-    default boolean onData() {
-      return false;
-    }
-
-    /** Called when the peer's queue has space again after messages were dropped. */
-    void onQueueDrained(NodeId peer);
-
-    default void onPeerExited(NodeId peer) {}
-
-    default void onHelloRejected(String reason) {}
-
-    /** See {@link PeerEvents#onAuthenticationFailed}. */
-    default void onAuthenticationFailed(Endpoint address, String reason) {}
-
-    /** See {@link PeerEvents#onClosedImmediately}. */
-    default void onClosedImmediately(Endpoint address) {}
+    /** Called when the queue has space again after messages were dropped. */
+    void onQueueDrained();
   }
 
   private enum State {
-    WAITING,
     CONNECTING,
     HANDSHAKING,
     AUTHENTICATING,
     GREETING,
     STREAMING,
-    RETIRED
+    CLOSED
   }
 
   private final Endpoint address;
@@ -95,33 +73,26 @@ final class PeerLink implements SocketLoop.Channel {
   private final InboundConnections inboundConnections;
   private final Owner owner;
   private final PeerSendQueue unsent;
+  private final FrameReader reader =
+      new FrameReader(new FrameLimits(RESPONSE_BYTES, new RequestMemory(RESPONSE_BYTES)));
+  private final Silence silence = new Silence();
 
-  private State state = State.WAITING;
+  private State state = State.CONNECTING;
+  private Optional<InetAddress> resolved = Optional.empty();
   private Optional<TransportLayer> transport = Optional.empty();
   private Optional<SocketChannel> socket = Optional.empty();
   private Optional<PeerLogin> login = Optional.empty();
   private Optional<TrustWatch> trust = Optional.empty();
-  private FrameReader reader;
-  private Optional<PeerHello> lastPeer = Optional.empty();
-
-  /** True from the time the last known process connected until its exit has been reported. */
-  private boolean exitUnreported;
-
-  private long delayMs = FIRST_DELAY_MS;
-
-  /** The number of connection attempts. A timer set during an earlier attempt is ignored. */
-  private int attempts;
-
   private long dialedMs;
-  private boolean reportedOtherVersion;
+  private volatile long confirmedMs;
 
-  /**
-   * Whether the next attempt uses plaintext, because the peer closed the connection at the first
-   * TLS byte.
-   */
-  private boolean nextInPlaintext;
+  /** Whether TLS is skipped, because the peer closed the connection at the first TLS byte. */
+  private boolean isPlaintext;
 
-  PeerLink(
+  /** Whether the peer confirms data on all connections; see {@link PeerHello.Versions}. */
+  private boolean confirmsData;
+
+  PeerConnection(
       Endpoint address,
       SocketLoop sockets,
       InboundConnections inboundConnections,
@@ -132,47 +103,36 @@ final class PeerLink implements SocketLoop.Channel {
     this.inboundConnections = inboundConnections;
     this.owner = owner;
     this.unsent = new PeerSendQueue(sockets, this, inboundConnections, queuedBytes);
-    this.reader = newAnswerReader();
-  }
-
-  private static FrameReader newAnswerReader() {
-    return new FrameReader(new FrameLimits(RESPONSE_BYTES, new RequestMemory(RESPONSE_BYTES)));
   }
 
   Endpoint address() {
     return address;
   }
 
+  /** Returns the IP address to which the name was resolved. Call only after a response. */
+  InetAddress resolved() {
+    return resolved.orElseThrow();
+  }
+
+  /** Returns the time at which data was last known to have arrived. */
+  long confirmedMs() {
+    return confirmedMs;
+  }
+
   // ---- connecting
 
+  /** Resolves the name and connects. The owner is not called before this method returns. */
   void dial() {
-    if (state != State.WAITING) {
-      return;
-    }
-    state = State.CONNECTING;
-    attempts++;
+    NameLookup.resolve(
+        address.host(),
+        sockets.loop(),
+        found -> found.ifPresentOrElse(this::connect, () -> close("cannot resolve the host name")));
+  }
+
+  /** Connects to an IP address of the name. */
+  void connect(InetAddress to) {
+    resolved = Optional.of(to);
     dialedMs = inboundConnections.nowMs();
-    try {
-      connect(InetAddress.ofLiteral(address.host()));
-    } catch (IllegalArgumentException e) {
-      Thread.ofVirtual().name("resolve " + address).start(this::resolve);
-    }
-  }
-
-  /** Resolves the host name. Runs on a virtual thread because it may block. */
-  private void resolve() {
-    try {
-      InetAddress found = InetAddress.getByName(address.host());
-      sockets.loop().execute(() -> connect(found));
-    } catch (IOException e) {
-      sockets.loop().execute(() -> close("cannot resolve host " + address.host()));
-    }
-  }
-
-  private void connect(InetAddress to) {
-    if (state != State.CONNECTING || socket.isPresent()) {
-      return;
-    }
     try {
       SocketChannel channel = SocketChannel.open();
       socket = Optional.of(channel);
@@ -215,19 +175,13 @@ final class PeerLink implements SocketLoop.Channel {
   }
 
   private void onConnectionRefused() {
-    if (exitUnreported && lastPeer.isPresent()) {
-      exitUnreported = false;
-      owner.onPeerExited(lastPeer.get().node());
-    }
-    close("connection refused");
+    fail(Kind.REFUSED, "connection refused");
   }
 
   // ---- handshake
 
   private void onConnected() throws IOException {
-    boolean inPlaintext = nextInPlaintext;
-    nextInPlaintext = false;
-    if (inPlaintext) {
+    if (isPlaintext) {
       listen();
       sendHello();
       return;
@@ -264,16 +218,24 @@ final class PeerLink implements SocketLoop.Channel {
         authenticate();
       }
     } catch (SSLException e) {
-      failAuthentication(PeerRejections.ofHandshake(e));
+      failHandshake(e);
     } catch (IOException e) {
-      nextInPlaintext =
-          !secure.hasReceivedData()
-              && inboundConnections.brokers().tls().filter(Tls::allowsPlaintext).isPresent();
-      if (!secure.hasReceivedData() && !nextInPlaintext) {
-        reportHangUp();
+      if (secure.hasReceivedData()) {
+        close(ErrorText.of(e));
+      } else if (inboundConnections.brokers().tls().filter(Tls::allowsPlaintext).isPresent()) {
+        release();
+        isPlaintext = true;
+        state = State.CONNECTING;
+        connect(resolved());
+      } else {
+        failWithoutResponse(ErrorText.of(e));
       }
-      close(ErrorText.of(e));
     }
+  }
+
+  private void failHandshake(SSLException e) {
+    Kind kind = PeerRejections.isOtherName(e) ? Kind.OTHER_NAME : Kind.NOT_TRUSTED;
+    fail(kind, PeerRejections.ofHandshake(e));
   }
 
   private void listen() {
@@ -302,26 +264,17 @@ final class PeerLink implements SocketLoop.Channel {
   private void onLoginStep(OutgoingLogin.Step next) {
     transport.orElseThrow().addInterestOps(SelectionKey.OP_READ);
     switch (next) {
-      case OutgoingLogin.Step.Send(ByteBuffer frame) -> unsent.addHello(frame);
+      case OutgoingLogin.Step.Send(ByteBuffer frame) -> unsent.addOwn(frame);
       case OutgoingLogin.Step.Complete _ -> sendHello();
-      case OutgoingLogin.Step.Rejected(String reason) -> {
-        delayMs = REJECTED_DELAY_MS;
-        failAuthentication(reason);
-      }
+      case OutgoingLogin.Step.Rejected(String reason) -> fail(Kind.LOGIN_REJECTED, reason);
     }
-  }
-
-  private void failAuthentication(String reason) {
-    inboundConnections.rejections().connectFailed(address, reason);
-    close(reason);
-    owner.onAuthenticationFailed(address, reason);
   }
 
   // ---- greeting
 
   private void sendHello() {
     state = State.GREETING;
-    unsent.addHello(owner.self().requestFrame());
+    unsent.addOwn(owner.self().requestFrame());
   }
 
   private void read() throws IOException {
@@ -335,7 +288,7 @@ final class PeerLink implements SocketLoop.Channel {
       }
       // With TLS 1.3, the peer verifies this broker's certificate after the handshake has completed
       // locally.
-      failAuthentication(PeerRejections.ofHandshake(e));
+      failHandshake(e);
       return;
     }
     if (n < 0) {
@@ -343,9 +296,9 @@ final class PeerLink implements SocketLoop.Channel {
       return;
     }
     in.flip();
-    if (in.hasRemaining() && state != State.GREETING && state != State.AUTHENTICATING) {
-      if (state != State.STREAMING || !owner.onData()) {
-        close("the peer sent unexpected data on an outgoing connection");
+    if (state == State.STREAMING) {
+      if (in.hasRemaining()) {
+        onConfirmation();
       }
       return;
     }
@@ -374,22 +327,19 @@ final class PeerLink implements SocketLoop.Channel {
         transport.orElseThrow() instanceof TlsTransport
             || login.filter(PeerLogin::hasResponded).isPresent();
     if (heard && state == State.AUTHENTICATING) {
-      delayMs = REJECTED_DELAY_MS;
-      failAuthentication(PeerRejections.LOGIN_CLOSED);
+      fail(Kind.LOGIN_REJECTED, PeerRejections.LOGIN_CLOSED);
     } else if (heard && state == State.GREETING) {
-      failAuthentication(PeerRejections.NOT_A_BROKER);
-    } else {
-      if (state != State.STREAMING) {
-        reportHangUp();
-      }
+      fail(Kind.NOT_TRUSTED, PeerRejections.NOT_A_BROKER);
+    } else if (state == State.STREAMING) {
       close("closed by the peer");
+    } else {
+      failWithoutResponse("closed by the peer");
     }
   }
 
-  private void reportHangUp() {
-    if (inboundConnections.nowMs() - dialedMs < PeerRejections.IMMEDIATE_CLOSE_MS) {
-      owner.onClosedImmediately(address);
-    }
+  private void failWithoutResponse(String reason) {
+    boolean isImmediate = inboundConnections.nowMs() - dialedMs < PeerRejections.IMMEDIATE_CLOSE_MS;
+    fail(isImmediate ? Kind.CLOSED_IMMEDIATELY : Kind.OTHER, reason);
   }
 
   private void onHelloResponse(ByteBuffer frame) {
@@ -397,63 +347,27 @@ final class PeerLink implements SocketLoop.Channel {
     try {
       response = PeerHello.readResponse(frame);
     } catch (PeerHello.VersionMismatchException e) {
-      if (!reportedOtherVersion) {
-        reportedOtherVersion = true;
-        owner.onHelloRejected("the broker at %s: %s".formatted(address, e.getMessage()));
-      }
-      delayMs = REJECTED_DELAY_MS;
-      close(String.valueOf(e.getMessage()));
+      fail(Kind.OTHER_VERSION, String.valueOf(e.getMessage()));
       return;
     } catch (RuntimeException e) {
       close("the server is not a Dure broker: " + e.getMessage());
       return;
     }
-    switch (response) {
-      case PeerHello.Response.Welcome(PeerHello peer) -> onWelcome(peer);
-      case PeerHello.Response.Rejection(String reason, PeerHello peer) -> onRejection(peer, reason);
-    }
+    owner.onResponse(this, response);
   }
 
-  private void onWelcome(PeerHello peer) {
-    Optional<String> rejection = ClusterMembershipCheck.rejection(owner.self(), peer);
-    if (rejection.isPresent()) {
-      onRejection(peer, rejection.get());
-      return;
-    }
-    boolean otherProcess = lastPeer.isPresent() && !lastPeer.get().process().equals(peer.process());
-    if (otherProcess && exitUnreported) {
-      owner.onPeerExited(lastPeer.get().node());
-    }
-    lastPeer = Optional.of(peer);
+  /** Starts to carry frames to the process that has accepted the hello. */
+  void open(PeerHello peer) {
     state = State.STREAMING;
-    if (!owner.welcomed(this, peer)) {
-      exitUnreported = false;
-      state = State.GREETING; // no connection to report as lost
-      delayMs = REJECTED_DELAY_MS;
-      close("already connected to broker " + peer.node().value());
-      return;
-    }
-    exitUnreported = true;
-    delayMs = FIRST_DELAY_MS;
-    reportedOtherVersion = false;
-  }
-
-  private void onRejection(PeerHello peer, String reason) {
-    if (peer.process().equals(owner.self().process())) {
-      close("the address belongs to this broker");
-      state = State.RETIRED;
-      return;
-    }
-    delayMs = REJECTED_DELAY_MS;
-    close(reason);
-    owner.onHelloRejected(reason);
+    confirmsData = peer.versions().confirmsData();
+    onConfirmation();
   }
 
   // ---- streaming
 
   /**
-   * Queues a frame. May be called on any thread. The frame is dropped if the queue is full or no
-   * connection is open.
+   * Queues a frame. May be called on any thread. The frame is dropped if the queue is full or the
+   * connection has closed.
    */
   void offer(List<ByteBuffer> parts, long bytes) {
     if (unsent.reserve(bytes)) {
@@ -485,66 +399,78 @@ final class PeerLink implements SocketLoop.Channel {
   }
 
   private void reportDropped() {
-    if (unsent.isEmpty() && state == State.STREAMING && lastPeer.isPresent()) {
+    if (unsent.isEmpty() && state == State.STREAMING) {
       long dropped = unsent.takeDropped();
       if (dropped > 0) {
         log.warn("dropped {} frames to {} because the send queue was full", dropped, address);
-        owner.onQueueDrained(lastPeer.get().node());
+        owner.onQueueDrained();
       }
     }
   }
 
+  private void onConfirmation() {
+    silence.onConfirmation();
+    confirmedMs = inboundConnections.nowMs();
+  }
+
   @Override
   public void check() {
-    reportDropped(); // another queue may have used up the shared limit
-    boolean waitsForPeer =
-        switch (state) {
-          case CONNECTING, HANDSHAKING, AUTHENTICATING, GREETING -> true;
-          case STREAMING -> !unsent.isEmpty();
-          case WAITING, RETIRED -> false;
-        };
-    boolean dialling = state == State.CONNECTING || state == State.HANDSHAKING;
-    long sinceMs = dialling ? dialedMs : unsent.progressMs();
-    boolean computing = state == State.HANDSHAKING || state == State.AUTHENTICATING;
-    long limitMs = computing ? HANDSHAKE_TIMEOUT_MS : PEER_TIMEOUT_MS;
-    if (waitsForPeer && inboundConnections.nowMs() - sinceMs > limitMs) {
+    switch (state) {
+      case CONNECTING -> closeIfLate(dialedMs, PEER_TIMEOUT_MS);
+      case HANDSHAKING -> closeIfLate(dialedMs, HANDSHAKE_TIMEOUT_MS);
+      case AUTHENTICATING -> closeIfLate(unsent.progressMs(), HANDSHAKE_TIMEOUT_MS);
+      case GREETING -> closeIfLate(unsent.progressMs(), PEER_TIMEOUT_MS);
+      case STREAMING -> checkSilence();
+      case CLOSED -> {}
+    }
+  }
+
+  private void closeIfLate(long sinceMs, long limitMs) {
+    if (inboundConnections.nowMs() - sinceMs > limitMs) {
       close("timed out");
+    }
+  }
+
+  private void checkSilence() {
+    reportDropped(); // another queue may have used up the shared limit
+    if (!confirmsData && !owner.self().forReplication() && unsent.isAdvancing()) {
+      onConfirmation(); // the previous release confirms nothing on a control connection
+    }
+    if (silence.check()) {
+      abort();
+      fail(Kind.SILENT, "timed out; the peer has not confirmed any data");
+    } else if (confirmsData && unsent.isEmpty()) {
+      unsent.addOwn(ByteBuffer.allocate(Integer.BYTES)); // a frame without messages
     }
   }
 
   // ---- closing
 
-  /** Ends this connection attempt and schedules the next one. */
-  @Override
-  public void close(String reason) {
-    if (state == State.WAITING || state == State.RETIRED) {
-      return;
-    }
-    boolean wasStreaming = state == State.STREAMING;
-    state = State.WAITING;
-    release();
-    owner.closed(this, lastPeer.filter(_ -> wasStreaming).map(PeerHello::node), reason);
-    if (wasStreaming && delayMs == FIRST_DELAY_MS) {
-      sockets.loop().execute(this::dial);
-    } else {
-      int last = attempts;
-      sockets
-          .loop()
-          .schedule(
-              delayMs,
-              () -> {
-                if (attempts == last) {
-                  dial();
-                }
-              });
-      delayMs = Math.min(MAX_DELAY_MS, delayMs * 2);
+  /** Makes the close discard unsent data, which the kernel would otherwise deliver much later. */
+  private void abort() {
+    try {
+      socket.orElseThrow().setOption(StandardSocketOptions.SO_LINGER, 0);
+    } catch (IOException e) {
+      log.debug("failed to abort the connection to {}", address, e);
     }
   }
 
-  /** Closes the link permanently. */
-  void retire() {
-    close("the connection is no longer needed");
-    state = State.RETIRED;
+  @Override
+  public void close(String reason) {
+    fail(Kind.OTHER, reason);
+  }
+
+  private void fail(Kind kind, String reason) {
+    if (state != State.CLOSED) {
+      discard();
+      owner.onClosed(new ConnectionFailure(kind, reason));
+    }
+  }
+
+  /** Closes the connection without notifying the owner. */
+  void discard() {
+    state = State.CLOSED;
+    release();
   }
 
   private void release() {
@@ -564,7 +490,6 @@ final class PeerLink implements SocketLoop.Channel {
     trust = Optional.empty();
     login.ifPresent(PeerLogin::cancel);
     login = Optional.empty();
-    reader = newAnswerReader();
     unsent.clear();
   }
 }
