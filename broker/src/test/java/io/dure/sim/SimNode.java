@@ -102,6 +102,7 @@ public final class SimNode {
   private final SimDevice device;
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
+  private final UUID process;
   private final Node node;
   private boolean dead;
   private long clockSkewMs;
@@ -172,6 +173,7 @@ public final class SimNode {
                         voters))
                 .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
                 .get());
+    this.process = settings.process();
     Outbox outbox =
         new Outbox() {
           @Override
@@ -418,6 +420,10 @@ public final class SimNode {
 
   public NodeId id() {
     return id;
+  }
+
+  public UUID process() {
+    return process;
   }
 
   public Node node() {

@@ -9,6 +9,7 @@ import io.dure.group.share.ShareCommand;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -9,6 +9,7 @@ import io.dure.base.NodeId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.sim.broker.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,7 @@ import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.sim.SimClient;
+import io.dure.sim.broker.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

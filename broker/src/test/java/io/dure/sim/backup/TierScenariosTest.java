@@ -16,6 +16,7 @@ import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
+import io.dure.sim.broker.Client;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.dure.backup.host.Async;
 import io.dure.log.format.BatchBuilder;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.Client;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

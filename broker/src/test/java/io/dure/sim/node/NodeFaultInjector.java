@@ -46,6 +46,9 @@ final class NodeFaultInjector {
     every(faults.freezeMs(), this::freeze);
     every(faults.partitionMs(), this::blockLink);
     every(faults.breakMs(), () -> world.breakStream(randomNode(), randomNode()));
+    // A dead stream lasts for seconds, so many runs have none.
+    every(
+        rng.pick(List.of(0, 0, 2_000, 6_000)), () -> world.killStream(randomNode(), randomNode()));
     every(
         faults.pauseMs(), () -> world.pause(randomNode(), randomNode(), rng.between(1, pauseMs())));
     every(

@@ -26,6 +26,10 @@ record NodeFaults(
     int maxFaultMs,
     int maxFlushMs,
     Timeouts timeouts) {
+  /** Production timeouts, for a run that injects its own faults. */
+  static final NodeFaults NONE =
+      new NodeFaults(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1_500, 2_000, 5, Timeouts.DEFAULT);
+
   static NodeFaults pick(SimRng rng) {
     return switch (rng.below(8)) {
       // A few faults of each kind, with production timeouts.

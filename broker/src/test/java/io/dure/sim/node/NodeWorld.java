@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -139,6 +140,14 @@ final class NodeWorld {
   }
 
   NodeWorld(long seed, Trace.Sink sink, Map<Budget, Long> memoryLimits) {
+    this(seed, sink, memoryLimits, NodeFaults::pick);
+  }
+
+  NodeWorld(
+      long seed,
+      Trace.Sink sink,
+      Map<Budget, Long> memoryLimits,
+      Function<SimRng, NodeFaults> rates) {
     this.memoryLimits = memoryLimits;
     this.budgets = new BudgetScenario(this, new SimRng(seed ^ 0xB0D6E7L));
     this.rng = new SimRng(seed);
@@ -146,7 +155,7 @@ final class NodeWorld {
     this.direct = new SimRng(seed ^ 0xD12EC7L).pick(DIRECT);
     this.loadBalancing = new LoadBalancing(seed);
     this.trace = new Trace(scheduler, sink);
-    this.faults = NodeFaults.pick(rng);
+    this.faults = rates.apply(rng);
     this.processors = new Processors(new SimRng(seed ^ 0xC02E5L), 1 + rng.below(2));
     var ids = new ArrayList<NodeId>();
     for (int i = 1; i <= (rng.below(6) == 0 ? 5 : 3); i++) {
@@ -158,17 +167,11 @@ final class NodeWorld {
     if (direct.cacheBytes() > 0) {
       disks.values().forEach(SimDisk::cacheOnlyReads);
     }
-    this.addresses = new Addresses(new SimRng(seed ^ 0xADD2E55L), nodes);
+    this.addresses = new Addresses(scheduler, new SimRng(seed ^ 0xADD2E55L), nodes, this::isUp);
     this.sites = new Sites(new SimRng(seed ^ 0x517E5L), nodes.size());
     this.streams =
         new Streams(
-            scheduler,
-            rng.split(),
-            sites.links(),
-            this::isUp,
-            addresses::canDial,
-            this::receive,
-            this::connected);
+            scheduler, rng.split(), sites.links(), addresses, this::receive, this::connected);
     this.faultInjector = new NodeFaultInjector(this, scheduler, rng.split(), faults);
     this.fullDisks = new FullDiskInjector(disks, scheduler, new SimRng(seed ^ 0xF0115L), this::log);
     this.shutdowns = new ShutdownInjector(this, scheduler, new SimRng(seed ^ 0x5709L));
@@ -228,6 +231,18 @@ final class NodeWorld {
     return damagedDisks.wasDamaged(node);
   }
 
+  SimDisk disk(NodeId node) {
+    return disks.get(node);
+  }
+
+  Streams streams() {
+    return streams;
+  }
+
+  Addresses addresses() {
+    return addresses;
+  }
+
   CommittedLogs committed() {
     return committed;
   }
@@ -274,6 +289,7 @@ final class NodeWorld {
     scheduler.runForMs(ms);
     endFaults();
     onEnd.run();
+    awaitLinks();
     if (checksReplicas) {
       stalls.awaitReturn();
       longPartitions.run();
@@ -297,6 +313,7 @@ final class NodeWorld {
     scheduler.runForMs(FAULT_PHASE_MS);
     endFaults();
     restores.end();
+    awaitLinks();
     stalls.awaitReturn();
     longPartitions.run();
     new ConvergenceCheck(this, committed).check();
@@ -433,6 +450,7 @@ final class NodeWorld {
     acls.end();
     faultsEnded = true;
     streams.unblockAll();
+    addresses.settle();
     clients.drain();
     for (NodeId node : nodes) {
       disks.get(node).failFlushAfter(-1);
@@ -528,7 +546,7 @@ final class NodeWorld {
               scheduler,
               rng.split(),
               disks.get(node),
-              streams::send,
+              streams,
               settings ->
                   Modified.of(
                           loadBalancing.tuned(
@@ -557,9 +575,10 @@ final class NodeWorld {
       return;
     }
     sims.put(node, sim);
-    log(node, "listens on " + addresses.addressOf(node));
-    addresses.onImage(node, sim.node().image());
-    sim.node().onImage(image -> addresses.onImage(node, image));
+    log(
+        node,
+        "listens on %s, machine %d"
+            .formatted(addresses.addressOf(node), addresses.machineOf(node)));
     sim.node().onImage(_ -> restores.onImage(sim.node().completeImage()));
     clusters.put(
         node,
@@ -580,11 +599,11 @@ final class NodeWorld {
     });
     sim.onFatal(() -> {
       log(node, "stops: " + sim.fatal().orElse(""));
-      streams.ended(node);
+      streams.ended(node, false);
       onFatalError(node);
     });
     sim.start();
-    streams.started(node, nodes.stream().filter(each -> !each.equals(node)).toList());
+    streams.started(sim);
   }
 
   private void onFatalError(NodeId node) {
@@ -594,7 +613,6 @@ final class NodeWorld {
       counts.failedFlushes++;
     }
     disks.get(node).crashProcess();
-    notifyPeersOfExit(node);
     scheduler.afterMs(rng.between(1, faults.maxDownMs()), () -> bringUp(node));
   }
 
@@ -602,12 +620,20 @@ final class NodeWorld {
     faultInjector.restartLater(node);
   }
 
+  /** Kills a process whose machine disappears without closing its connections. */
+  void vanish(NodeId node) {
+    log(node, "disappears");
+    sims.get(node).die();
+    streams.ended(node, true);
+    disks.get(node).crashProcess();
+  }
+
   void bringDown(NodeId node, boolean mayLosePower) {
     boolean power =
         mayLosePower && pageCacheLosses.isPowerLossAllowed(damagedDisks.isDamaged(node));
     log(node, power ? "loses power" : "is killed");
     sims.get(node).die();
-    streams.ended(node);
+    streams.ended(node, power && addresses.changesMachines() && rng.below(2) == 0);
     if (power) {
       counts.powerLosses++;
       durability.losesPower(node);
@@ -616,7 +642,6 @@ final class NodeWorld {
       counts.kills++;
       disks.get(node).crashProcess();
     }
-    notifyPeersOfExit(node);
   }
 
   /**
@@ -640,23 +665,6 @@ final class NodeWorld {
                         faultInjector.restartLater(node);
                       }
                     }));
-  }
-
-  /**
-   * Notifies the peers, whose connections are refused while the node is down. A quick restart goes
-   * unnoticed.
-   */
-  private void notifyPeersOfExit(NodeId node) {
-    NodeIncarnation incarnation = incarnations.get(node);
-    for (NodeId other : nodes) {
-      scheduler.afterMs(
-          sites.links().exitDetectionMs(node, other) + rng.between(1, 40),
-          () -> {
-            if (isUp(other) && !isUp(node) && incarnations.get(node).equals(incarnation)) {
-              sims.get(other).node().peerGone(node);
-            }
-          });
-    }
   }
 
   void freeze(NodeId node) {
@@ -688,7 +696,6 @@ final class NodeWorld {
    * has seen.
    */
   private void connected(NodeId from, NodeId to) {
-    addresses.onHello(to, from);
     damagedDisks.connected(from, to);
     sims.get(to)
         .node()
@@ -705,6 +712,25 @@ final class NodeWorld {
       counts.breaks++;
       log(from, "its stream to n" + to.value() + " breaks");
     }
+  }
+
+  void killStream(NodeId from, NodeId to) {
+    counts.breaks++;
+    log(from, "a stream to n" + to.value() + " loses all packets");
+    streams.kill(from, to);
+  }
+
+  /** The faults have left dead streams and attempts to reach former machines. */
+  private void awaitLinks() {
+    await(
+        "all running nodes are connected",
+        Liveness.LIMIT_MS,
+        () -> {
+          List<NodeId> running = nodes.stream().filter(this::isUp).toList();
+          return running.stream()
+              .allMatch(from ->
+                  running.stream().allMatch(to -> to.equals(from) || streams.works(from, to)));
+        });
   }
 
   void pause(NodeId from, NodeId to, long ms) {

@@ -3,27 +3,30 @@ package io.dure.sim.node;
 import static io.dure.sim.SimNode.Wire.CONTROL;
 
 import io.dure.base.NodeId;
+import io.dure.link.Silence;
 import io.dure.sim.SimLinks;
+import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 
 /**
- * The streams between nodes: in each direction a control stream, and replication streams that open
- * at their first frame and end with it. A stream preserves order until it breaks. Messages in
- * flight at that time are lost, duplicated, or delivered late and interleaved with those of the
- * next stream. A blocked stream accepts messages but delivers none.
+ * The streams between nodes: in each direction a control stream, which a {@link Dialer} opens, and
+ * replication streams that open at their first frame and end with it. A stream preserves order
+ * until it breaks. Messages in flight at that time are lost, duplicated, or delivered late and
+ * interleaved with those of the next stream. A blocked or dead stream accepts messages but delivers
+ * none, and only the production {@link Silence} closes it.
  */
-final class Streams {
+final class Streams implements SimNode.Wire {
   /** Receives the delivered frames. */
   interface Receiver {
     void receive(NodeId from, NodeId to, int connection, byte[] frame);
@@ -38,10 +41,13 @@ final class Streams {
 
   private record Link(NodeId from, NodeId to) {}
 
-  /** One stream, from connection to close. */
+  /** One stream between two processes, until its sender has closed it. */
   private static final class Stream {
-    private final int targetIncarnation;
+    private final Dialer sender;
+    private final Dialer target;
+    private final Link link;
     private final int connection;
+    private final Silence silence = new Silence();
 
     /** The replication streams of a control stream, by the sender's loop. */
     private final TreeMap<Integer, Stream> replication = new TreeMap<>();
@@ -50,38 +56,42 @@ final class Streams {
     private Fate fate = Fate.UNBROKEN;
     private long lastArrivalUs;
     private long pausedUntilUs;
+    private boolean isClosed;
 
-    Stream(int targetIncarnation, int connection) {
+    Stream(Dialer sender, Dialer target, int connection) {
+      this.sender = sender;
+      this.target = target;
+      this.link = new Link(sender.sim().id(), target.sim().id());
       this.connection = connection;
-      this.targetIncarnation = targetIncarnation;
     }
   }
 
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final SimLinks links;
-  private final Predicate<NodeId> alive;
-  private final BiPredicate<NodeId, NodeId> canDial;
+  private final Addresses addresses;
   private final Receiver receiver;
   private final BiConsumer<NodeId, NodeId> onConnected;
-  private final Map<Link, Stream> streams = new HashMap<>();
-  private final Map<NodeId, Integer> incarnations = new HashMap<>();
-  private final Set<Link> blockedLinks = new HashSet<>();
+  private final Map<Link, Stream> streams = new LinkedHashMap<>();
+  private final Map<NodeId, Dialer> dialers = new HashMap<>();
+  private final Set<Link> blockedLinks = new LinkedHashSet<>();
+
+  /** The machines that respond to nothing, until a node starts on them. */
+  private final Set<Integer> vanished = new HashSet<>();
+
   private long messages;
 
   Streams(
       SimScheduler scheduler,
       SimRng rng,
       SimLinks links,
-      Predicate<NodeId> alive,
-      BiPredicate<NodeId, NodeId> canDial,
+      Addresses addresses,
       Receiver receiver,
       BiConsumer<NodeId, NodeId> onConnected) {
     this.scheduler = scheduler;
     this.rng = rng;
     this.links = links;
-    this.alive = alive;
-    this.canDial = canDial;
+    this.addresses = addresses;
     this.receiver = receiver;
     this.onConnected = onConnected;
   }
@@ -90,99 +100,207 @@ final class Streams {
     return messages;
   }
 
-  void send(NodeId from, NodeId to, int connection, byte[] frame) {
-    Link link = new Link(from, to);
-    Stream control = streams.get(link);
+  // ---- frames
+
+  @Override
+  public boolean isConnected(NodeId from, NodeId to) {
+    return streams.containsKey(new Link(from, to));
+  }
+
+  @Override
+  public void send(NodeId from, NodeId to, int connection, byte[] frame) {
+    Stream control = streams.get(new Link(from, to));
     messages++;
-    if (control == null || blockedLinks.contains(link)) {
+    if (control == null || isBlocked(from, to)) {
       return;
     }
-    Stream stream = connection == CONTROL ? control : replicationStream(link, control, connection);
-    long earliest = Math.max(stream.lastArrivalUs, stream.pausedUntilUs);
-    long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
-    stream.lastArrivalUs = Math.max(crossedUs + rng.between(50, 400), earliest);
-    scheduler.afterUs(stream.lastArrivalUs - scheduler.nowUs(), () -> arrive(link, stream, frame));
+    Stream stream = connection == CONTROL ? control : replicationStream(control, connection);
+    if (stream.fate == Fate.UNBROKEN) {
+      long earliest = Math.max(stream.lastArrivalUs, stream.pausedUntilUs);
+      long crossedUs = links.transmit(from, to, frame.length, scheduler.nowUs());
+      stream.lastArrivalUs = Math.max(crossedUs + rng.between(50, 400), earliest);
+      scheduler.afterUs(stream.lastArrivalUs - scheduler.nowUs(), () -> arrive(stream, frame));
+    }
   }
 
   /** Returns the loop's own stream, or the control stream until that has opened. */
-  private Stream replicationStream(Link link, Stream control, int loop) {
+  private Stream replicationStream(Stream control, int loop) {
     if (!control.replication.containsKey(loop)) {
-      var opening = new Stream(control.targetIncarnation, loop);
-      long connectUs = links.connectMs(link.from, link.to) * 1000 + rng.between(200, 20_000);
-      opening.opensUs = scheduler.nowUs() + connectUs;
+      var opening = new Stream(control.sender, control.target, loop);
+      long connectMs = links.connectMs(control.link.from, control.link.to);
+      opening.opensUs = scheduler.nowUs() + connectMs * 1000 + rng.between(200, 20_000);
       control.replication.put(loop, opening);
     }
     Stream own = control.replication.get(loop);
     return own.opensUs <= scheduler.nowUs() ? own : control;
   }
 
-  private void arrive(Link link, Stream stream, byte[] frame) {
+  private void arrive(Stream stream, byte[] frame) {
     switch (stream.fate) {
-      case UNBROKEN -> deliver(link, stream, frame);
+      case UNBROKEN -> deliver(stream, frame);
       case LOST -> {}
-      case LATE -> scheduler.afterUs(rng.between(1, 3_000), () -> deliver(link, stream, frame));
+      case LATE -> scheduler.afterUs(rng.between(1, 3_000), () -> deliver(stream, frame));
       case DUPLICATED -> {
-        deliver(link, stream, frame);
-        scheduler.afterUs(rng.between(1, 150_000), () -> deliver(link, stream, frame));
+        deliver(stream, frame);
+        scheduler.afterUs(rng.between(1, 150_000), () -> deliver(stream, frame));
       }
     }
   }
 
-  private void deliver(Link link, Stream stream, byte[] frame) {
-    if (alive.test(link.to) && stream.targetIncarnation == incarnations.getOrDefault(link.to, 0)) {
-      receiver.receive(link.from, link.to, stream.connection, frame);
+  private void deliver(Stream stream, byte[] frame) {
+    if (!stream.target.sim().isDead()) {
+      receiver.receive(stream.link.from, stream.link.to, stream.connection, frame);
     }
   }
 
-  /** Called when a node starts. It connects to all other nodes, and they connect to it. */
-  void started(NodeId node, List<NodeId> others) {
-    incarnations.merge(node, 1, Integer::sum);
-    for (NodeId other : others) {
-      connectLater(new Link(node, other), 1, 20);
-      connectLater(new Link(other, node), 1, 60);
-    }
+  // ---- processes
+
+  /** Called when a process has started. */
+  void started(SimNode sim) {
+    var dialer = new Dialer(sim, this, addresses, links, rng);
+    dialers.put(sim.id(), dialer);
+    vanished.remove(addresses.machineOf(sim.id()));
+    dialer.start();
   }
 
-  /** Closes the streams of a node that has exited. Its last messages may still arrive. */
-  void ended(NodeId node) {
-    for (Link link : List.copyOf(streams.keySet())) {
-      if (link.from.equals(node) || link.to.equals(node)) {
-        end(link, rng.below(2) == 0 ? Fate.LOST : Fate.LATE);
+  /**
+   * Ends the streams of a node that has exited. Its last messages may still arrive.
+   *
+   * @param vanishes whether its machine disappears, so that the peers are not notified
+   */
+  void ended(NodeId node, boolean vanishes) {
+    if (vanishes) {
+      vanished.add(addresses.machineOf(node));
+    }
+    for (Stream stream : List.copyOf(streams.values())) {
+      Link link = stream.link;
+      if (link.from.equals(node)) {
+        end(stream, rng.below(2) == 0 ? Fate.LOST : Fate.LATE);
+        discard(link.from, link.to);
+      } else if (link.to.equals(node) && stream.fate == Fate.UNBROKEN) {
+        end(stream, Fate.LOST);
+        if (!vanishes) {
+          closeLater(stream, links.exitDetectionMs(node, link.from) + rng.between(1, 20));
+        }
       }
     }
   }
 
-  private void end(Link link, Fate fate) {
-    Stream stream = streams.remove(link);
-    if (stream != null) {
+  Dialer dialerOf(NodeId node) {
+    return dialers.get(node);
+  }
+
+  boolean hasVanished(int machine) {
+    return vanished.contains(machine);
+  }
+
+  // ---- opening and closing
+
+  /** Called on the sender's loop after a handshake. */
+  void open(Dialer sender, Dialer target) {
+    var stream = new Stream(sender, target, CONTROL);
+    streams.put(stream.link, stream);
+    sender.schedule(rng.between(1, Silence.CHECK_MS), () -> checkSilence(stream));
+    onConnected.accept(stream.link.from, stream.link.to);
+  }
+
+  private void checkSilence(Stream control) {
+    if (control.isClosed) {
+      return;
+    }
+    if (isSilent(control)) {
+      close(control);
+      return;
+    }
+    for (Stream each : List.copyOf(control.replication.values())) {
+      if (isSilent(each)) {
+        breakReplication(control, each, Fate.LOST);
+      }
+    }
+    control.sender.schedule(Silence.CHECK_MS, () -> checkSilence(control));
+  }
+
+  private boolean isSilent(Stream stream) {
+    boolean isSilent = stream.silence.check();
+    if (delivers(stream) && !stream.target.sim().isFrozen()) {
+      stream.silence.onConfirmation();
+    }
+    return isSilent;
+  }
+
+  private boolean delivers(Stream stream) {
+    return stream.fate == Fate.UNBROKEN
+        && !blockedLinks.contains(stream.link)
+        && !stream.target.sim().isDead();
+  }
+
+  /** Returns whether all streams in this direction are open and deliver their messages. */
+  boolean works(NodeId from, NodeId to) {
+    Stream control = streams.get(new Link(from, to));
+    return control != null
+        && delivers(control)
+        && control.replication.values().stream().allMatch(this::delivers);
+  }
+
+  private void end(Stream stream, Fate fate) {
+    if (stream.fate == Fate.UNBROKEN) {
       stream.fate = fate;
-      stream.replication.values().forEach(each -> each.fate = rng.below(2) == 0 ? fate : Fate.LOST);
+    }
+    for (Stream each : stream.replication.values()) {
+      end(each, rng.below(2) == 0 ? fate : Fate.LOST);
     }
   }
+
+  private void closeLater(Stream stream, long delayMs) {
+    stream.sender.schedule(delayMs, () -> close(stream));
+  }
+
+  private void close(Stream stream) {
+    if (!stream.isClosed) {
+      discard(stream.link.from, stream.link.to);
+      stream.sender.onDisconnected(stream.link.to);
+    }
+  }
+
+  /** Closes a stream without notifying its sender. */
+  void discard(NodeId from, NodeId to) {
+    Stream stream = streams.remove(new Link(from, to));
+    stream.isClosed = true;
+    end(stream, Fate.LOST);
+    stream.target.onIncomingClosed(from);
+  }
+
+  // ---- faults
 
   /** Breaks a stream, which then reconnects. Returns false if the stream did not exist. */
   boolean breakStream(NodeId from, NodeId to) {
-    Link link = new Link(from, to);
-    Stream control = streams.get(link);
-    if (control == null || control.replication.isEmpty() || rng.below(3) > 0) {
-      reconnect(link);
-    } else {
-      List<Integer> loops = List.copyOf(control.replication.keySet());
-      control.replication.remove(loops.get(rng.below(loops.size()))).fate = brokenFate();
-      scheduler.afterMs(
-          100,
-          () -> {
-            if (control.fate == Fate.UNBROKEN && !blockedLinks.contains(link)) {
-              onConnected.accept(from, to);
-            }
-          });
+    Stream control = streams.get(new Link(from, to));
+    if (control == null) {
+      return false;
     }
-    return control != null;
+    if (control.replication.isEmpty() || rng.below(3) > 0) {
+      reset(control);
+    } else {
+      breakReplication(control, rng.pick(List.copyOf(control.replication.values())), brokenFate());
+    }
+    return true;
   }
 
-  private void reconnect(Link link) {
-    end(link, brokenFate());
-    connectLater(link, 1, 120);
+  private void reset(Stream control) {
+    end(control, brokenFate());
+    closeLater(control, rng.between(1, 100));
+  }
+
+  private void breakReplication(Stream control, Stream broken, Fate fate) {
+    end(broken, fate);
+    control.replication.remove(broken.connection);
+    control.sender.schedule(
+        100,
+        () -> {
+          if (delivers(control)) {
+            onConnected.accept(control.link.from, control.link.to);
+          }
+        });
   }
 
   private Fate brokenFate() {
@@ -191,6 +309,21 @@ final class Streams {
       case 1 -> Fate.DUPLICATED;
       default -> Fate.LOST;
     };
+  }
+
+  /** Makes one stream in this direction lose all packets, as a firewall that forgets it does. */
+  void kill(NodeId from, NodeId to) {
+    Stream control = streams.get(new Link(from, to));
+    if (control != null) {
+      var candidates = new ArrayList<>(control.replication.values());
+      candidates.add(control);
+      (rng.below(2) == 0 ? control : rng.pick(candidates)).fate = Fate.LOST;
+    }
+  }
+
+  /** Makes all open streams lose all packets. New ones work. */
+  void killAll() {
+    streams.values().forEach(control -> end(control, Fate.LOST));
   }
 
   /** Delays the messages of some or all streams for the given time, then delivers them. */
@@ -213,36 +346,21 @@ final class Streams {
     blockedLinks.add(new Link(from, to));
   }
 
+  boolean isBlocked(NodeId from, NodeId to) {
+    return blockedLinks.contains(new Link(from, to));
+  }
+
+  /** A stream that has lost messages does not continue, so it is reset. */
   void unblock(NodeId from, NodeId to) {
-    if (blockedLinks.remove(new Link(from, to))) {
-      reconnect(new Link(from, to));
+    var link = new Link(from, to);
+    if (blockedLinks.remove(link) && streams.containsKey(link)) {
+      reset(streams.get(link));
     }
   }
 
   void unblockAll() {
-    for (Link link : new ArrayList<>(blockedLinks)) {
+    for (Link link : List.copyOf(blockedLinks)) {
       unblock(link.from, link.to);
     }
-  }
-
-  private void connectLater(Link link, long minMs, long maxMs) {
-    int incarnation = incarnations.getOrDefault(link.from, 0);
-    long delayMs = links.connectMs(link.from, link.to) + rng.between(minMs, maxMs);
-    scheduler.afterMs(delayMs, () -> connect(link, incarnation));
-  }
-
-  private void connect(Link link, int incarnation) {
-    if (!alive.test(link.from)
-        || incarnations.getOrDefault(link.from, 0) != incarnation
-        || !alive.test(link.to)
-        || streams.containsKey(link)) {
-      return;
-    }
-    if (blockedLinks.contains(link) || !canDial.test(link.from, link.to)) {
-      connectLater(link, 50, 100);
-      return;
-    }
-    streams.put(link, new Stream(incarnations.getOrDefault(link.to, 0), CONTROL));
-    onConnected.accept(link.from, link.to);
   }
 }

@@ -1,11 +1,10 @@
-package io.dure.sim.backup;
+package io.dure.sim.broker;
 
 import io.dure.backup.host.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.BatchBuilder;
-import io.dure.sim.broker.CompleteBrokers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -28,9 +27,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** The Kafka requests of the applications. A step fails at any error, and is not retried. */
-record Client(CompleteBrokers brokers) {
+public record Client(CompleteBrokers brokers) {
   /** A producer in one transaction, each of which has its own epoch. */
-  record Producer(String transactionalId, long id, short epoch) {}
+  public record Producer(String transactionalId, long id, short epoch) {}
 
   private static void require(short error) {
     if (error != 0) {
@@ -38,7 +37,7 @@ record Client(CompleteBrokers brokers) {
     }
   }
 
-  Async<Producer> init(String transactionalId) {
+  public Async<Producer> init(String transactionalId) {
     return brokers
         .<InitProducerIdResponseData>call(
             brokers.coordinatorOf(InternalTopics.TRANSACTIONS, transactionalId),
@@ -52,7 +51,7 @@ record Client(CompleteBrokers brokers) {
         });
   }
 
-  Async<Producer> end(Producer producer, boolean commit) {
+  public Async<Producer> end(Producer producer, boolean commit) {
     return brokers
         .<EndTxnResponseData>call(
             brokers.coordinatorOf(InternalTopics.TRANSACTIONS, producer.transactionalId()),
@@ -68,7 +67,7 @@ record Client(CompleteBrokers brokers) {
         });
   }
 
-  Async<Async.Unit> produce(
+  public Async<Async.Unit> produce(
       String topic, PartitionId partition, BatchBuilder records, Optional<Producer> producer) {
     ByteBuffer batch =
         producer
@@ -96,7 +95,7 @@ record Client(CompleteBrokers brokers) {
   }
 
   /** Returns the stable offset of a group, or 0. */
-  Async<Long> fetchOffset(String group, String topic, int partition) {
+  public Async<Long> fetchOffset(String group, String topic, int partition) {
     var request =
         new OffsetFetchRequestData()
             .setRequireStable(true)
@@ -120,7 +119,7 @@ record Client(CompleteBrokers brokers) {
         });
   }
 
-  Async<Async.Unit> commitOffset(String group, String topic, int partition, long offset) {
+  public Async<Async.Unit> commitOffset(String group, String topic, int partition, long offset) {
     var request =
         new OffsetCommitRequestData()
             .setGroupId(group)
@@ -139,7 +138,7 @@ record Client(CompleteBrokers brokers) {
         .accept(it -> require(it.topics().getFirst().partitions().getFirst().errorCode()));
   }
 
-  Async<Async.Unit> commitOffset(
+  public Async<Async.Unit> commitOffset(
       Producer producer, String group, String topic, int partition, long offset) {
     var request =
         new TxnOffsetCommitRequestData()
@@ -162,7 +161,7 @@ record Client(CompleteBrokers brokers) {
         .accept(it -> require(it.topics().getFirst().partitions().getFirst().errorCode()));
   }
 
-  Async<Async.Unit> deleteRecords(String topic, PartitionId partition, long offset) {
+  public Async<Async.Unit> deleteRecords(String topic, PartitionId partition, long offset) {
     var request =
         new DeleteRecordsRequestData()
             .setTimeoutMs(1_000)
@@ -181,7 +180,8 @@ record Client(CompleteBrokers brokers) {
             require(it.topics().iterator().next().partitions().iterator().next().errorCode()));
   }
 
-  static BatchBuilder add(BatchBuilder batch, String key, Optional<String> value, long wallMs) {
+  public static BatchBuilder add(
+      BatchBuilder batch, String key, Optional<String> value, long wallMs) {
     return batch.add(
         key.getBytes(StandardCharsets.UTF_8),
         value.map(it -> it.getBytes(StandardCharsets.UTF_8)),
