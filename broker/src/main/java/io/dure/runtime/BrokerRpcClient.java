@@ -1,7 +1,9 @@
 package io.dure.runtime;
 
 import io.dure.base.NodeId;
+import io.dure.link.Silence;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.PeerMessage;
 import java.nio.ByteBuffer;
@@ -19,6 +21,10 @@ import java.util.function.Predicate;
  * Sends this node's requests to individual brokers, including itself. Each request is sent once. It
  * is considered lost if its deadline expires, the connection closes or the broker's process exits,
  * although the broker may have executed it. Accessed only from the metadata loop.
+ *
+ * <p>If the link to a live broker is broken, the controller relays the request and its response,
+ * because it reaches all live brokers. A transaction needs its coordinator to reach the leader of
+ * every partition, which no election can ensure.
  */
 final class BrokerRpcClient {
   /**
@@ -27,14 +33,19 @@ final class BrokerRpcClient {
    */
   private static final int MAX_PER_NODE = 5_000;
 
+  /**
+   * @param nextHop the relay, or {@code to} itself
+   */
   private record PendingRequest(
       NodeId to,
+      NodeId nextHop,
       long deadlineMs,
       Executor caller,
       Consumer<Optional<ByteBuffer>> done,
       Runnable lost) {}
 
   private final LoopContext context;
+  private final MetadataView metadata;
   private final Map<Long, PendingRequest> pending = new LinkedHashMap<>();
   private final Map<NodeId, Integer> inFlight = new LinkedHashMap<>();
   private final long incarnationId;
@@ -50,8 +61,9 @@ final class BrokerRpcClient {
    * @param incarnationId a random number that identifies this process. Request IDs start from it,
    *     so that responses to a previous process never match
    */
-  BrokerRpcClient(LoopContext context, long incarnationId) {
+  BrokerRpcClient(LoopContext context, MetadataView metadata, long incarnationId) {
     this.context = context;
+    this.metadata = metadata;
     this.incarnationId = incarnationId;
     this.nextId = incarnationId >>> 1;
   }
@@ -81,14 +93,35 @@ final class BrokerRpcClient {
       Executor caller,
       Consumer<Optional<ByteBuffer>> done,
       Runnable lost) {
-    if (inFlight.getOrDefault(to, 0) >= MAX_PER_NODE || !context.peerLiveness().reachable(to)) {
+    Optional<NodeId> nextHop = findNextHop(to);
+    if (inFlight.getOrDefault(to, 0) >= MAX_PER_NODE || nextHop.isEmpty()) {
       reportLost(caller, lost);
       return;
     }
     long id = nextId++;
-    pending.put(id, new PendingRequest(to, deadlineMs, caller, done, lost));
+    pending.put(id, new PendingRequest(to, nextHop.get(), deadlineMs, caller, done, lost));
     inFlight.merge(to, 1, Integer::sum);
-    context.sender().send(to, new PeerMessage.BrokerRequest(incarnationId, id, request));
+    var message = new PeerMessage.BrokerRequest(incarnationId, id, request);
+    NodeId self = context.settings().self();
+    context
+        .sender()
+        .send(
+            nextHop.get(),
+            nextHop.get().equals(to) ? message : new PeerMessage.RelayedRequest(self, to, message));
+  }
+
+  private Optional<NodeId> findNextHop(NodeId to) {
+    if (isLinked(to)) {
+      return Optional.of(to);
+    }
+    return metadata
+        .leader()
+        .filter(relay -> !relay.equals(context.settings().self()) && isLinked(relay))
+        .filter(_ -> metadata.image().isLive(to));
+  }
+
+  private boolean isLinked(NodeId peer) {
+    return context.sender().isConnected(peer) && context.peerLiveness().reachable(peer);
   }
 
   void onResponse(NodeId from, PeerMessage.BrokerResponse response) {
@@ -105,11 +138,23 @@ final class BrokerRpcClient {
    * reestablished.
    */
   void onPeerReset(NodeId peer) {
-    abandon(pendingRequest -> pendingRequest.to.equals(peer));
+    abandon(
+        pendingRequest -> pendingRequest.to.equals(peer) || pendingRequest.nextHop.equals(peer));
   }
 
   void onTick(long nowMs) {
-    abandon(pendingRequest -> pendingRequest.deadlineMs <= nowMs);
+    abandon(pendingRequest -> pendingRequest.deadlineMs <= nowMs || isCutOff(pendingRequest));
+  }
+
+  /** Returns whether the request or its response was on a connection that has been closed. */
+  private boolean isCutOff(PendingRequest request) {
+    NodeId hop = request.nextHop;
+    if (!hop.equals(request.to) && !metadata.image().isLive(request.to)) {
+      return true;
+    }
+    return !isLinked(hop)
+        && (!context.sender().isConnected(hop)
+            || context.peerLiveness().silenceMs(hop) > Silence.MAX_MS);
   }
 
   private void abandon(Predicate<PendingRequest> which) {

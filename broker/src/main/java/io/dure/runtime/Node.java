@@ -119,7 +119,9 @@ public final class Node {
     this.controllerRpcClient =
         new ControllerRpcClient(
             contexts.getFirst(), metadata.published(), environment.rng().nextLong());
-    this.brokerRpcClient = new BrokerRpcClient(contexts.getFirst(), environment.rng().nextLong());
+    this.brokerRpcClient =
+        new BrokerRpcClient(
+            contexts.getFirst(), metadata.published(), environment.rng().nextLong());
     this.requests = new NodeRequests(metadataLoop(), brokerRpcClient, controllerRpcClient);
     for (int i = 0; i < contexts.size(); i++) {
       int index = i;

@@ -78,9 +78,11 @@ final class PeerEventRouter {
       case PeerMessage.ControllerRequest m -> onMetadataLoop(() -> onControllerRequest(from, m));
       case PeerMessage.ControllerResponse m ->
           onMetadataLoop(() -> controllerRpcClient.onResponse(from, m));
-      case PeerMessage.BrokerRequest m -> onMetadataLoop(() -> onBrokerRequest(from, m));
+      case PeerMessage.BrokerRequest m ->
+          onMetadataLoop(() -> onBrokerRequest(from, m, response -> send(from, response)));
       case PeerMessage.BrokerResponse m ->
           onMetadataLoop(() -> brokerRpcClient.onResponse(from, m));
+      case PeerMessage.Relayed m -> onMetadataLoop(() -> onRelayed(from, m));
       case PeerMessage.Heartbeat m -> {
         metadataContext.peerLiveness().onDiskLowReported(from, m.diskLow());
         onMetadataLoop(() -> metadata.onAlive(from, m.process()));
@@ -188,16 +190,38 @@ final class PeerEventRouter {
                     .send(from, new PeerMessage.ControllerResponse(request.id(), response))));
   }
 
-  private void onBrokerRequest(NodeId from, PeerMessage.BrokerRequest request) {
+  /** Passes a message on to its destination, or handles it if that is this node. */
+  private void onRelayed(NodeId previousHop, PeerMessage.Relayed relayed) {
+    if (!relayed.to().equals(metadataContext.settings().self())) {
+      send(relayed.to(), relayed);
+      return;
+    }
+    switch (relayed) {
+      case PeerMessage.RelayedRequest(NodeId from, NodeId self, var request) ->
+          onBrokerRequest(
+              from,
+              request,
+              response -> send(previousHop, new PeerMessage.RelayedResponse(self, from, response)));
+      case PeerMessage.RelayedResponse(NodeId from, NodeId _, var response) ->
+          brokerRpcClient.onResponse(from, response);
+    }
+  }
+
+  private void onBrokerRequest(
+      NodeId from,
+      PeerMessage.BrokerRequest request,
+      Consumer<PeerMessage.BrokerResponse> respond) {
     if (!brokerRpcClient.acceptIfInOrder(from, request)) {
       return;
     }
     brokerHandlers.handleEncoded(
         request.request(),
         response ->
-            onMetadataLoop(() ->
-                metadataContext
-                    .sender()
-                    .send(from, new PeerMessage.BrokerResponse(request.id(), response))));
+            onMetadataLoop(
+                () -> respond.accept(new PeerMessage.BrokerResponse(request.id(), response))));
+  }
+
+  private void send(NodeId to, PeerMessage message) {
+    metadataContext.sender().send(to, message);
   }
 }

@@ -78,11 +78,7 @@ public final class ClusterReports {
     handlers.register(Relay.class, (relay, respond) -> relay(relay.request(), respond));
   }
 
-  /**
-   * Sends a request to its target node. If that node does not respond, a client request is relayed
-   * through the controller, because the link from this node may be down. {@code done} runs on the
-   * context's loop.
-   */
+  /** Sends a request to its target node. {@code done} runs on the context's loop. */
   public <R> void request(
       NodeRequest<R> request, RequestContext context, Consumer<Optional<R>> done) {
     NodeId node = request.node();
@@ -90,31 +86,10 @@ public final class ClusterReports {
       local.handle(request, response -> context.loop().run(() -> done.accept(response)));
       return;
     }
-    Optional<NodeId> relay =
-        cluster
-            .controller()
-            .filter(it -> !context.isFromNode() && !it.equals(cluster.self()) && !it.equals(node));
-    send(
-        node,
-        request,
-        context.loop(),
-        response -> {
-          if (response.isPresent() || relay.isEmpty()) {
-            done.accept(response);
-            return;
-          }
-          send(
-              relay.get(),
-              new Relay(request),
-              context.loop(),
-              relayed ->
-                  done.accept(
-                      relayed
-                          .flatMap(Relay.Response::response)
-                          .map(bytes -> RequestCodec.decodeResponse(request, bytes))));
-        });
+    send(node, request, context.loop(), done);
   }
 
+  /** Only brokers of the previous release ask for this; see {@code PeerMessage.Relayed}. */
   private <R> void relay(NodeRequest<R> request, Consumer<Optional<Relay.Response>> respond) {
     send(
         request.node(),

@@ -262,4 +262,20 @@ public sealed interface PeerMessage {
   /** The response to a {@link Ping}, which returns its time. */
   @Id(20)
   record Pong(long sentMs) implements PeerMessage {}
+
+  /**
+   * A {@link BrokerRequest} or {@link BrokerResponse} between two nodes whose own link is broken. A
+   * third node receives it, and passes it on unchanged.
+   */
+  sealed interface Relayed extends PeerMessage {
+    NodeId from();
+
+    NodeId to();
+  }
+
+  @Id(21)
+  record RelayedRequest(NodeId from, NodeId to, BrokerRequest request) implements Relayed {}
+
+  @Id(22)
+  record RelayedResponse(NodeId from, NodeId to, BrokerResponse response) implements Relayed {}
 }

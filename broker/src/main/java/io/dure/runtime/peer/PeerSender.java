@@ -59,6 +59,11 @@ public final class PeerSender {
     }
   }
 
+  /** Returns false if messages to the node are dropped, because it has no control connection. */
+  public boolean isConnected(NodeId to) {
+    return to.equals(self) || outbox.isConnected(to);
+  }
+
   /** Returns true if fewer than {@code bound} bytes of records are queued for the node. */
   public boolean hasRoom(NodeId to, long bound) {
     return gatheredBytes.getOrDefault(to, 0L) + outbox.waitingBytes(to) < bound;

@@ -207,21 +207,23 @@ class AdminApiTest {
   }
 
   @Test
-  void controllerRelaysRequestWhenLinkIsDown() {
+  void requestOfThePreviousReleaseIsRelayed() {
     var controller = new AdminFixture();
     controller.reports.registerWith(controller.cluster.handlersOf(OTHER));
     var handlers = new RequestHandlers();
     controller.reports.registerWith(handlers);
-    cluster
-        .handlersOf(NodeId.of(2))
-        .register(
-            Relay.class,
-            (relay, respond) -> {
-              handlers.handle(relay, respond);
-              controller.cluster.loop.turn();
-            });
+    var request = new DescribeNode(OTHER);
+    List<NodeStatus> relayed = new ArrayList<>();
 
-    assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminFixture.STATUS);
+    handlers.handle(
+        new Relay(request),
+        response ->
+            relayed.add(
+                RequestCodec.decodeResponse(
+                    request, response.orElseThrow().response().orElseThrow())));
+    controller.cluster.loop.turn();
+
+    assertThat(relayed).containsExactly(AdminFixture.STATUS);
   }
 
   @Test
