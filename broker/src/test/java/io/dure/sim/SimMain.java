@@ -8,6 +8,7 @@ import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.group.GroupSimulation;
 import io.dure.sim.group.StreamsSimulation;
 import io.dure.sim.mirror.MirrorSimulation;
+import io.dure.sim.node.LivenessSimulation;
 import io.dure.sim.node.NodeSimulation;
 import io.dure.sim.queue.QueueSimulation;
 import io.dure.sim.sites.SitesMain;
@@ -21,17 +22,17 @@ import java.util.function.BiFunction;
 
 /**
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
- * {@code --level cores}, {@code nodes}, {@code groups}, {@code queues}, {@code mirror}, {@code
- * backup}, {@code tiers}, {@code txn} or {@code compaction} selects those of one level, {@code
- * --only NAME} a single one. {@code --seed S} repeats one seed with its trace. {@code --sabotage}
- * runs {@link SabotageMain} with the other options, {@code --sweep} runs {@link SweepMain}, and
- * {@code --sites} {@link SitesMain}. Exit status 1 on a violation.
+ * {@code --level cores}, {@code nodes}, {@code liveness}, {@code groups}, {@code queues}, {@code
+ * mirror}, {@code backup}, {@code tiers}, {@code txn} or {@code compaction} selects those of one
+ * level, {@code --only NAME} a single one. {@code --seed S} repeats one seed with its trace. {@code
+ * --sabotage} runs {@link SabotageMain} with the other options, {@code --sweep} runs {@link
+ * SweepMain}, and {@code --sites} {@link SitesMain}. Exit status 1 on a violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
   private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
-      "--seeds N, --from S, --seed S, --level cores|nodes|groups|queues|mirror|backup|tiers|txn|compaction|all, --only NAME";
+      "--seeds N, --from S, --seed S, --level cores|nodes|liveness|groups|queues|mirror|backup|tiers|txn|compaction|all, --only NAME";
 
   private record Named(String name, BiFunction<Long, Trace.Sink, Stats> runs)
       implements Simulation {
@@ -100,7 +101,7 @@ public final class SimMain {
               + only
               + " at level "
               + level
-              + "; levels: cores, nodes, groups, queues, mirror, backup, tiers, txn, compaction, all");
+              + "; levels: cores, nodes, liveness, groups, queues, mirror, backup, tiers, txn, compaction, all");
       return 2;
     }
     int status = 0;
@@ -118,6 +119,9 @@ public final class SimMain {
     }
     if (level.equals("nodes") || level.equals("all")) {
       all.add(new NodeSimulation());
+    }
+    if (level.equals("liveness") || level.equals("all")) {
+      all.add(new LivenessSimulation());
     }
     if (level.equals("groups") || level.equals("all")) {
       all.add(new Named("consumer-groups", GroupSimulation::run));

@@ -23,12 +23,15 @@ import io.dure.group.GroupSettings;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.txn.TxnSettings;
 import java.lang.reflect.Proxy;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -52,6 +56,9 @@ public final class CompleteBrokers {
           .with(BrokerSettings::offsetsPartitions, 2)
           .with(BrokerSettings::transactionPartitions, 2)
           .get();
+
+  private static final BinaryOperator<Leadership> NEWER =
+      BinaryOperator.maxBy(Comparator.comparingInt(Leadership::epoch));
 
   /** One process. */
   public record Broker(SimNode sim, Cluster view, ApiHandlers handlers) {}
@@ -70,12 +77,19 @@ public final class CompleteBrokers {
   private final SimRng rng;
   private final Assembly assembly;
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
+  private final Map<PartitionId, Leadership> newest = new HashMap<>();
+  private boolean keepsEpochs;
   private Dispatch dispatch = (_, _, send) -> send.run();
 
   public CompleteBrokers(SimScheduler scheduler, SimRng rng, Assembly assembly) {
     this.scheduler = scheduler;
     this.rng = rng;
     this.assembly = assembly;
+  }
+
+  /** Makes clients ignore a leader whose epoch is older than one that they know, as Kafka's do. */
+  public void keepLeaderEpochs() {
+    keepsEpochs = true;
   }
 
   public void setDispatch(Dispatch next) {
@@ -169,6 +183,7 @@ public final class CompleteBrokers {
   public Optional<Broker> leaderOf(PartitionId partition) {
     return any()
         .flatMap(asked -> asked.view().leaderForClients(partition))
+        .map(reported -> keepsEpochs ? newest.merge(partition, reported, NEWER) : reported)
         .map(leadership -> brokers.get(leadership.leader()))
         .filter(it -> !it.sim().isDead());
   }

@@ -1,0 +1,194 @@
+package io.dure.sim.node;
+
+import io.dure.base.NodeId;
+import io.dure.base.TopicId;
+import io.dure.broker.BrokerFeature;
+import io.dure.broker.operation.Operations;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.InternalTopics;
+import io.dure.controller.api.Command;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimNode;
+import io.dure.sim.SimRng;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
+import io.dure.sim.broker.CompleteBrokers;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * One run of complete brokers with production timeouts. A healthy cluster has one fault at a time.
+ * {@link Liveness} must hold during it, and afterward all replicas must catch up.
+ */
+final class LivenessWorld implements FaultyCluster.Listener {
+  private static final int FAULTS = 3;
+  private static final int PARTITIONS = 3;
+  private static final long SETTLE_MS = 60_000;
+
+  /** Longer than the limit, so that the end of a fault cannot satisfy the invariant. */
+  private static final long LASTING_MS = Liveness.LIMIT_MS + 2_000;
+
+  private enum Fault {
+    DEAD_CONNECTION,
+    ALL_CONNECTIONS_DEAD,
+    SWAPPED_MACHINES,
+    // The remaining faults last, and leave a majority only with three replicas.
+    VANISHED_MACHINE,
+    BROKEN_LINK,
+    STALLED_DISK,
+    FULL_DISK
+  }
+
+  private static final class NoFeature implements BrokerFeature {
+    @Override
+    public void register(Operations table, RequestHandlers peers) {}
+
+    @Override
+    public void start() {}
+  }
+
+  private final NodeWorld world;
+  private final SimRng rng;
+  private final CompleteBrokers brokers;
+  private final Liveness liveness;
+  private final int replicas;
+  private final TreeMap<String, Long> counts = new TreeMap<>();
+
+  LivenessWorld(long seed, Trace.Sink sink) {
+    world = new NodeWorld(seed, sink, Map.of(), _ -> NodeFaults.NONE);
+    rng = new SimRng(seed ^ 0x11FE5L);
+    brokers = new CompleteBrokers(world.scheduler(), rng.split(), (_, _, _) -> new NoFeature());
+    brokers.keepLeaderEpochs();
+    liveness = new Liveness(world, brokers);
+    replicas = rng.below(5) == 0 ? 2 : 3;
+  }
+
+  Stats run() {
+    world.skipReplicaChecks();
+    world.addresses().settle();
+    world.start(this);
+    awaitInSync();
+    createTopic(InternalTopics.TRANSACTIONS, true);
+    liveness.start(createTopic("orders", false), List.of("a", "b", "c"));
+    liveness.require(0);
+    List<Fault> all = List.of(Fault.values());
+    for (int i = 0; i < FAULTS; i++) {
+      awaitInSync();
+      Fault fault = rng.pick(replicas > 2 ? all : all.subList(0, Fault.VANISHED_MACHINE.ordinal()));
+      counts.merge(fault.name().toLowerCase(Locale.ROOT).replace('_', ' '), 1L, Long::sum);
+      inject(fault);
+    }
+    awaitInSync();
+    return new Stats(
+        world.scheduler().steps(), liveness.writes(), 0, world.messages(), world.nowMs(), counts);
+  }
+
+  private void inject(Fault fault) {
+    NodeId node = rng.pick(world.nodes());
+    NodeId other = rng.pick(world.nodes().stream().filter(it -> !it.equals(node)).toList());
+    world.log("%s at %s, with %s".formatted(fault, node, other));
+    switch (fault) {
+      case DEAD_CONNECTION -> world.killStream(node, other);
+      case ALL_CONNECTIONS_DEAD -> world.streams().killAll();
+      case SWAPPED_MACHINES -> swapMachines();
+      case VANISHED_MACHINE -> replaceMachine(node);
+      case BROKEN_LINK -> {
+        world.block(node, other);
+        if (rng.below(2) == 0) {
+          world.block(other, node);
+        }
+        liveness.require(LASTING_MS);
+        world.streams().unblockAll();
+      }
+      case STALLED_DISK -> {
+        world.sim(node).stallDisk(rng.pick(List.of(SimNode.DiskStall.values())));
+        liveness.require(LASTING_MS);
+        world.sim(node).resumeDisk();
+      }
+      case FULL_DISK -> {
+        SimDisk disk = world.disk(node);
+        disk.capacity(disk.usedBytes() + FullDiskInjector.RESERVE_BYTES * 85 / 100);
+        liveness.require(LASTING_MS);
+        disk.capacity(Long.MAX_VALUE);
+      }
+    }
+    world.log("a majority is healthy and connected");
+    liveness.require(0);
+  }
+
+  /** All nodes restart on each other's machines, and the names are corrected only later. */
+  private void swapMachines() {
+    List<Integer> machines =
+        new ArrayList<>(world.nodes().stream().map(world.addresses()::machineOf).toList());
+    Collections.rotate(machines, 1);
+    for (NodeId node : world.nodes()) {
+      world.bringDown(node, false);
+      world.addresses().move(node, machines.removeFirst());
+    }
+    world.nodes().forEach(world::bringUp);
+    world.scheduler().runForMs(rng.between(1_000, 5_000));
+    world.addresses().updateNames();
+  }
+
+  /** A machine disappears without closing its connections, and its node starts on another. */
+  private void replaceMachine(NodeId node) {
+    int spare = world.addresses().freeMachines().getFirst();
+    world.vanish(node);
+    if (rng.below(2) == 0) {
+      liveness.require(0);
+    }
+    world.addresses().move(node, spare);
+    world.addresses().updateNames();
+    world.bringUp(node);
+  }
+
+  private void awaitInSync() {
+    world.await("all nodes are serving", SETTLE_MS, world::allServe);
+    world.await(
+        () -> "all replicas are in sync: " + world.newestImage().topics(),
+        SETTLE_MS,
+        () -> world.areAllComplete() && world.committedImage().filter(this::isInSync).isPresent());
+  }
+
+  private boolean isInSync(ClusterImage image) {
+    return image.voters().size() >= 3
+        && world.nodes().stream().allMatch(image::isLive)
+        && image.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .allMatch(it ->
+                it.leader().isPresent()
+                    && !it.isChanging()
+                    && it.inSync().containsAll(it.replicas()));
+  }
+
+  private TopicImage createTopic(String name, boolean isInternal) {
+    var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
+    var topic =
+        new Command.NewTopic(id, name, PARTITIONS, replicas, List.of(), Map.of(), isInternal);
+    var command = new Command.CreateTopics(List.of(topic), false);
+    world.await(
+        name + " is created",
+        SETTLE_MS,
+        () -> {
+          world.controller().ifPresent(it -> it.node().command(command, Runnable::run, _ -> {}));
+          return world.newestImage().topic(name).isPresent();
+        });
+    return world.newestImage().topic(name).orElseThrow();
+  }
+
+  @Override
+  public void onStart(SimNode sim, Cluster cluster) {
+    brokers.onStart(sim, cluster);
+  }
+
+  @Override
+  public void afterTurn(SimNode sim) {}
+}
