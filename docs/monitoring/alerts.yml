@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: "broker {{ $labels.instance }} is down or not ready"
           what_to_do: "Start the broker with its data directory. If it is running, check /health/ready and its log for the reason."
+      - alert: DureLinkBroken
+        expr: dure_peer_connected == 0 and on (instance) (dure_brokers_live == dure_brokers) or dure_peer_connected == 0 and on (instance, peer) dure_peer_connected == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the link between {{ $labels.instance }} and broker {{ $labels.peer }} is broken ({{ $labels.direction }})"
+          what_to_do: "Both brokers are running. Check the firewalls, routes and MTU between them, and their advertised addresses; ./dure doctor names the direction."
       - alert: DureUnderReplicated
         expr: sum(dure_partitions_under_replicated) > 0
         for: 5m

@@ -440,3 +440,32 @@ tests:
           - {labels: '{alertname="DureBackupOld"}', value: 1}
           - {labels: '{alertname="DureBackupFailing"}', value: 1}
           - {labels: '{alertname="DureTieredStorageFailing"}', value: 1}
+  - name: a link that is broken in one direction from minute 2, and an offline broker
+    interval: 10s
+    input_series:
+      - {series: 'dure_brokers{instance="a"}', values: '3x80'}
+      - {series: 'dure_brokers_live{instance="a"}', values: '1x80'}
+      - {series: 'dure_peer_connected{instance="a", peer="2", direction="out"}', values: '1x11 0x68'}
+      - {series: 'dure_peer_connected{instance="a", peer="2", direction="in"}', values: '1x80'}
+      - {series: 'dure_peer_connected{instance="a", peer="3", direction="out"}', values: '0x80'}
+      - {series: 'dure_peer_connected{instance="a", peer="3", direction="in"}', values: '0x80'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m50s
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m10s
+        exp_samples:
+          - {labels: '{alertname="DureLinkBroken"}', value: 1}
+  - name: a link between live brokers that is broken in both directions
+    interval: 10s
+    input_series:
+      - {series: 'dure_brokers{instance="a"}', values: '3x80'}
+      - {series: 'dure_brokers_live{instance="a"}', values: '3x80'}
+      - {series: 'dure_peer_connected{instance="a", peer="2", direction="out"}', values: '0x80'}
+      - {series: 'dure_peer_connected{instance="a", peer="2", direction="in"}', values: '0x80'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m10s
+        exp_samples:
+          - {labels: '{alertname="DureLinkBroken"}', value: 2}

@@ -5,6 +5,7 @@ import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.model.LinkFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -162,14 +163,17 @@ public final class Checkup {
   }
 
   private void links() {
-    if (observations.quorum().filter(quorum -> quorum.leader().isEmpty()).isPresent()) {
-      return; // without a controller, failed brokers remain listed as live
-    }
     Map<Integer, Map<Integer, Long>> unheard = new HashMap<>();
-    observations
-        .brokers()
-        .forEach(broker -> broker.unheard().ifPresent(silent -> unheard.put(broker.id(), silent)));
-    for (BrokenLink link : BrokenLink.among(live, unheard)) {
+    // Without a controller, failed brokers remain listed as live.
+    if (observations.quorum().filter(quorum -> quorum.leader().isEmpty()).isEmpty()) {
+      observations
+          .brokers()
+          .forEach(
+              broker -> broker.unheard().ifPresent(silent -> unheard.put(broker.id(), silent)));
+    }
+    List<LinkFailure> failures =
+        observations.brokers().stream().flatMap(broker -> broker.brokenLinks().stream()).toList();
+    for (BrokenLink link : BrokenLink.among(live, unheard, failures)) {
       String seconds = String.valueOf(Math.round(link.silentMs() / 1e3));
       String from = String.valueOf(link.from());
       String to = String.valueOf(link.to());

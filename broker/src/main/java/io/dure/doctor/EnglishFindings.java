@@ -157,17 +157,17 @@ final class EnglishFindings {
       case LINK_BROKEN ->
           new FindingText(
               "Brokers {brokers} have been unable to reach each other for {seconds} s,"
-                  + " although both are running and can reach the controller.",
-              "Check the network between the two machines: firewalls, routes, cables, and"
+                  + " although both are running.",
+              "Check the network between the two machines: firewalls, routes, the MTU, and"
                   + " each broker's advertised address (--advertise). Leadership moves to brokers"
                   + " that can reach enough replicas, and the affected replicas catch up"
                   + " automatically once the link is restored.");
       case LINK_ONE_WAY ->
           new FindingText(
               "Broker {from} has been unable to reach broker {to} for {seconds} s, although"
-                  + " both are running and can reach the controller.",
+                  + " both are running.",
               "Check the network path from broker {from} to broker {to}: firewalls, routes,"
-                  + " and each broker's advertised address (--advertise). Leadership moves to"
+                  + " the MTU, and each broker's advertised address (--advertise). Leadership moves to"
                   + " brokers that can reach enough replicas, and the affected replicas catch up"
                   + " automatically once the link is restored.");
       case UNDER_REPLICATED ->

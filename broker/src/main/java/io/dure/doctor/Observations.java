@@ -2,6 +2,7 @@ package io.dure.doctor;
 
 import io.dure.base.LeaderRacks;
 import io.dure.memory.MemoryUse;
+import io.dure.model.LinkFailure;
 import io.dure.model.MirrorProblem;
 import io.dure.model.QueueProblem;
 import io.dure.text.QuotaWait;
@@ -79,6 +80,7 @@ public record Observations(
    * @param failedReplicas the directories of replicas that are offline because of a disk failure
    * @param unheard the other live brokers from which it receives no messages, with the duration in
    *     milliseconds; empty if it does not report this
+   * @param brokenLinks the failures that it observes on its links to running brokers
    * @param certificateLeftMs the time until its certificate expires; negative if expired, empty
    *     without TLS
    * @param openToAll whether any remote client has unrestricted access
@@ -93,11 +95,13 @@ public record Observations(
       Optional<Double> flushP99Ms,
       List<String> failedReplicas,
       Optional<Map<Integer, Long>> unheard,
+      List<LinkFailure> brokenLinks,
       Optional<Long> certificateLeftMs,
       boolean openToAll) {
     public Broker {
       failedReplicas = List.copyOf(failedReplicas);
       unheard = unheard.map(Map::copyOf);
+      brokenLinks = List.copyOf(brokenLinks);
     }
 
     /** Creates a broker without certificate information. */
@@ -121,6 +125,7 @@ public record Observations(
           flushP99Ms,
           failedReplicas,
           unheard,
+          List.of(),
           Optional.empty(),
           false);
     }

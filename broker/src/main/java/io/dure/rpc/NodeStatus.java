@@ -3,6 +3,7 @@ package io.dure.rpc;
 import io.dure.codec.Tag;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryUse;
+import io.dure.model.LinkFailure;
 import io.dure.model.QueueProblem;
 import io.dure.text.QuotaWait;
 import java.util.List;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  * @param flushP99Ms the recent p99 of its flush latency
  * @param certificateLeftMs the time until its certificate expires; empty without TLS
  * @param queues the problems of the share groups that it coordinates
+ * @param brokenLinks the links from and to this node that keep failing although the other node is
+ *     running, whether or not that node is live
  */
 public record NodeStatus(
     Map<Integer, Long> unheard,
@@ -35,7 +38,8 @@ public record NodeStatus(
     Optional<Double> flushP99Ms,
     Optional<Long> certificateLeftMs,
     @Tag(0) List<QueueProblem> queues,
-    @Tag(1) Optional<String> version) {
+    @Tag(1) Optional<String> version,
+    @Tag(2) List<LinkFailure> brokenLinks) {
 
   /**
    * The volume of the data directory.

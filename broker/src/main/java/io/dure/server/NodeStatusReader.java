@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.broker.ApiHandlers;
 import io.dure.model.QueueProblem;
+import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
@@ -26,6 +27,7 @@ record NodeStatusReader(
     File dataDirectory,
     List<String> openAddresses,
     Optional<Tls> tls,
+    PeerLinks peers,
     Supplier<Optional<Double>> flushP99Ms,
     Clock clock)
     implements Supplier<NodeStatus> {
@@ -73,6 +75,7 @@ record NodeStatusReader(
         flushP99Ms.get(),
         tls.map(certificates -> certificates.expiresMs() - wallMs),
         List.copyOf(queues),
-        Optional.of(Version.TEXT));
+        Optional.of(Version.TEXT),
+        peers.failures());
   }
 }

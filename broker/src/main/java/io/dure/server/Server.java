@@ -353,6 +353,7 @@ final class Server {
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             unprotectedAddresses,
             listeners.tls(),
+            peers,
             console::flushP99Ms,
             clock);
     BrokerServices services =

@@ -380,7 +380,13 @@ public final class FakeNode
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
         List.of(),
-        Optional.of("0.2.0"));
+        Optional.of("0.2.0"),
+        List.of());
+  }
+
+  @Override
+  public Links links() {
+    return new Links(List.of(new Link(2, false, true)), 3);
   }
 
   @Override

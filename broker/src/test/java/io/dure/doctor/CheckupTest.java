@@ -3,6 +3,7 @@ package io.dure.doctor;
 import static io.dure.base.JsonAssertions.assertJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Modified;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
@@ -10,6 +11,7 @@ import io.dure.doctor.Observations.Disk;
 import io.dure.doctor.Observations.Partition;
 import io.dure.doctor.Observations.Quorum;
 import io.dure.doctor.Observations.Reachability;
+import io.dure.model.LinkFailure;
 import io.dure.text.Json;
 import io.dure.text.QuotaWait;
 import java.util.ArrayList;
@@ -81,6 +83,7 @@ class CheckupTest {
         Optional.empty(),
         List.of(),
         Optional.empty(),
+        List.of(),
         Optional.of(days * 86_400_000L + 1),
         false);
   }
@@ -362,6 +365,23 @@ class CheckupTest {
         .containsExactly(Code.BROKER_AWAY, Code.MAJORITY_AT_RISK);
   }
 
+  /** The broker is not live because of this link, so the advice to restart it would mislead. */
+  @Test
+  void brokenLinkFromTheControllerIsReportedForAnOfflineBroker() {
+    brokers.set(
+        0,
+        Modified.of(brokers.getFirst())
+            .with(Broker::brokenLinks, List.of(new LinkFailure(1, 3, 9_000)))
+            .get());
+    brokers.set(2, broker(3, false, new Reachability.NotTried()));
+
+    assertThat(findings())
+        .filteredOn(finding -> finding.code() == Code.LINK_ONE_WAY)
+        .singleElement()
+        .satisfies(
+            it -> assertThat(it.facts()).containsEntry("from", "1").containsEntry("to", "3"));
+  }
+
   @Test
   void linksAreNotReportedWithoutController() {
     reportLinks(3, Map.of(1, 33_000L));
@@ -423,6 +443,7 @@ class CheckupTest {
             each.flushP99Ms(),
             List.of(),
             Optional.empty(),
+            List.of(),
             Optional.empty(),
             each.id() > 1));
 

@@ -111,6 +111,7 @@ final class ClusterHealth {
               Optional.empty(),
               disks.failed().getOrDefault(node.id(), List.of()),
               status.map(NodeStatus::unheard),
+              status.map(NodeStatus::brokenLinks).orElse(List.of()),
               Optional.ofNullable(certificateLeftMs.get(node.id())),
               status.filter(NodeStatus::isOpenToAll).isPresent()));
     }

@@ -68,12 +68,13 @@ public final class StatusCommand implements Callable<Integer> {
               .filter(ClusterView.Broker::live)
               .map(ClusterView.Broker::id)
               .toList();
+      Map<Integer, NodeStatus> statuses =
+          new NodeReports(cluster.dureAdmin(), LINKS_MS).statuses(live);
       List<BrokenLink> links =
           BrokenLink.among(
               live,
-              NodeReports.each(
-                  new NodeReports(cluster.dureAdmin(), LINKS_MS).statuses(live),
-                  NodeStatus::unheard));
+              NodeReports.each(statuses, NodeStatus::unheard),
+              statuses.values().stream().flatMap(it -> it.brokenLinks().stream()).toList());
       BrokerModes modes = BrokerModes.read(admin, SETTINGS_MS);
       if (cluster.json()) {
         Map<String, Object> json = view.asMap(shown);

@@ -174,6 +174,7 @@ final class Doctor {
         status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
         status.map(NodeStatus::failedReplicas).orElse(List.of()),
         status.map(NodeStatus::unheard),
+        status.map(NodeStatus::brokenLinks).orElse(List.of()),
         status.flatMap(NodeStatus::certificateLeftMs),
         status.filter(NodeStatus::isOpenToAll).isPresent());
   }

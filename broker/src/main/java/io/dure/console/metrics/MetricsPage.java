@@ -74,6 +74,7 @@ public final class MetricsPage implements Page {
     if (!nodeView.isWithdrawn()) {
       partitions(page, nodeView.image());
       metadata(page);
+      links(page, nodeView.links());
       machine(page);
       BackupMetrics.addTiers(page, nodeView);
       groups(page);
@@ -267,6 +268,17 @@ public final class MetricsPage implements Page {
     }
     page.counter("dure_jvm_gc_seconds", "Time spent in garbage collection", gcSeconds);
     page.counter("dure_jvm_gc_collections", "Number of garbage collections", collections);
+  }
+
+  private static void links(Series page, LocalNode.Links links) {
+    page.links(
+        "dure_peer_connected",
+        "1 if messages to (out) or from (in) another broker arrive, otherwise 0",
+        links.peers());
+    page.counter(
+        "dure_peer_timeouts",
+        "Connections to other brokers that were replaced because no data arrived",
+        links.timeouts());
   }
 
   private static void memory(Series page, List<MemoryUse> budgets) {

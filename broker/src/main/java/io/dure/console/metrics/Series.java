@@ -111,6 +111,23 @@ final class Series {
     all.metricSnapshot(counter.build());
   }
 
+  /** Adds a gauge with the labels "peer" and "direction". */
+  void links(String name, String help, List<LocalNode.Link> links) {
+    var gauge = GaugeSnapshot.builder().name(name).help(help);
+    for (LocalNode.Link link : links) {
+      gauge.dataPoint(linkPoint(link.peer(), "out", link.sends()));
+      gauge.dataPoint(linkPoint(link.peer(), "in", link.receives()));
+    }
+    all.metricSnapshot(gauge.build());
+  }
+
+  private static GaugeDataPointSnapshot linkPoint(int peer, String direction, boolean works) {
+    return GaugeDataPointSnapshot.builder()
+        .labels(Labels.of("peer", Integer.toString(peer), "direction", direction))
+        .value(works ? 1 : 0)
+        .build();
+  }
+
   /** Adds a counter with one label. */
   void counters(String name, String help, String label, Map<String, Long> byLabel) {
     var counter = CounterSnapshot.builder().name(name).help(help);

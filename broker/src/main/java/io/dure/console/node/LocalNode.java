@@ -18,6 +18,20 @@ public interface LocalNode extends NodeView {
   /** Returns the metrics, summed over the event loops. Waits for them. */
   NodeMetrics metrics();
 
+  /** Returns the state of the links to the other registered brokers. */
+  Links links();
+
+  /**
+   * @param timeouts the number of open connections that were replaced because they were dead
+   */
+  record Links(List<Link> peers, long timeouts) {}
+
+  /**
+   * @param sends whether this broker's messages reach the peer
+   * @param receives whether the peer's messages reach this broker
+   */
+  record Link(int peer, boolean sends, boolean receives) {}
+
   /** Returns this node's replicas. Waits for the event loops. */
   List<LocalReplica> replicas();
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -74,8 +75,8 @@ final class LinkMonitor {
   }
 
   /** Callable from any thread. */
-  LinkState state(NodeId node) {
-    return states.getOrDefault(node, LinkState.UNCONNECTED);
+  Map<NodeId, LinkState> states() {
+    return states;
   }
 
   /** Callable from any thread. */
@@ -89,7 +90,7 @@ final class LinkMonitor {
     peers
         .entrySet()
         .removeIf(it -> it.getValue().last.isEmpty() && !connected.contains(it.getKey()));
-    Map<NodeId, LinkState> sampled = new HashMap<>();
+    Map<NodeId, LinkState> sampled = new TreeMap<>();
     peers.forEach((node, peer) -> sampled.put(node, sample(node, peer)));
     states = sampled;
   }

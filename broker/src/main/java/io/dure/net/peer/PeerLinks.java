@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.codec.MalformedData;
 import io.dure.link.ControlLinks;
 import io.dure.memory.MemoryBudgets;
+import io.dure.model.LinkFailure;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.Connection;
 import io.dure.net.InboundConnections;
@@ -123,7 +124,26 @@ public final class PeerLinks implements Outbox {
 
   /** Returns the state of the link to a peer, as of about a second ago. */
   public LinkState state(NodeId peer) {
-    return monitor.state(peer);
+    return monitor.states().getOrDefault(peer, LinkState.UNCONNECTED);
+  }
+
+  /** Returns the broken directions of the links to running peers. */
+  public List<LinkFailure> failures() {
+    int own = self.node().value();
+    var failures = new ArrayList<LinkFailure>();
+    monitor
+        .states()
+        .forEach((peer, state) -> {
+          state
+              .outgoing()
+              .brokenMs()
+              .ifPresent(ms -> failures.add(new LinkFailure(own, peer.value(), ms)));
+          state
+              .incoming()
+              .brokenMs()
+              .ifPresent(ms -> failures.add(new LinkFailure(peer.value(), own, ms)));
+        });
+    return failures;
   }
 
   /** Returns the number of open connections that were closed because they were dead. */

@@ -16,6 +16,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.net.RequestMetrics;
 import io.dure.net.SocketLoop;
+import io.dure.net.peer.LinkState;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.Denial;
@@ -267,6 +268,19 @@ public final class InProcessNodeView implements LocalNode {
 
   private static Optional<PartitionMetrics> queryPartitions(Node here) {
     return LoopQuery.run(done -> here.collectMetrics(Runnable::run, done));
+  }
+
+  @Override
+  public Links links() {
+    List<Link> links = new ArrayList<>();
+    for (BrokerImage broker : image().brokers()) {
+      if (!broker.node().equals(self)) {
+        LinkState state = peers.state(broker.node());
+        links.add(
+            new Link(broker.node().value(), state.outgoing().works(), state.incoming().works()));
+      }
+    }
+    return new Links(links, peers.timeouts());
   }
 
   private long peerBytes() {

@@ -170,7 +170,8 @@ class AdminApiTest {
             Optional.empty(),
             Optional.empty(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     assertThat(status.memory()).containsExactly(known);
   }

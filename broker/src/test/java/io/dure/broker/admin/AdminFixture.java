@@ -15,6 +15,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.JoinTokens;
 import io.dure.controller.api.CommandResult;
+import io.dure.model.LinkFailure;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.AdminRequest.CreateJoinToken;
 import io.dure.rpc.AdminRequest.ListJoinTokens;
@@ -42,7 +43,8 @@ public final class AdminFixture {
           Optional.empty(),
           Optional.empty(),
           List.of(),
-          Optional.of("0.2.0"));
+          Optional.of("0.2.0"),
+          List.of(new LinkFailure(1, 3, 6_000)));
 
   /** The join token that every request creates. */
   String token = "secret";
