@@ -112,7 +112,7 @@ class ReplicationLinksTest {
   }
 
   @Test
-  void silentConnectionIsReplacedByTheControlConnection() throws Exception {
+  void silentConnectionIsReplacedByTheControlConnectionIfNoNewOneOpens() throws Exception {
     try (var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var one = new ToyServer(1, 0, 2, SETTINGS)) {
       server.setSoTimeout(10_000);
@@ -122,10 +122,13 @@ class ReplicationLinksTest {
         replicate(one, 1);
         assertThat(receive(control)).containsExactly(message(1));
         try (Socket _ = welcome(server, FAKE)) {
-          soon().until(() -> one.events.contains("connected 2"));
+          soon().until(() -> one.events.remove("connected 2"));
+          replicate(one, 1); // lost, because records may have caused the silence
+          server.accept().close();
+          soon().until(() -> one.events.remove("connected 2"));
           replicate(one, 1);
 
-          assertThat(receive(control)).containsExactly(message(2));
+          assertThat(receive(control)).containsExactly(message(3));
         }
       }
     }

@@ -46,6 +46,9 @@ final class ControlConnections implements ControlLinks.Host {
   /** The addresses whose other handshake version has been reported. */
   private final Set<Endpoint> otherVersions = new HashSet<>();
 
+  /** The peers whose last control connection was dead. */
+  private final Set<NodeId> timedOut = new HashSet<>();
+
   private boolean isClosed;
 
   ControlConnections(
@@ -103,7 +106,8 @@ final class ControlConnections implements ControlLinks.Host {
     Open closed = open.remove(node);
     if (closed != null) {
       Endpoint address = closed.control().address();
-      log.info("disconnected from broker {} at {}: {}", node.value(), address, reason);
+      String cause = reason.isEmpty() ? "closed by the peer" : reason;
+      log.info("disconnected from broker {} at {}: {}", node.value(), address, cause);
       closed.control().discard();
       closed.replication().close();
     }
@@ -112,6 +116,7 @@ final class ControlConnections implements ControlLinks.Host {
   @Override
   public void onExit(NodeId node) {
     log.info("broker {} has stopped", node.value());
+    timedOut.remove(node);
     monitor.forget(node);
     events.onPeerExited(node);
   }
@@ -196,6 +201,9 @@ final class ControlConnections implements ControlLinks.Host {
               self,
               () -> events.connected(node),
               () -> monitor.onSilence(node));
+      if (timedOut.remove(node)) {
+        replication.avoidControlConnection();
+      }
       open.put(node, new Open(connection, queuedBytes, replication));
       monitor.onOpened(peer, connection);
       log.info("connected to broker {} at {}", node.value(), address);
@@ -208,6 +216,7 @@ final class ControlConnections implements ControlLinks.Host {
     public void onClosed(ConnectionFailure failure) {
       if (linked.isPresent()) {
         if (failure.kind() == Kind.SILENT) {
+          timedOut.add(linked.get());
           monitor.onSilence(linked.get());
         }
         disconnect(linked.get(), failure.reason());

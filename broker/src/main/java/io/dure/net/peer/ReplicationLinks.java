@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * peer, so that no loop sends or encrypts for the others, and votes do not wait behind records. A
  * loop connects when it first has such a message. The connections are an optimization: while one is
  * not open, its messages use the control connection.
+ *
+ * <p>The exception is the first attempt after a dead connection, during which they are dropped. If
+ * the path loses only large packets, records would otherwise block the control connection too.
  */
 final class ReplicationLinks {
   private static final Logger log = LoggerFactory.getLogger(ReplicationLinks.class);
@@ -64,7 +67,15 @@ final class ReplicationLinks {
     this.onSilence = onSilence;
   }
 
-  /** Returns the calling loop's link if it is open, and otherwise tries to open it. */
+  /** Called before the first use if the previous control connection to the peer was dead. */
+  void avoidControlConnection() {
+    byLoop.forEach(each -> each.avoidsControl = true);
+  }
+
+  /**
+   * Returns the calling loop's link, or empty if the control connection should be used. Tries to
+   * open the link if necessary.
+   */
   Optional<PeerConnection> use(int loop) {
     return byLoop.get(loop).use();
   }
@@ -99,6 +110,7 @@ final class ReplicationLinks {
     private final SocketLoop sockets;
     private Optional<PeerConnection> link = Optional.empty();
     private boolean isOpen;
+    private boolean avoidsControl;
     private long openedMs;
     private long nextAttemptMs = Long.MIN_VALUE;
     private long retryMs = FIRST_RETRY_MS;
@@ -113,7 +125,7 @@ final class ReplicationLinks {
         link = Optional.of(connection);
         connection.connect(resolved);
       }
-      return isOpen ? link : Optional.empty();
+      return isOpen || avoidsControl ? link : Optional.empty();
     }
 
     @Override
@@ -130,6 +142,10 @@ final class ReplicationLinks {
           if (isOpen) {
             connection.open(responder);
             openedMs = connection.confirmedMs();
+            if (avoidsControl) {
+              avoidsControl = false;
+              reportLoss();
+            }
           } else {
             connection.close("another process has responded");
           }
@@ -139,24 +155,26 @@ final class ReplicationLinks {
 
     @Override
     public void onClosed(ConnectionFailure failure) {
-      if (isOpen) {
+      if (isOpen || avoidsControl) {
         reportLoss();
-        if (link.orElseThrow().confirmedMs() > openedMs) {
-          retryMs = FIRST_RETRY_MS;
-        }
       }
-      if (failure.kind() == ConnectionFailure.Kind.SILENT) {
-        onSilence.run();
+      if (isOpen && link.orElseThrow().confirmedMs() > openedMs) {
+        retryMs = FIRST_RETRY_MS;
       }
       link = Optional.empty();
       isOpen = false;
+      avoidsControl = failure.kind() == ConnectionFailure.Kind.SILENT;
+      log.debug("a replication connection to {} has closed: {}", address, failure.reason());
+      if (avoidsControl) {
+        onSilence.run();
+        return; // the next attempt needs no delay, because this one has lasted for seconds
+      }
       if (retryMs == MAX_RETRY_MS && !isClosed) {
         inbound
             .rejections()
             .connectFailed(
                 address, failure.reason() + "; replicating through the control connection");
       }
-      log.debug("a replication connection to {} has closed: {}", address, failure.reason());
       nextAttemptMs = inbound.nowMs() + retryMs;
       retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
     }
