@@ -63,7 +63,8 @@ final class AuthorizationFixture {
   private static final long TICK_MS = 50;
 
   private static final MetadataStatus NO_QUORUM =
-      new MetadataStatus(Optional.empty(), 0, false, 0, 0, false, List.of(), Set.of(), Map.of());
+      new MetadataStatus(
+          Optional.empty(), 0, false, 0, 0, false, List.of(), Set.of(), Map.of(), false);
 
   final FakeCluster cluster = new FakeCluster();
   final TopicId topic;

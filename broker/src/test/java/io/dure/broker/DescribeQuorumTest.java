@@ -41,7 +41,8 @@ class DescribeQuorumTest {
         false,
         List.of(self, other),
         Set.of(),
-        Map.of(other, copy));
+        Map.of(other, copy),
+        false);
   }
 
   private static DescribeQuorumRequestData of(String topic) {

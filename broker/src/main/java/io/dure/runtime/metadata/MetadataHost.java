@@ -371,7 +371,8 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
         isIncomplete(),
         quorum.voters(),
         quorum.learners(),
-        ledEpoch() >= 0 ? followers.progress() : Map.of());
+        ledEpoch() >= 0 ? followers.progress() : Map.of(),
+        quorum.awaitedVoters().isPresent());
   }
 
   // ---- the quorum core ----

@@ -17,6 +17,8 @@ import java.util.Set;
  * @param incomplete whether the local log may be missing acknowledged records
  * @param acknowledged the replication progress of each other node; empty unless this node is the
  *     leader
+ * @param awaitsVoter whether this node's election has a bare majority, and waits for another voter
+ *     because of an unclean shutdown
  */
 public record MetadataStatus(
     Optional<NodeId> leader,
@@ -27,7 +29,8 @@ public record MetadataStatus(
     boolean incomplete,
     List<NodeId> voters,
     Set<NodeId> learners,
-    Map<NodeId, FollowerProgress> acknowledged) {
+    Map<NodeId, FollowerProgress> acknowledged,
+    boolean awaitsVoter) {
   /**
    * The replication progress of one node on the metadata log.
    *

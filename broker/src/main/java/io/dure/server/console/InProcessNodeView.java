@@ -119,8 +119,14 @@ public final class InProcessNodeView implements LocalNode {
       missing.add(
           "no metadata leader is reachable; electing one requires a majority of voters %s"
               .formatted(numbers(status.voters())));
-      long reachable = status.voters().stream().filter(here.get()::reachable).count();
-      if (reachable > status.voters().size() / 2 && reachable < status.voters().size()) {
+      List<NodeId> unreached =
+          status.voters().stream()
+              .filter(voter -> !voter.equals(self) && !peers.isConnected(voter))
+              .toList();
+      if (!unreached.isEmpty()) {
+        missing.add("this broker cannot connect to voters %s".formatted(numbers(unreached)));
+      }
+      if (status.awaitsVoter()) {
         missing.add(
             "a majority is reachable, but after an unclean shutdown it waits up to"
                 + " unclean.restart.wait.ms for another broker");
