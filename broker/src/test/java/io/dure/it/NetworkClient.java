@@ -102,9 +102,13 @@ final class NetworkClient implements AutoCloseable {
 
   /** Returns the lines of a broker's metrics. */
   List<String> metrics(int node) throws IOException {
-    String url =
-        "http://%s:%d/metrics".formatted(NetworkCluster.name(node), NetworkCluster.CONSOLE);
-    return List.of(execute("get " + url).split(";", -1));
+    return List.of(get(node, "/metrics").split(";", -1));
+  }
+
+  /** Returns a page of a broker's console, whatever its status. */
+  String get(int node, String path) throws IOException {
+    return execute(
+        "get http://%s:%d%s".formatted(NetworkCluster.name(node), NetworkCluster.CONSOLE, path));
   }
 
   /** Runs a command against a broker. */

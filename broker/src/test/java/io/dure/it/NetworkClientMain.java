@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -104,7 +105,9 @@ public final class NetworkClientMain {
           "" + admin.describeMetadataQuorum().quorumInfo().get(20, TimeUnit.SECONDS).leaderId();
       case "lagging" -> findLaggingPartitions();
       case "get" -> {
-        try (InputStream page = URI.create(words[1]).toURL().openStream()) {
+        var request = (HttpURLConnection) URI.create(words[1]).toURL().openConnection();
+        boolean isOk = request.getResponseCode() == HttpURLConnection.HTTP_OK;
+        try (InputStream page = isOk ? request.getInputStream() : request.getErrorStream()) {
           yield new String(page.readAllBytes(), StandardCharsets.UTF_8);
         }
       }
