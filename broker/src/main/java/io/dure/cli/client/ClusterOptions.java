@@ -29,6 +29,9 @@ public final class ClusterOptions {
   /** The timeout of the initial probe. A slower broker may still respond to the Kafka client. */
   private static final int PROBE_TIMEOUT_MS = 1_000;
 
+  /** Longer, because a local broker often withdraws when the machine is overloaded. */
+  private static final int FALLBACK_TIMEOUT_MS = 5_000;
+
   /**
    * Lets a client try another broker in time if packets vanish. The client doubles it for each
    * retry.
@@ -362,12 +365,13 @@ public final class ClusterOptions {
    * respond, replaces it with the other brokers of its cluster.
    */
   public Map<String, Result> probeBootstrap() {
-    Map<String, Result> results = probeAll(bootstrap());
+    Map<String, Result> results = probeAll(bootstrap(), PROBE_TIMEOUT_MS);
     if (!selection().isEmpty() || !ConnectionProbe.responding(results).isEmpty()) {
       return results;
     }
     Optional<String> others = LocalBrokers.others(bootstrap);
-    Map<String, Result> local = others.map(this::probeAll).orElse(Map.of());
+    Map<String, Result> local =
+        others.map(it -> probeAll(it, FALLBACK_TIMEOUT_MS)).orElse(Map.of());
     if (ConnectionProbe.responding(local).isEmpty()) {
       return results;
     }
@@ -379,11 +383,11 @@ public final class ClusterOptions {
     return local;
   }
 
-  private Map<String, Result> probeAll(String commaSeparated) {
+  private Map<String, Result> probeAll(String commaSeparated, int waitMs) {
     List<String> addresses = List.of(commaSeparated.split(","));
     String source = isGiven("--bootstrap") ? "-b" : BOOTSTRAP_SERVERS;
     addresses.forEach(it -> ClusterSelection.requireValid(it, source));
-    return probe().probeAll(addresses, PROBE_TIMEOUT_MS);
+    return probe().probeAll(addresses, waitMs);
   }
 
   /**
