@@ -92,11 +92,13 @@ class UncleanRestartWaitTest {
   void restoredCopyLosesNoMetadata() {
     start(3, 3, WAIT_MS);
     loseTopicByRestoringCopy();
+    assertThat(cluster.alive()).anyMatch(sim -> sim.node().metadata().awaitsVoter());
 
     cluster.start(healthy);
     client.awaitServing();
 
     assertThat(client.controller().image().topic("later")).isPresent();
+    assertThat(cluster.alive()).noneMatch(sim -> sim.node().metadata().awaitsVoter());
   }
 
   /**
