@@ -185,11 +185,10 @@ class NearlyFullDiskTest {
   void coordinatorWritesMayUseDiskReserve() {
     PartitionId partition = topic("__consumer_offsets");
     commit(partition, "before");
-    NodeId leader = client.leader(partition).orElseThrow();
 
     cluster.voters().forEach(node -> limitFreeSpace(node, RESERVE / 4));
 
-    assertThat(client.produce(leader, partition, "in the reserve"))
+    assertThat(client.produce(client.awaitLeader(partition), partition, "in the reserve"))
         .isInstanceOf(AppendOutcome.Committed.class);
   }
 
