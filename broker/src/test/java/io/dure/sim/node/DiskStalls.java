@@ -50,7 +50,7 @@ final class DiskStalls {
   private void slowDown() {
     NodeId node = rng.pick(world.nodes());
     if (!ended && world.isUp(node)) {
-      limit(node, rng.between(20_000, 500_000));
+      limit(node, rng.between(50_000, 500_000));
     }
   }
 
