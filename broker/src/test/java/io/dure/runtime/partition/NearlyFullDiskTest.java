@@ -73,8 +73,9 @@ class NearlyFullDiskTest {
   }
 
   @Test
-  void leaderLowOnDiskRejectsWritesAndServesReadsUntilSpaceIsFreed() {
-    PartitionId partition = topic("t");
+  void onlyReplicaLowOnDiskRejectsWritesAndServesReadsUntilSpaceIsFreed() {
+    client.awaitServing();
+    var partition = new PartitionId(client.createTopic("t", 1, 1), 0);
     commit(partition, "before");
     NodeId leader = client.leader(partition).orElseThrow();
 
