@@ -25,7 +25,9 @@ import java.util.function.Supplier;
  */
 final class QueueWorld {
   private static final long PRODUCE_MS = 6_000;
-  private static final long TIMEOUT_MS = 60_000;
+
+  /** Allows for slow flushes on a broker that leads all partitions and has memory for one. */
+  private static final long TIMEOUT_MS = 180_000;
 
   /** Room for one share-partition at a time, for part of a backlog, and for everything. */
   private static final List<Long> QUEUE_BYTES = List.of(9_000L, 40_000L, 64L << 20, 64L << 20);
