@@ -16,8 +16,7 @@ addWords({
     au_change: 'Change',
     au_none: 'No matching entries.',
     au_truncated: 'Older entries are not shown. Narrow the search.',
-    au_missing:
-      'The entries of these brokers are missing, because they did not respond: {brokers}.',
+    au_missing: 'The entries of these brokers are missing, because they did not respond: {brokers}.',
   },
   ko: {
     audit: '감사 로그',
