@@ -53,6 +53,12 @@ public final class PeerRejections {
 
   /** Returns the cause of a failed handshake and how to fix it. */
   public static String ofHandshake(SSLException e) {
+    if (isOtherName(e)) {
+      return ("the TLS handshake failed: %s Either the name still resolves to the address of another"
+              + " broker, or the certificate is not valid for the advertised host name (see"
+              + " ssl.endpoint.identification.algorithm)")
+          .formatted(String.valueOf(e.getMessage()).replaceFirst("\\.?$", "."));
+    }
     return ("the TLS handshake failed: %s. Each broker's ssl.truststore must contain the CA of"
             + " the other brokers, and each certificate must be valid for serverAuth, clientAuth"
             + " and the advertised host name (see ssl.endpoint.identification.algorithm)")
