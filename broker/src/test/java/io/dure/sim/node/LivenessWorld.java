@@ -44,6 +44,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
     VANISHED_MACHINE,
     BROKEN_LINK,
     STALLED_DISK,
+    SLOW_DISK,
     FULL_DISK
   }
 
@@ -112,6 +113,11 @@ final class LivenessWorld implements FaultyCluster.Listener {
         world.sim(node).stallDisk(rng.pick(List.of(SimNode.DiskStall.values())));
         liveness.require(LASTING_MS);
         world.sim(node).resumeDisk();
+      }
+      case SLOW_DISK -> {
+        world.sim(node).limitDisk(rng.between(50_000, 500_000));
+        liveness.require(LASTING_MS);
+        world.sim(node).unlimitDisk();
       }
       case FULL_DISK -> {
         SimDisk disk = world.disk(node);
