@@ -108,7 +108,7 @@ final class NetworkClient implements AutoCloseable {
   /** Returns a page of a broker's console, whatever its status. */
   String get(int node, String path) throws IOException {
     return execute(
-        "get http://%s:%d%s".formatted(NetworkCluster.name(node), NetworkCluster.CONSOLE, path));
+        "get %s:%d%s".formatted(NetworkCluster.name(node), NetworkCluster.CONSOLE, path));
   }
 
   /** Runs a command against a broker. */

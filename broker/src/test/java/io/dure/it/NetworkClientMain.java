@@ -1,5 +1,6 @@
 package io.dure.it;
 
+import io.dure.net.tls.ClientContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.ssl.HttpsURLConnection;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -51,6 +53,7 @@ public final class NetworkClientMain {
   /** Makes a record larger than a packet. */
   private static final String KEY = "k".repeat(2_000);
 
+  private final Map<String, String> properties = new HashMap<>();
   private final Map<String, Object> settings = new HashMap<>();
   private final Admin admin;
   private final List<Writer> writers = new ArrayList<>();
@@ -59,11 +62,12 @@ public final class NetworkClientMain {
   private volatile boolean isStopped;
 
   private NetworkClientMain(Path file) throws IOException {
-    var properties = new Properties();
+    var stored = new Properties();
     try (Reader in = Files.newBufferedReader(file)) {
-      properties.load(in);
+      stored.load(in);
     }
-    properties.stringPropertyNames().forEach(key -> settings.put(key, properties.get(key)));
+    stored.stringPropertyNames().forEach(key -> properties.put(key, stored.getProperty(key)));
+    settings.putAll(properties);
     // A client needs its own timeouts to leave a broker whose machine has disappeared.
     settings.put("request.timeout.ms", 3_000);
     settings.put("socket.connection.setup.timeout.ms", 1_000);
@@ -104,13 +108,7 @@ public final class NetworkClientMain {
       case "controller" ->
           "" + admin.describeMetadataQuorum().quorumInfo().get(20, TimeUnit.SECONDS).leaderId();
       case "lagging" -> findLaggingPartitions();
-      case "get" -> {
-        var request = (HttpURLConnection) URI.create(words[1]).toURL().openConnection();
-        boolean isOk = request.getResponseCode() == HttpURLConnection.HTTP_OK;
-        try (InputStream page = isOk ? request.getInputStream() : request.getErrorStream()) {
-          yield new String(page.readAllBytes(), StandardCharsets.UTF_8);
-        }
-      }
+      case "get" -> get(words[1]);
       case "verify" -> verify();
       default -> throw new IllegalArgumentException(words[0]);
     };
@@ -126,6 +124,20 @@ public final class NetworkClientMain {
     }
     writers.forEach(writer -> writer.thread.start());
     return "";
+  }
+
+  /** The console uses TLS if the brokers do. */
+  private String get(String address) throws Exception {
+    boolean isSecure = properties.containsKey("security.protocol");
+    URI page = URI.create((isSecure ? "https://" : "http://") + address);
+    var request = (HttpURLConnection) page.toURL().openConnection();
+    if (request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(ClientContext.of(properties).getSocketFactory());
+    }
+    boolean isOk = request.getResponseCode() == HttpURLConnection.HTTP_OK;
+    try (InputStream body = isOk ? request.getInputStream() : request.getErrorStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private String findLaggingPartitions() throws Exception {

@@ -101,8 +101,9 @@ class NetworkFaultsIT {
         .during(Duration.ofSeconds(7))
         .untilAsserted(
             () -> assertThat(cluster.nodes()).allMatch(node -> cluster.process(node).isAlive()));
+    // Of two brokers, one is the only voter, and does not start before the other has responded.
     assertThat(client.get(1, "/health/ready"))
-        .contains("cannot connect to voters")
+        .contains(cluster.nodes().size() > 2 ? "cannot connect to voters" : "not ready")
         .doesNotContain("unclean");
     cluster.updateNames();
   }
