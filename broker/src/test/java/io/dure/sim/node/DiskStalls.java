@@ -26,6 +26,12 @@ final class DiskStalls {
 
   private static final long RETURN_TIMEOUT_MS = 20_000;
 
+  /**
+   * The longest flush of the other disks. The short timeouts do not adapt, so with slower flushes
+   * the votes of a bare majority would rarely arrive in time.
+   */
+  private static final long HEALTHY_FLUSH_MS = 30;
+
   private final NodeWorld world;
   private final SimScheduler scheduler;
   private final SimRng rng;
@@ -90,6 +96,8 @@ final class DiskStalls {
       return false;
     }
     world.await("all replicas are complete", RETURN_TIMEOUT_MS, world::areAllComplete);
+    long maxFlushUs = 1_000L * Math.min(world.faults().maxFlushMs(), HEALTHY_FLUSH_MS);
+    world.nodes().forEach(each -> world.sim(each).maxFlushUs(maxFlushUs));
     NodeId node =
         world.controllerNode().filter(_ -> rng.chance(400)).orElse(rng.pick(world.nodes()));
     if (rng.below(3) == 0) {
