@@ -100,7 +100,8 @@ final class RemoteEnd {
   void sendHelloResponse(int correlationId, PeerHello.Response response) {
     unsent.add(new ResponseFrame.Bytes(PeerHello.responseFrame(correlationId, response)));
     if (response instanceof PeerHello.Response.Rejection(String reason, var _)) {
-      unsent.closeWhenSent("rejected: " + reason);
+      // A broker finds out in this way, repeatedly, that an address is its own.
+      unsent.closeWhenSent(reason.equals(PeerHello.OWN_ADDRESS) ? "" : "rejected: " + reason);
     }
   }
 

@@ -57,6 +57,9 @@ public record PeerHello(
    */
   public static final short HANDSHAKE_VERSION = 10;
 
+  /** The reason with which a node rejects its own hello. */
+  public static final String OWN_ADDRESS = "a broker cannot connect to itself";
+
   /** An inclusive range of peer protocol versions. */
   public record Versions(int min, int max) {
     /**

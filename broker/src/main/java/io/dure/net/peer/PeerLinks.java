@@ -207,8 +207,7 @@ public final class PeerLinks implements Outbox {
             : new PeerHello.Response.Rejection(NO_CONTROL_CONNECTION, currentHello());
       }
       if (hello.process().equals(self.process())) {
-        return new PeerHello.Response.Rejection(
-            "a broker cannot connect to itself", currentHello());
+        return new PeerHello.Response.Rejection(PeerHello.OWN_ADDRESS, currentHello());
       }
       Optional<String> rejection =
           ClusterMembershipCheck.rejection(self, hello)
