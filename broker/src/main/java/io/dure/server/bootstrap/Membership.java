@@ -217,7 +217,8 @@ public final class Membership implements VoterSource {
       if (!joining && !peer.voters().contains(self)) {
         throw new ConfigException(
             ("broker %d at %s belongs to a cluster whose founding members %s do not include"
-                    + " this broker (ID %d); use --join to join that cluster")
+                    + " this broker (ID %d); use --join to join that cluster, or check that the names in"
+                    + " --cluster resolve to the intended brokers")
                 .formatted(
                     peer.node().value(),
                     peer.endpoint(),
