@@ -111,13 +111,13 @@ final class NetworkClient implements AutoCloseable {
         "get %s:%d%s".formatted(NetworkCluster.name(node), NetworkCluster.CONSOLE, path));
   }
 
-  /** Runs a command against a broker. */
-  DureProcess.Result dure(int node, String... args) throws Exception {
+  /** Runs a command with the addresses of these brokers. */
+  DureProcess.Result dure(List<Integer> nodes, String... args) throws Exception {
     List<String> command = new ArrayList<>(Launcher.command());
     command.add(1, resolver);
     command.addAll(0, wrapper);
     command.addAll(List.of(args));
-    command.addAll(List.of("-b", NetworkCluster.endpoint(node), "--timeout", "25000"));
+    command.addAll(List.of("-b", NetworkCluster.endpoints(nodes), "--timeout", "25000"));
     command.addAll(List.of("--command-config", settingsFile.toString()));
     return DureProcess.awaitResult(new ProcessBuilder(command).start(), args[0], 90);
   }

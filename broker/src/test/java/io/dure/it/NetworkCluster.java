@@ -53,6 +53,10 @@ final class NetworkCluster implements AutoCloseable {
     return name(node) + ":" + PORT;
   }
 
+  static String endpoints(List<Integer> nodes) {
+    return nodes.stream().map(NetworkCluster::endpoint).collect(Collectors.joining(","));
+  }
+
   /** Returns the IP address at which a broker first starts. */
   static String firstAddress(int node) {
     return TestNetwork.address(10 + node);
@@ -64,7 +68,7 @@ final class NetworkCluster implements AutoCloseable {
 
   /** Starts all brokers and the client's process, and waits until the brokers are ready. */
   NetworkClient start() throws Exception {
-    Map<String, String> settings = new HashMap<>(Map.of("bootstrap.servers", endpoints()));
+    Map<String, String> settings = new HashMap<>(Map.of("bootstrap.servers", endpoints(nodes())));
     if (shape.tls) {
       authority = Optional.of(CertificateAuthority.create(directory, "ca"));
       for (int node : nodes()) {
@@ -93,16 +97,13 @@ final class NetworkCluster implements AutoCloseable {
         BrokerCommand.of(program, listener, directory.resolve(name(node)))
             .withNodeId(node)
             .withAdvertisedAddress(endpoint(node))
-            .withArguments(List.of("--cluster", endpoints(), "--console", "0.0.0.0:" + CONSOLE))
+            .withArguments(
+                List.of("--cluster", endpoints(nodes()), "--console", "0.0.0.0:" + CONSOLE))
             .withSettings(Map.of("num.network.threads", Integer.toString(shape.loops)))
             .withSettings(Map.of("transaction.state.log.num.partitions", "" + shape.brokers))
             .withSettings(authority.map(it -> it.settings(name(node))).orElse(Map.of()))
             .withWrapper(host(node).wrapper());
     processes.put(node, BrokerProcess.start(command, directory.resolve(name(node) + ".log")));
-  }
-
-  private String endpoints() {
-    return nodes().stream().map(NetworkCluster::endpoint).collect(Collectors.joining(","));
   }
 
   void awaitReady() {

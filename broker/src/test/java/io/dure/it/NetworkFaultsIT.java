@@ -172,7 +172,7 @@ class NetworkFaultsIT {
     cluster.network().dropConnections(cluster.host(from), cluster.host(to), PORT);
 
     client.assertWritesContinue(LIMIT, Duration.ofSeconds(15));
-    assertReported(from, to, from);
+    assertReported(from, to, List.of(from));
     cluster.network().dropConnections(cluster.host(to), cluster.host(from), PORT);
     client.assertWritesContinue(LIMIT, Duration.ofSeconds(15));
     assertRecovery();
@@ -191,14 +191,15 @@ class NetworkFaultsIT {
       cluster.network().dropConnections(cluster.host(from), cluster.host(to), PORT);
 
       client.assertWritesContinue(LIMIT, Duration.ofSeconds(10));
-      assertReported(from, to, others.get(1));
+      // The first address is that of the broker that is cut off from the controller.
+      assertReported(from, to, others);
       cluster.network().repair();
       client.awaitInSync();
     }
     assertRecovery();
   }
 
-  private void assertReported(int from, int to, int bootstrap) throws Exception {
+  private void assertReported(int from, int to, List<Integer> bootstrap) throws Exception {
     DureProcess.Result doctor = client.dure(bootstrap, "doctor", "--language", "en");
     assertThat(doctor.out().replaceAll("\\s+", " "))
         .contains("Broker %d has been unable to reach broker %d".formatted(from, to));
@@ -221,8 +222,7 @@ class NetworkFaultsIT {
         .dropLargerThan(1_400, cluster.host(others.get(0)), cluster.host(others.get(1)));
 
     client.assertWritesContinue(LIMIT, Duration.ofSeconds(30));
-    assertThat(client.dure(others.get(0), "doctor", "--language", "en").out())
-        .contains("unable to reach");
+    assertThat(client.dure(others, "doctor", "--language", "en").out()).contains("unable to reach");
     assertRecovery();
   }
 

@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -153,6 +154,20 @@ class UnresponsiveBootstrapIT {
       assertSuccess(run(all, "topic delete t"));
       assertSuccess(run(all, "topic restore t"));
       assertThat(run(all, "doctor").out()).containsPattern("ok +cluster +3 brokers");
+    }
+  }
+
+  @Test
+  void addressesOfDifferentClustersAreRejected() throws Exception {
+    try (var one = ClusterFork.start(1, Files.createDirectory(directory.resolve("one")));
+        var other = ClusterFork.start(1, Files.createDirectory(directory.resolve("other")))) {
+      for (String command : List.of("topic list", "doctor")) {
+        Result result = run(one.address(1) + "," + other.address(1), command);
+
+        assertThat(result.status()).isOne();
+        assertThat(result.errors())
+            .contains("different clusters", one.address(1), other.address(1));
+      }
     }
   }
 

@@ -398,7 +398,7 @@ public final class ClusterOptions {
     Map<String, Result> results = probeBootstrap();
     List<String> responding = ConnectionProbe.responding(results);
     if (!responding.isEmpty()) {
-      return responding;
+      return BootstrapBrokers.select(responding, sockets());
     }
     boolean slow = false;
     Optional<String> closed = Optional.empty();

@@ -2,6 +2,7 @@ package io.dure.cli.cluster;
 
 import static io.dure.text.Json.object;
 
+import io.dure.cli.client.BootstrapBrokers;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.FailureText;
@@ -84,7 +85,7 @@ public final class DoctorCommand implements Callable<Integer> {
     fromOutside = !cluster.bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
     List<String> reached = probeBootstrap();
     if (!reached.isEmpty()) {
-      List<String> reachable = probeBrokers(reached);
+      List<String> reachable = probeBrokers(BootstrapBrokers.select(reached, cluster.sockets()));
       if (!reachable.isEmpty()) {
         // Use only reachable addresses. Otherwise the client would time out on each of the others.
         cluster.bootstrap = String.join(",", reachable);
