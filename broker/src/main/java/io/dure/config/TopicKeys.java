@@ -32,8 +32,10 @@ public final class TopicKeys {
 
   private static final ValueType<String> CODECS =
       oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer");
+
+  /** The repetition is possessive, because matching would otherwise recurse for each replica. */
   private static final ValueType<List<String>> REPLICAS =
-      LIST.matching("|\\*|none|\\d+:\\d+(,\\d+:\\d+)*", "expected PARTITION:BROKER,… or *");
+      LIST.matching("|\\*|none|\\d+:\\d+(,\\d+:\\d+)*+", "expected PARTITION:BROKER,… or *");
 
   public static final Setting<Boolean> BACKUP =
       KEYS.topic("backup.enable", BOOLEAN, "true")

@@ -54,7 +54,7 @@ record Jaas(Map<String, String> options) {
    * password.
    */
   private static String sanitize(String module) {
-    return module.matches("([a-z]\\w*\\.)+[A-Z]\\w*Module") ? module : "another login module";
+    return module.matches("([a-z]\\w*\\.)++[A-Z]\\w*Module") ? module : "another login module";
   }
 
   /** Returns the PLAIN users and their passwords, from {@code user_NAME="PASSWORD"}. */
