@@ -21,6 +21,9 @@ import java.util.TreeSet;
  * in a third of the runs, after all other faults have ended.
  */
 final class LostReplicasScenario {
+  /** Three intervals of the scrubber. */
+  private static final long SCRUB_MS = 1_500;
+
   private static final long CONTROLLER_TIMEOUT_MS = 15_000;
 
   private final NodeWorld world;
@@ -48,6 +51,9 @@ final class LostReplicasScenario {
     if (!wanted || ConvergenceCheck.activeProducers(world).isEmpty()) {
       return false;
     }
+    // The tail cache can hide a flipped bit from the preceding check, but not from the scrubber.
+    // Losing the other replicas before the repair would leave no intact copy.
+    scheduler.runForMs(SCRUB_MS);
     for (int i = 0; i <= rng.below(2); i++) {
       world.await("a controller", CONTROLLER_TIMEOUT_MS, () -> world.committedImage().isPresent());
       PartitionId partition = rng.pick(ConvergenceCheck.activeProducers(world)).partition();
