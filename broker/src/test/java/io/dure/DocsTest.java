@@ -38,8 +38,8 @@ import picocli.CommandLine;
 class DocsTest {
   /**
    * Names that are accepted without a declaration: Kafka server and tool names that are not in the
-   * client library, librdkafka settings, systemd directives, and class name suffixes that the
-   * project avoids.
+   * client library, librdkafka settings, systemd directives, class name suffixes that the project
+   * avoids, and names of other kinds that look like a setting, a class or a file.
    */
   private static final Set<String> OTHERS =
       Set.of(
@@ -53,7 +53,18 @@ class DocsTest {
           "LimitNOFILE",
           "Impl",
           "Manager",
-          "Util");
+          "Util",
+          "KafkaShareConsumer",
+          "admin.env",
+          "admin.kcat",
+          "audit.log.1",
+          "ca.pem",
+          "dlq.billing",
+          "io.dure.test",
+          "broker/decommission",
+          "broker/drain",
+          "broker/settings",
+          "broker/undrain");
 
   private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
@@ -454,6 +465,7 @@ class DocsTest {
 
   private static List<String> wrongFiles(Page page) {
     return page.spans(PATH).stream()
+        .filter(word -> !OTHERS.contains(word.text()))
         .filter(word -> !Files.exists(ROOT.resolve(word.text())))
         .map(word -> word.unknown("file"))
         .toList();
