@@ -119,7 +119,7 @@ final class AclWorkload {
         rng.between(5, 250),
         () -> {
           if (!stopped) {
-            world.controller().ifPresent(this::change);
+            world.cluster().controller().ifPresent(this::change);
             scheduleNext();
           }
         });
@@ -137,7 +137,7 @@ final class AclWorkload {
           rng.between(1, 4_000),
           () -> {
             if (!stopped && !controller.isDead()) {
-              world.bringDown(controller.id(), rng.below(2) == 0);
+              world.processes().bringDown(controller.id(), rng.below(2) == 0);
               world.restartLater(controller.id());
             }
           });
@@ -165,7 +165,7 @@ final class AclWorkload {
   /** Revokes a permission, and retries at the next controller until the request is acknowledged. */
   private void revokeUntilAcknowledged(Grant grant) {
     if (grant.revokedMs == NEVER) {
-      world.controller().ifPresent(controller -> revoke(controller, grant));
+      world.cluster().controller().ifPresent(controller -> revoke(controller, grant));
       scheduler.afterMs(1_000, () -> revokeUntilAcknowledged(grant));
     }
   }

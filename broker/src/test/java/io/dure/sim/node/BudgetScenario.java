@@ -52,9 +52,9 @@ final class BudgetScenario {
   void run() {
     if (rng.below(4) == 0) {
       exhaust();
-      NodeId node = world.controllerNode().orElse(world.nodes().getFirst());
-      world.bringDown(node, false);
-      world.bringUp(node);
+      NodeId node = world.cluster().controllerNode().orElse(world.nodes().getFirst());
+      world.processes().bringDown(node, false);
+      world.processes().bringUp(node);
       exhaust();
     }
   }
@@ -62,11 +62,11 @@ final class BudgetScenario {
   private void exhaust() {
     world.log("clients exhaust the memory budgets");
     exhaust(Budget.METADATA, this::createAcls);
-    world.newestImage().forClients().topics().stream()
+    world.cluster().newestImage().forClients().topics().stream()
         .filter(
             topic -> world.topics().exists(topic.id()) && !world.topics().isCompacted(topic.id()))
         .flatMap(topic -> topic.partitions().stream().map(PartitionImage::id))
-        .filter(world::hasLeader)
+        .filter(world.cluster()::hasLeader)
         .findFirst()
         .ifPresent(partition -> exhaust(Budget.PRODUCERS, () -> createProducers(partition)));
     world.scheduler().runForMs(1_100); // until every node has measured its metadata
@@ -86,13 +86,13 @@ final class BudgetScenario {
 
   private long rejections(Budget budget) {
     return world.nodes().stream()
-        .mapToLong(node -> world.sim(node).node().memory().of(budget).rejections())
+        .mapToLong(node -> world.cluster().sim(node).node().memory().of(budget).rejections())
         .sum();
   }
 
   private void createAcls() {
     List<Acl> acls = Stream.generate(this::newAcl).limit(rng.between(1, 40)).toList();
-    Optional<SimNode> controller = world.controller();
+    Optional<SimNode> controller = world.cluster().controller();
     controller.ifPresent(
         it -> it.node().command(new Command.CreateAcls(acls), Runnable::run, _ -> {}));
   }

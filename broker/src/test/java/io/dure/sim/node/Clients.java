@@ -72,7 +72,7 @@ final class Clients {
 
   /** Advances producers and consumers by one step every few milliseconds. */
   void drive() {
-    SimNode any = world.sim(rng.pick(world.nodes()));
+    SimNode any = world.cluster().sim(rng.pick(world.nodes()));
     if (any != null && !any.isDead()) {
       for (TopicImage topic : any.node().image().topics()) {
         if (world.topics().exists(topic.id())) {
@@ -143,14 +143,14 @@ final class Clients {
 
   /** Returns the leader according to a random node, whose metadata may be stale. */
   Optional<NodeId> reportedLeader(PartitionId partition) {
-    SimNode asked = world.sim(rng.pick(world.nodes()));
+    SimNode asked = world.cluster().sim(rng.pick(world.nodes()));
     return asked == null || asked.isDead() || asked.isFrozen() || asked.isWithdrawn()
         ? Optional.empty()
         : asked
             .node()
             .leaderForClients(partition)
             .map(each -> each.leader())
-            .filter(world::isUp)
+            .filter(world.cluster()::isUp)
             .filter(leader -> addresses.isAdvertised(asked.node().image(), leader));
   }
 
@@ -159,10 +159,11 @@ final class Clients {
       PartitionId partition,
       ByteBuffer batch,
       BiConsumer<NodeIncarnation, AppendOutcome> done) {
-    if (world.isUp(to)) {
-      NodeIncarnation incarnation = world.incarnation(to);
+    if (world.cluster().isUp(to)) {
+      NodeIncarnation incarnation = world.processes().incarnation(to);
       Runnable served = world.restores().checkOfRequest(to, partition);
       world
+          .cluster()
           .sim(to)
           .node()
           .partitions()
@@ -199,9 +200,10 @@ final class Clients {
     if (to.isEmpty() || most <= 0) {
       return;
     }
-    NodeIncarnation incarnation = world.incarnation(to.get());
+    NodeIncarnation incarnation = world.processes().incarnation(to.get());
     long offset = rng.below(2) == 0 ? most : rng.between(0, most);
     world
+        .cluster()
         .sim(to.get())
         .node()
         .partitions()
@@ -224,14 +226,15 @@ final class Clients {
 
   private void read(PartitionId partition) {
     NodeId from = rng.pick(world.nodes());
-    if (!world.isUp(from)) {
+    if (!world.cluster().isUp(from)) {
       return;
     }
-    NodeIncarnation incarnation = world.incarnation(from);
+    NodeIncarnation incarnation = world.processes().incarnation(from);
     Runnable served = world.restores().checkOfRequest(from, partition);
     long end = committed.of(partition).end();
     long offset = committed.of(partition).floor(rng.between(0, Math.max(0, end)));
     world
+        .cluster()
         .sim(from)
         .node()
         .partitions()

@@ -57,7 +57,7 @@ final class ConvergenceCheck {
   }
 
   void check() {
-    world.await("all nodes are serving", TIMEOUT_MS, world::allServe);
+    world.await("all nodes are serving", TIMEOUT_MS, world.cluster()::allServe);
     world.await(
         "clients receive the current addresses of all nodes",
         DISCOVERY_TIMEOUT_MS,
@@ -83,14 +83,14 @@ final class ConvergenceCheck {
         TIMEOUT_MS,
         () -> differences().isEmpty());
     for (int i = 0; i < Switches.BIT_ROT_ROUNDS; i++) {
-      world.corruptHealthyDisk();
+      world.damagedDisks().corruptHealthyDisk();
       world.await(
           () -> "disk corruption is repaired: " + damaged(),
           REPAIR_TIMEOUT_MS,
           () -> damaged().isEmpty());
     }
     world.await(
-        () -> "the cluster is balanced by load: " + world.balance(),
+        () -> "the cluster is balanced by load: " + world.loadBalancing().lastResponse(),
         LOAD_BALANCE_TIMEOUT_MS,
         world::isLoadBalanced);
     world.await(
@@ -103,11 +103,11 @@ final class ConvergenceCheck {
         () -> differences().isEmpty());
     List<NodeFact.Acknowledged> never =
         world.observer().acknowledgedButNeverCommitted().stream()
-            .filter(each -> world.image().partition(each.partition()).isPresent())
+            .filter(each -> world.cluster().image().partition(each.partition()).isPresent())
             .toList();
     List<NodeFact.Read> ahead =
         world.observer().unverifiedReads().stream()
-            .filter(each -> world.image().partition(each.partition()).isPresent())
+            .filter(each -> world.cluster().image().partition(each.partition()).isPresent())
             .toList();
     if (!ahead.isEmpty()) {
       throw new Violation("served to a consumer, but never committed: " + ahead);
@@ -115,9 +115,9 @@ final class ConvergenceCheck {
     if (!never.isEmpty()) {
       throw new Violation("acknowledged, but never committed: " + never);
     }
-    byte[] image = ImageSnapshot.write(world.image());
+    byte[] image = ImageSnapshot.write(world.cluster().image());
     for (NodeId node : world.nodes()) {
-      if (!Arrays.equals(image, ImageSnapshot.write(world.sim(node).node().image()))) {
+      if (!Arrays.equals(image, ImageSnapshot.write(world.cluster().sim(node).node().image()))) {
         throw new Violation("the metadata image of " + node + " differs");
       }
     }
@@ -133,7 +133,7 @@ final class ConvergenceCheck {
     }
     return opened
         && world.nodes().stream()
-            .map(node -> world.sim(node).node().image())
+            .map(node -> world.cluster().sim(node).node().image())
             .noneMatch(image -> world.nodes().stream().anyMatch(image::isDrained));
   }
 
@@ -142,7 +142,7 @@ final class ConvergenceCheck {
     Map<NodeId, BrokerDuty> open = new TreeMap<>();
     world.nodes().forEach(node -> open.put(node, BrokerDuty.OPEN));
     return Planner.plan(
-        Layout.of(world.image(), open, PartitionWeights.UNKNOWN, 3, false),
+        Layout.of(world.cluster().image(), open, PartitionWeights.UNKNOWN, 3, false),
         ImbalanceTolerance.DEFAULT,
         Integer.MAX_VALUE);
   }
@@ -151,7 +151,7 @@ final class ConvergenceCheck {
   static List<Producer> activeProducers(NodeWorld world) {
     return world.clients().producers().stream()
         .filter(each -> !each.isStopped())
-        .filter(each -> world.image().partition(each.partition()).isPresent())
+        .filter(each -> world.cluster().image().partition(each.partition()).isPresent())
         .toList();
   }
 
@@ -161,14 +161,14 @@ final class ConvergenceCheck {
     Map<PartitionId, List<NodeProbe.Replica>> replicas =
         new TreeMap<>(Comparator.comparing(PartitionId::toString));
     for (NodeId node : world.nodes()) {
-      if (!world.isUp(node)) {
+      if (!world.cluster().isUp(node)) {
         return List.of(node + " is down");
       }
-      if (!NodeProbe.isComplete(world.sim(node).node())) {
+      if (!NodeProbe.isComplete(world.cluster().sim(node).node())) {
         found.add(node + " still has an incomplete replica");
       }
       NodeProbe.each(
-          world.sim(node).node(),
+          world.cluster().sim(node).node(),
           each -> replicas.computeIfAbsent(each.partition(), _ -> new ArrayList<>()).add(each));
     }
     replicas.forEach((partition, all) -> {
@@ -178,7 +178,7 @@ final class ConvergenceCheck {
         found.add("a replica of %s cannot be read: %s".formatted(partition, e.getMessage()));
       }
     });
-    for (TopicImage topic : world.image().topics()) {
+    for (TopicImage topic : world.cluster().image().topics()) {
       for (PartitionImage partition : topic.partitions()) {
         if (!replicas.containsKey(partition.id())
             || replicas.get(partition.id()).size() != partition.replicas().size()) {
@@ -204,7 +204,9 @@ final class ConvergenceCheck {
 
   private Map<NodeId, String> described(PartitionId partition) {
     Map<NodeId, String> all = new TreeMap<>();
-    world.nodes().forEach(node -> all.put(node, world.sim(node).node().describe(partition)));
+    world
+        .nodes()
+        .forEach(node -> all.put(node, world.cluster().sim(node).node().describe(partition)));
     return all;
   }
 

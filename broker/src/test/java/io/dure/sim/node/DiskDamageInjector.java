@@ -177,8 +177,8 @@ final class DiskDamageInjector {
     SimDisk disk = disks.get(node);
     durability.damaged(node);
     damaged = Optional.of(node);
-    if (world.isUp(node)) {
-      world.bringDown(node, true);
+    if (world.cluster().isUp(node)) {
+      world.processes().bringDown(node, true);
     } else {
       disk.crash();
     }
@@ -209,8 +209,8 @@ final class DiskDamageInjector {
 
   /** Stops another node, which leaves fewer nodes that have the data that the damaged one lost. */
   private void takeDown(NodeId other) {
-    if (!stopped && !isDamaged(other) && world.isUp(other)) {
-      world.bringDown(other, rng.below(2) == 0);
+    if (!stopped && !isDamaged(other) && world.cluster().isUp(other)) {
+      world.processes().bringDown(other, rng.below(2) == 0);
       world.restartLater(other);
     }
   }
@@ -222,7 +222,7 @@ final class DiskDamageInjector {
     scheduler.afterMs(
         POLL_INTERVAL_MS,
         () -> {
-          if (!world.isUp(node) || !world.sim(node).node().isServing()) {
+          if (!world.cluster().isUp(node) || !world.cluster().sim(node).node().isServing()) {
             pollUntilRecovered(node, Map.of(), onRecovered);
           } else if (ends.isEmpty()) {
             pollUntilRecovered(node, committed.ends(), onRecovered);
@@ -238,11 +238,11 @@ final class DiskDamageInjector {
   }
 
   private boolean hasRecovered(NodeId node, Map<PartitionId, Long> ends) {
-    Optional<ClusterImage> image = world.committedImage();
+    Optional<ClusterImage> image = world.cluster().committedImage();
     var open = new HashMap<PartitionId, NodeProbe.Replica>();
-    NodeProbe.each(world.sim(node).node(), each -> open.put(each.partition(), each));
+    NodeProbe.each(world.cluster().sim(node).node(), each -> open.put(each.partition(), each));
     return image.isPresent()
-        && NodeProbe.isComplete(world.sim(node).node())
+        && NodeProbe.isComplete(world.cluster().sim(node).node())
         && hasCommitted(node, PartitionId.METADATA, ends, open)
         && partitions(image.get()).stream()
             .filter(each -> each.hasMember(node))
@@ -251,19 +251,19 @@ final class DiskDamageInjector {
 
   /** Describes why the damaged disk has not recovered yet, for failure messages. */
   String describeMissingData() {
-    if (damaged.isEmpty() || world.committedImage().isEmpty()) {
+    if (damaged.isEmpty() || world.cluster().committedImage().isEmpty()) {
       return "";
     }
     NodeId node = damaged.get();
     var open = new HashMap<PartitionId, NodeProbe.Replica>();
-    NodeProbe.each(world.sim(node).node(), each -> open.put(each.partition(), each));
+    NodeProbe.each(world.cluster().sim(node).node(), each -> open.put(each.partition(), each));
     var found = new ArrayList<String>();
-    if (!NodeProbe.isComplete(world.sim(node).node())) {
+    if (!NodeProbe.isComplete(world.cluster().sim(node).node())) {
       found.add("some replica is incomplete");
     }
     Map<PartitionId, Long> ends = committed.ends();
     var wanted = new ArrayList<>(List.of(PartitionId.METADATA));
-    partitions(world.committedImage().get()).stream()
+    partitions(world.cluster().committedImage().get()).stream()
         .filter(each -> each.hasMember(node))
         .forEach(each -> wanted.add(each.id()));
     for (PartitionId partition : wanted) {
@@ -341,7 +341,7 @@ final class DiskDamageInjector {
   }
 
   private boolean isMetByAll(NodeId node, Condition condition) {
-    Optional<SimNode> controller = world.controller();
+    Optional<SimNode> controller = world.cluster().controller();
     if (controller.isEmpty()) {
       return false;
     }

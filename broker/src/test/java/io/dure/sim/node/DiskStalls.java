@@ -55,19 +55,19 @@ final class DiskStalls {
 
   private void slowDown() {
     NodeId node = rng.pick(world.nodes());
-    if (!ended && world.isUp(node)) {
+    if (!ended && world.cluster().isUp(node)) {
       limit(node, rng.between(50_000, 500_000));
     }
   }
 
   private void limit(NodeId node, long bytesPerSecond) {
     world.log(node, "its disk writes " + bytesPerSecond + " bytes per second");
-    world.sim(node).limitDisk(bytesPerSecond);
+    world.cluster().sim(node).limitDisk(bytesPerSecond);
   }
 
   private void stallBriefly() {
     NodeId node = rng.pick(world.nodes());
-    if (!ended && world.isUp(node)) {
+    if (!ended && world.cluster().isUp(node)) {
       stall(node);
       scheduler.afterMs(rng.between(100, 4_000), this::resume);
     }
@@ -75,7 +75,10 @@ final class DiskStalls {
 
   void end() {
     ended = true;
-    world.nodes().stream().filter(world::isUp).map(world::sim).forEach(SimNode::unlimitDisk);
+    world.nodes().stream()
+        .filter(world.cluster()::isUp)
+        .map(world.cluster()::sim)
+        .forEach(SimNode::unlimitDisk);
     resume();
   }
 
@@ -85,8 +88,8 @@ final class DiskStalls {
         RETURN_TIMEOUT_MS,
         () ->
             world.nodes().stream()
-                .filter(world::isUp)
-                .map(world::sim)
+                .filter(world.cluster()::isUp)
+                .map(world.cluster()::sim)
                 .noneMatch(SimNode::isWithdrawn));
   }
 
@@ -95,11 +98,15 @@ final class DiskStalls {
     if (!Switches.ALWAYS_STALL && rng.below(3) > 0) {
       return false;
     }
-    world.await("all replicas are complete", RETURN_TIMEOUT_MS, world::areAllComplete);
+    world.await("all replicas are complete", RETURN_TIMEOUT_MS, world.cluster()::areAllComplete);
     long maxFlushUs = 1_000L * Math.min(world.faults().maxFlushMs(), HEALTHY_FLUSH_MS);
-    world.nodes().forEach(each -> world.sim(each).maxFlushUs(maxFlushUs));
+    world.nodes().forEach(each -> world.cluster().sim(each).maxFlushUs(maxFlushUs));
     NodeId node =
-        world.controllerNode().filter(_ -> rng.chance(400)).orElse(rng.pick(world.nodes()));
+        world
+            .cluster()
+            .controllerNode()
+            .filter(_ -> rng.chance(400))
+            .orElse(rng.pick(world.nodes()));
     if (rng.below(3) == 0) {
       checkSlowDisk(node);
     } else {
@@ -111,12 +118,12 @@ final class DiskStalls {
     world.await(
         "the node is live again",
         RETURN_TIMEOUT_MS,
-        () -> world.committedImage().filter(image -> image.isLive(node)).isPresent());
+        () -> world.cluster().committedImage().filter(image -> image.isLive(node)).isPresent());
     return true;
   }
 
   private void checkSlowDisk(NodeId node) {
-    SimNode sim = world.sim(node);
+    SimNode sim = world.cluster().sim(node);
     long withdrawals = sim.node().withdrawal().count();
     limit(node, rng.between(3_000, 20_000));
     keepWriting(node, WRITABLE_WHILE_SLOW_MS);
@@ -145,7 +152,8 @@ final class DiskStalls {
                 .formatted(
                     node,
                     waiting(producers, node).stream()
-                        .map(each -> each + ", " + world.newestImage().partition(each.partition()))
+                        .map(each ->
+                            each + ", " + world.cluster().newestImage().partition(each.partition()))
                         .toList()),
         withinMs,
         () -> waiting(producers, node).isEmpty());
@@ -159,6 +167,7 @@ final class DiskStalls {
 
   private boolean hasQuorumWithout(NodeId node, Producer producer) {
     return world
+        .cluster()
         .newestImage()
         .partition(producer.partition())
         .filter(partition -> partition.votingSets().stream().allMatch(set -> hasQuorum(set, node)))
@@ -173,8 +182,8 @@ final class DiskStalls {
   private void stall(NodeId node) {
     SimNode.DiskStall kind = rng.pick(List.of(SimNode.DiskStall.values()));
     world.log(node, "its disk stalls: " + kind);
-    stalled = Optional.of(world.sim(node));
-    world.sim(node).stallDisk(kind);
+    stalled = Optional.of(world.cluster().sim(node));
+    world.cluster().sim(node).stallDisk(kind);
   }
 
   private void resume() {

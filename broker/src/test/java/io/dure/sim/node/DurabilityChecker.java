@@ -11,9 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -54,7 +54,8 @@ final class DurabilityChecker {
     inMemory.add(partition);
   }
 
-  private TreeMap<String, ByteBuffer> files(NodeId node, PartitionId partition, String directory) {
+  private NavigableMap<String, ByteBuffer> files(
+      NodeId node, PartitionId partition, String directory) {
     SimDisk disk = disks.get(node);
     return inMemory.contains(partition)
         ? disk.currentFiles(directory)
@@ -277,7 +278,7 @@ final class DurabilityChecker {
     if (location == null) {
       return false;
     }
-    TreeMap<String, ByteBuffer> files = files(node, partition, location.directory);
+    NavigableMap<String, ByteBuffer> files = files(node, partition, location.directory);
     Segments segments = segments(node, partition, location.directory);
     // A snapshot covers all metadata before its end offset, even if those records are damaged or
     // deleted.

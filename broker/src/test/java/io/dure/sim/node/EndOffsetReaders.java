@@ -69,7 +69,7 @@ final class EndOffsetReaders {
         () -> {
           List<Producer> producers = world.clients().producers();
           NodeId node = rng.pick(world.nodes());
-          if (!producers.isEmpty() && world.isUp(node)) {
+          if (!producers.isEmpty() && world.cluster().isUp(node)) {
             query(node, rng.pick(producers).partition());
           }
           next();
@@ -78,12 +78,12 @@ final class EndOffsetReaders {
 
   private void query(NodeId any, PartitionId partition) {
     Optional<NodeId> leader =
-        world.sim(any).node().leaderForClients(partition).map(x -> x.leader());
-    NodeId node = rng.below(4) == 0 ? any : leader.filter(world::isUp).orElse(any);
-    NodeIncarnation life = world.incarnation(node);
+        world.cluster().sim(any).node().leaderForClients(partition).map(x -> x.leader());
+    NodeId node = rng.below(4) == 0 ? any : leader.filter(world.cluster()::isUp).orElse(any);
+    NodeIncarnation life = world.processes().incarnation(node);
     long before = reported.getOrDefault(partition, 0L);
     int lossesBefore = losses.getOrDefault(partition, 0);
-    Partitions partitions = world.sim(node).node().partitions();
+    Partitions partitions = world.cluster().sim(node).node().partitions();
     if (rng.below(4) == 0) {
       var request = new ReadRequest(before, 1, -1, -1, Isolation.READ_UNCOMMITTED);
       partitions.read(

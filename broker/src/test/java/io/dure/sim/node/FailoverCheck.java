@@ -45,14 +45,16 @@ final class FailoverCheck {
       return;
     }
     world.await(
-        "there are three voters", RESTART_TIMEOUT_MS, () -> world.image().voters().size() >= 3);
-    world.bringDown(offline, false);
+        "there are three voters",
+        RESTART_TIMEOUT_MS,
+        () -> world.cluster().image().voters().size() >= 3);
+    world.processes().bringDown(offline, false);
     world.await(
         () -> "leaders are balanced without " + offline + ": " + unbalancedPartitions(),
         balanceTimeoutMs,
         this::isBalanced);
-    world.bringUp(offline);
-    world.await("all nodes are serving", RESTART_TIMEOUT_MS, world::allServe);
+    world.processes().bringUp(offline);
+    world.await("all nodes are serving", RESTART_TIMEOUT_MS, world.cluster()::allServe);
     world.await(
         "the preferred leaders are restored",
         PREFERRED_LEADER_TIMEOUT_MS,
@@ -60,7 +62,7 @@ final class FailoverCheck {
   }
 
   private boolean isBalanced() {
-    return world.controller().isPresent() && unbalancedPartitions().isEmpty();
+    return world.cluster().controller().isPresent() && unbalancedPartitions().isEmpty();
   }
 
   /**
@@ -69,7 +71,7 @@ final class FailoverCheck {
    * fewer.
    */
   private List<PartitionImage> unbalancedPartitions() {
-    Optional<ClusterImage> image = world.committedImage();
+    Optional<ClusterImage> image = world.cluster().committedImage();
     if (image.isEmpty()) {
       return List.of();
     }
@@ -79,9 +81,9 @@ final class FailoverCheck {
     return all.stream()
         .filter(p -> canHaveLeader(p) && !p.manuallyAssigned())
         .filter(p ->
-            p.leader().filter(world::isUp).isEmpty()
+            p.leader().filter(world.cluster()::isUp).isEmpty()
                 || p.replicas().stream()
-                    .filter(node -> world.isUp(node) && p.inSync().contains(node))
+                    .filter(node -> world.cluster().isUp(node) && p.inSync().contains(node))
                     .anyMatch(node -> isBetterLeader(image.get(), leads, node, p.leader().get())))
         .toList();
   }
@@ -95,7 +97,8 @@ final class FailoverCheck {
 
   private boolean canHaveLeader(PartitionImage partition) {
     return partition.votingSets().stream()
-        .allMatch(set -> set.replicas().stream().filter(world::isUp).count() >= set.commitQuorum());
+        .allMatch(set ->
+            set.replicas().stream().filter(world.cluster()::isUp).count() >= set.commitQuorum());
   }
 
   private static List<PartitionImage> partitions(ClusterImage image) {
@@ -104,6 +107,7 @@ final class FailoverCheck {
 
   private boolean arePreferredLeadersRestored() {
     return world
+        .cluster()
         .committedImage()
         .filter(image ->
             partitions(image).stream()

@@ -64,7 +64,7 @@ public final class FaultyCluster {
 
   /** Starts all nodes and waits until they serve. */
   public void start(Listener listener) {
-    world.start(listener);
+    world.processes().start(listener);
     awaitServing();
   }
 
@@ -129,17 +129,19 @@ public final class FaultyCluster {
    */
   public void restartAll() {
     world.await(
-        () -> "all disks have recovered: " + world.describeMissingData(),
+        () -> "all disks have recovered: " + world.damagedDisks().describeMissingData(),
         TIMEOUT_MS,
         world::areAllDisksRecovered);
     world.log("all nodes restart");
-    nodes().stream().filter(world::isUp).forEach(node -> world.bringDown(node, true));
-    nodes().forEach(world::bringUp);
+    nodes().stream()
+        .filter(world.cluster()::isUp)
+        .forEach(node -> world.processes().bringDown(node, true));
+    nodes().forEach(world.processes()::bringUp);
     awaitServing();
   }
 
   private void awaitServing() {
-    world.await("all nodes are serving", TIMEOUT_MS, world::allServe);
+    world.await("all nodes are serving", TIMEOUT_MS, world.cluster()::allServe);
   }
 
   public List<NodeId> nodes() {
@@ -148,11 +150,11 @@ public final class FaultyCluster {
 
   /** Returns the process of a node, if one is running or frozen. */
   public Optional<SimNode> process(NodeId node) {
-    return world.isUp(node) ? Optional.of(world.sim(node)) : Optional.empty();
+    return world.cluster().isUp(node) ? Optional.of(world.cluster().sim(node)) : Optional.empty();
   }
 
   public Optional<SimNode> controller() {
-    return world.controller();
+    return world.cluster().controller();
   }
 
   public SimScheduler scheduler() {
@@ -166,7 +168,7 @@ public final class FaultyCluster {
 
   /** Returns the statistics of the run so far, with the workload's own counters. */
   public Stats stats(Map<String, Long> ofWorkload) {
-    NodeWorld.Counts counts = world.counts();
+    RunCounts counts = world.counts();
     var others = new TreeMap<>(ofWorkload);
     others.put("nodes killed", counts.kills);
     others.put("power losses", counts.powerLosses);
@@ -177,7 +179,7 @@ public final class FaultyCluster {
         scheduler().steps(),
         counts.committed,
         counts.elections,
-        world.messages(),
+        world.links().streams().messages(),
         world.nowMs(),
         others);
   }

@@ -23,12 +23,12 @@ record LaggingNode(NodeWorld world, SimScheduler scheduler, SimRng rng) {
   }
 
   private void disconnect(NodeId one, NodeId other) {
-    world.block(one, other);
-    world.block(other, one);
+    world.links().block(one, other);
+    world.links().block(other, one);
   }
 
   private void reconnect(NodeId one, NodeId other) {
-    world.unblock(one, other);
-    world.unblock(other, one);
+    world.links().unblock(one, other);
+    world.links().unblock(other, one);
   }
 }

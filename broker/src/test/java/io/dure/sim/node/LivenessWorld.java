@@ -75,7 +75,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   Stats run() {
     world.skipReplicaChecks();
     world.addresses().settle();
-    world.start(this);
+    world.processes().start(this);
     awaitInSync();
     createTopic(InternalTopics.TRANSACTIONS, true);
     liveness.start(createTopic("orders", false), List.of("a", "b", "c"));
@@ -89,7 +89,12 @@ final class LivenessWorld implements FaultyCluster.Listener {
     }
     awaitInSync();
     return new Stats(
-        world.scheduler().steps(), liveness.writes(), 0, world.messages(), world.nowMs(), counts);
+        world.scheduler().steps(),
+        liveness.writes(),
+        0,
+        world.links().streams().messages(),
+        world.nowMs(),
+        counts);
   }
 
   private void inject(Fault fault) {
@@ -97,27 +102,27 @@ final class LivenessWorld implements FaultyCluster.Listener {
     NodeId other = rng.pick(world.nodes().stream().filter(it -> !it.equals(node)).toList());
     world.log("%s at %s, with %s".formatted(fault, node, other));
     switch (fault) {
-      case DEAD_CONNECTION -> world.killStream(node, other);
-      case ALL_CONNECTIONS_DEAD -> world.streams().killAll();
+      case DEAD_CONNECTION -> world.links().killStream(node, other);
+      case ALL_CONNECTIONS_DEAD -> world.links().streams().killAll();
       case SWAPPED_MACHINES -> swapMachines();
       case VANISHED_MACHINE -> replaceMachine(node);
       case BROKEN_LINK -> {
-        world.block(node, other);
+        world.links().block(node, other);
         if (rng.below(2) == 0) {
-          world.block(other, node);
+          world.links().block(other, node);
         }
         liveness.require(LASTING_MS);
-        world.streams().unblockAll();
+        world.links().streams().unblockAll();
       }
       case STALLED_DISK -> {
-        world.sim(node).stallDisk(rng.pick(List.of(SimNode.DiskStall.values())));
+        world.cluster().sim(node).stallDisk(rng.pick(List.of(SimNode.DiskStall.values())));
         liveness.require(LASTING_MS);
-        world.sim(node).resumeDisk();
+        world.cluster().sim(node).resumeDisk();
       }
       case SLOW_DISK -> {
-        world.sim(node).limitDisk(rng.between(50_000, 500_000));
+        world.cluster().sim(node).limitDisk(rng.between(50_000, 500_000));
         liveness.require(LASTING_MS);
-        world.sim(node).unlimitDisk();
+        world.cluster().sim(node).unlimitDisk();
       }
       case FULL_DISK -> {
         SimDisk disk = world.disk(node);
@@ -136,10 +141,10 @@ final class LivenessWorld implements FaultyCluster.Listener {
         new ArrayList<>(world.nodes().stream().map(world.addresses()::machineOf).toList());
     Collections.rotate(machines, 1);
     for (NodeId node : world.nodes()) {
-      world.bringDown(node, false);
+      world.processes().bringDown(node, false);
       world.addresses().move(node, machines.removeFirst());
     }
-    world.nodes().forEach(world::bringUp);
+    world.nodes().forEach(world.processes()::bringUp);
     world.scheduler().runForMs(rng.between(1_000, 5_000));
     world.addresses().updateNames();
   }
@@ -147,21 +152,23 @@ final class LivenessWorld implements FaultyCluster.Listener {
   /** A machine disappears without closing its connections, and its node starts on another. */
   private void replaceMachine(NodeId node) {
     int spare = world.addresses().freeMachines().getFirst();
-    world.vanish(node);
+    world.processes().vanish(node);
     if (rng.below(2) == 0) {
       liveness.require(0);
     }
     world.addresses().move(node, spare);
     world.addresses().updateNames();
-    world.bringUp(node);
+    world.processes().bringUp(node);
   }
 
   private void awaitInSync() {
-    world.await("all nodes are serving", SETTLE_MS, world::allServe);
+    world.await("all nodes are serving", SETTLE_MS, world.cluster()::allServe);
     world.await(
-        () -> "all replicas are in sync: " + world.newestImage().topics(),
+        () -> "all replicas are in sync: " + world.cluster().newestImage().topics(),
         SETTLE_MS,
-        () -> world.areAllComplete() && world.committedImage().filter(this::isInSync).isPresent());
+        () ->
+            world.cluster().areAllComplete()
+                && world.cluster().committedImage().filter(this::isInSync).isPresent());
   }
 
   private boolean isInSync(ClusterImage image) {
@@ -184,10 +191,13 @@ final class LivenessWorld implements FaultyCluster.Listener {
         name + " is created",
         SETTLE_MS,
         () -> {
-          world.controller().ifPresent(it -> it.node().command(command, Runnable::run, _ -> {}));
-          return world.newestImage().topic(name).isPresent();
+          world
+              .cluster()
+              .controller()
+              .ifPresent(it -> it.node().command(command, Runnable::run, _ -> {}));
+          return world.cluster().newestImage().topic(name).isPresent();
         });
-    return world.newestImage().topic(name).orElseThrow();
+    return world.cluster().newestImage().topic(name).orElseThrow();
   }
 
   @Override

@@ -40,15 +40,15 @@ final class LongPartitions {
     if (!Switches.LONG_PARTITIONS || rng.below(world.nodes().size() > 3 ? 2 : 6) > 0) {
       return;
     }
-    world.await("all nodes are serving", TIMEOUT_MS, world::allServe);
+    world.await("all nodes are serving", TIMEOUT_MS, world.cluster()::allServe);
     // A node that lost its promises with its disk is excluded from elections, so all other nodes
     // may be needed.
     world.await(
-        () -> "all disks have recovered: " + world.describeMissingData(),
+        () -> "all disks have recovered: " + world.damagedDisks().describeMissingData(),
         TIMEOUT_MS,
         world::areAllDisksRecovered);
     // A killed process that acknowledged from memory leaves incomplete replicas, too.
-    world.await("all replicas are complete", TIMEOUT_MS, world::areAllComplete);
+    world.await("all replicas are complete", TIMEOUT_MS, world.cluster()::areAllComplete);
     blockRandomLinks();
     long untilMs = world.nowMs() + (rng.below(3) == 0 ? rng.between(5, 60) : 5) * 1_000;
     while (world.nowMs() < untilMs) {
@@ -56,8 +56,8 @@ final class LongPartitions {
       scheduler.runForMs(rng.between(1, 1_000));
     }
     for (Link link : List.copyOf(blockedLinks)) {
-      world.unblock(link.one, link.other);
-      world.unblock(link.other, link.one);
+      world.links().unblock(link.one, link.other);
+      world.links().unblock(link.other, link.one);
     }
   }
 
@@ -77,8 +77,8 @@ final class LongPartitions {
       if (!one.equals(other) && isConnected(one, other)) {
         blockedLinks.add(link);
         if (ConvergenceCheck.activeProducers(world).stream().allMatch(this::canCommit)) {
-          world.block(one, other);
-          world.block(other, one);
+          world.links().block(one, other);
+          world.links().block(other, one);
         } else {
           blockedLinks.remove(link);
         }
@@ -104,14 +104,15 @@ final class LongPartitions {
             "writes commit during a long network partition: "
                 + able.stream()
                     .filter(each -> !each.isDone() && canCommit(each))
-                    .map(each -> each + ", " + world.newestImage().partition(each.partition()))
+                    .map(each ->
+                        each + ", " + world.cluster().newestImage().partition(each.partition()))
                     .toList(),
         TIMEOUT_MS,
         () -> able.stream().allMatch(each -> each.isDone() || !canCommit(each)));
   }
 
   private boolean canCommit(Producer producer) {
-    ClusterImage image = world.newestImage();
+    ClusterImage image = world.cluster().newestImage();
     Set<List<NodeId>> voters = new HashSet<>(votersInLogs());
     voters.add(image.voters());
     return image
@@ -127,7 +128,7 @@ final class LongPartitions {
    */
   private Set<List<NodeId>> votersInLogs() {
     return world.nodes().stream()
-        .map(node -> NodeProbe.voters(world.sim(node).node()).nodes())
+        .map(node -> NodeProbe.voters(world.cluster().sim(node).node()).nodes())
         .collect(Collectors.toSet());
   }
 
@@ -139,7 +140,7 @@ final class LongPartitions {
     List<VotingSet> sets = new ArrayList<>(partition.votingSets());
     voters.forEach(each -> sets.add(new VotingSet(each, each.size() / 2 + 1)));
     List<NodeId> nodes = world.nodes();
-    List<NodeId> controller = world.controllerNode().stream().toList();
+    List<NodeId> controller = world.cluster().controllerNode().stream().toList();
     for (int members = 1; members < 1 << nodes.size(); members++) {
       List<NodeId> some = new ArrayList<>();
       for (int i = 0; i < nodes.size(); i++) {

@@ -55,7 +55,10 @@ final class LostReplicasScenario {
     // Losing the other replicas before the repair would leave no intact copy.
     scheduler.runForMs(SCRUB_MS);
     for (int i = 0; i <= rng.below(2); i++) {
-      world.await("a controller", CONTROLLER_TIMEOUT_MS, () -> world.committedImage().isPresent());
+      world.await(
+          "a controller",
+          CONTROLLER_TIMEOUT_MS,
+          () -> world.cluster().committedImage().isPresent());
       PartitionId partition = rng.pick(ConvergenceCheck.activeProducers(world)).partition();
       ConvergenceCheck.activeProducers(world).forEach(Producer::resume);
       new LaggingNode(world, scheduler, rng).run();
@@ -66,7 +69,7 @@ final class LostReplicasScenario {
   }
 
   private void loseAndRecover(PartitionId partition) {
-    ClusterImage image = world.newestImage();
+    ClusterImage image = world.cluster().newestImage();
     Optional<PartitionImage> found = image.partition(partition);
     Optional<TopicImage> topic = image.topic(partition.topic());
     if (found.isEmpty() || topic.isEmpty()) {
@@ -79,12 +82,12 @@ final class LostReplicasScenario {
     var damaged = new TreeSet<NodeId>();
     for (int count = 1 + rng.below(left.size()); count > 0; count--) {
       NodeId node = left.remove(rng.below(left.size()));
-      if (!world.isUp(node)) {
+      if (!world.cluster().isUp(node)) {
         continue;
       }
-      world.onDiskDamaged(node);
+      world.durability().damaged(node);
       damaged.add(node);
-      world.bringDown(node, true);
+      world.processes().bringDown(node, true);
       boolean staysAway = recovery.offlineCount() < mayBeAway && rng.below(2) == 0;
       if (staysAway) {
         recovery.offline(node);
@@ -95,14 +98,15 @@ final class LostReplicasScenario {
         world.log(node, "its disk has lost the directory " + directory);
       }
       if (!staysAway) {
-        scheduler.afterMs(rng.between(1, 500), () -> world.bringUp(node));
+        scheduler.afterMs(rng.between(1, 500), () -> world.processes().bringUp(node));
       }
     }
     if (recovery.offlineCount() < mayBeAway && rng.below(3) == 0) {
-      world.controllerNode().ifPresent(recovery::unstable);
+      world.cluster().controllerNode().ifPresent(recovery::unstable);
     }
-    world.await("a controller", CONTROLLER_TIMEOUT_MS, () -> world.committedImage().isPresent());
+    world.await(
+        "a controller", CONTROLLER_TIMEOUT_MS, () -> world.cluster().committedImage().isPresent());
     recovery.run();
-    damaged.forEach(world::onDiskRecovered);
+    damaged.forEach(world.durability()::onRecovered);
   }
 }

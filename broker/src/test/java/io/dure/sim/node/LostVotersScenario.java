@@ -58,15 +58,17 @@ final class LostVotersScenario {
       scheduler.runForMs(rng.between(1, 300));
     }
     new LaggingNode(world, scheduler, rng).run();
-    ClusterImage before = world.newestImage();
+    ClusterImage before = world.cluster().newestImage();
     List<NodeId> lost = loseMajorityOf(before.voters());
     List<NodeId> left = world.nodes().stream().filter(each -> !lost.contains(each)).toList();
-    left.stream().filter(world::isUp).forEach(node -> world.bringDown(node, rng.below(2) == 0));
+    left.stream()
+        .filter(world.cluster()::isUp)
+        .forEach(node -> world.processes().bringDown(node, rng.below(2) == 0));
     ClusterImage recovered = recover(left, before.voters());
     permitLosses(before, recovered);
-    left.forEach(world::bringUp);
+    left.forEach(world.processes()::bringUp);
     recoverPartitions(lost);
-    lost.forEach(world::onDiskRecovered);
+    lost.forEach(world.durability()::onRecovered);
     world.clients().producers().forEach(Producer::drain);
     return true;
   }
@@ -86,9 +88,9 @@ final class LostVotersScenario {
     long count = rng.between(voters.size() / 2 + 1, most);
     while (lost.size() < count) {
       NodeId node = left.remove(rng.below(left.size()));
-      world.onDiskDamaged(node);
-      if (world.isUp(node)) {
-        world.bringDown(node, true);
+      world.durability().damaged(node);
+      if (world.cluster().isUp(node)) {
+        world.processes().bringDown(node, true);
       }
       disks.get(node).replace();
       world.log(node, "its disk is permanently lost");
@@ -115,7 +117,7 @@ final class LostVotersScenario {
     left.stream()
         .filter(node -> !node.equals(best))
         .forEach(node -> runStep(node, () -> MetadataRecovery.deleteMetadata(disks.get(node))));
-    world.onMetadataRecovered(best);
+    world.processes().onMetadataRecovered(best);
     world.counts().metadataRecoveries++;
     return found.get(best).image();
   }
@@ -163,10 +165,10 @@ final class LostVotersScenario {
       if (rng.below(2) == 0) {
         recovery.offline(node);
       } else {
-        scheduler.afterMs(rng.between(1, 2_000), () -> world.bringUp(node));
+        scheduler.afterMs(rng.between(1, 2_000), () -> world.processes().bringUp(node));
       }
     }
-    world.await("a controller", 15_000, () -> world.controllerNode().isPresent());
+    world.await("a controller", 15_000, () -> world.cluster().controllerNode().isPresent());
     world.topics().deleteAgain();
     recovery.run();
   }

@@ -45,14 +45,17 @@ final class NodeFaultInjector {
     every(uptimeFactor * faults.blackoutMs(), this::blackOut);
     every(faults.freezeMs(), this::freeze);
     every(faults.partitionMs(), this::blockLink);
-    every(faults.breakMs(), () -> world.breakStream(randomNode(), randomNode()));
+    every(faults.breakMs(), () -> world.links().breakStream(randomNode(), randomNode()));
     // A dead stream lasts for seconds, so many runs have none.
     every(
-        rng.pick(List.of(0, 0, 2_000, 6_000)), () -> world.killStream(randomNode(), randomNode()));
+        rng.pick(List.of(0, 0, 2_000, 6_000)),
+        () -> world.links().killStream(randomNode(), randomNode()));
     every(
-        faults.pauseMs(), () -> world.pause(randomNode(), randomNode(), rng.between(1, pauseMs())));
+        faults.pauseMs(),
+        () -> world.links().pause(randomNode(), randomNode(), rng.between(1, pauseMs())));
     every(
-        uptimeFactor * faults.flushFailureMs(), () -> world.failFlush(randomNode(), rng.below(4)));
+        uptimeFactor * faults.flushFailureMs(),
+        () -> world.disk(randomNode()).failFlushAfter(rng.below(4)));
   }
 
   void end() {
@@ -82,8 +85,8 @@ final class NodeFaultInjector {
 
   private void bringDown(boolean power) {
     NodeId node = randomNode();
-    if (world.isUp(node)) {
-      world.bringDown(node, power);
+    if (world.cluster().isUp(node)) {
+      world.processes().bringDown(node, power);
       restartLater(node);
     }
   }
@@ -91,8 +94,8 @@ final class NodeFaultInjector {
   private void blackOut() {
     world.log("all nodes lose power");
     for (NodeId node : world.nodes()) {
-      if (world.isUp(node)) {
-        world.bringDown(node, true);
+      if (world.cluster().isUp(node)) {
+        world.processes().bringDown(node, true);
         restartLater(node);
       }
     }
@@ -108,17 +111,18 @@ final class NodeFaultInjector {
         rng.between(1, faults.maxDownMs()),
         () -> {
           if (afterwards || !stopped) {
-            world.bringUp(node);
+            world.processes().bringUp(node);
           }
         });
   }
 
   private void freeze() {
     NodeId node = randomNode();
-    if (world.isUp(node) && !world.sim(node).isFrozen()) {
-      SimNode frozen = world.sim(node);
-      world.freeze(node);
-      scheduler.afterMs(rng.between(10, faults.maxFaultMs()), () -> world.thaw(node, frozen));
+    if (world.cluster().isUp(node) && !world.cluster().sim(node).isFrozen()) {
+      SimNode frozen = world.cluster().sim(node);
+      world.processes().freeze(node);
+      scheduler.afterMs(
+          rng.between(10, faults.maxFaultMs()), () -> world.processes().thaw(node, frozen));
     }
   }
 
@@ -132,12 +136,12 @@ final class NodeFaultInjector {
     for (boolean there : ways) {
       NodeId from = there ? one : other;
       NodeId to = there ? other : one;
-      world.block(from, to);
+      world.links().block(from, to);
       scheduler.afterMs(
           rng.between(10, faults.maxFaultMs()),
           () -> {
             if (!stopped) {
-              world.unblock(from, to);
+              world.links().unblock(from, to);
             }
           });
     }

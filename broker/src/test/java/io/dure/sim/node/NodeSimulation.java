@@ -18,7 +18,7 @@ public final class NodeSimulation implements Simulation {
   public Stats run(long seed, Trace.Sink sink) {
     NodeWorld world = new NodeWorld(seed, sink, BudgetScenario.LIMITS);
     world.run();
-    NodeWorld.Counts counts = world.counts();
+    RunCounts counts = world.counts();
     TreeMap<String, Long> others =
         new TreeMap<>(
             Map.of(
@@ -38,7 +38,7 @@ public final class NodeSimulation implements Simulation {
     others.put("deleted topics restored", counts.restores);
     others.put("ACL changes", counts.aclChanges);
     others.put("controlled shutdowns", counts.shutdowns);
-    others.put("address changes", (long) world.moves());
+    others.put("address changes", (long) world.addresses().moves());
     others.put("forced partition recoveries", counts.recoveries);
     others.put("forced metadata recoveries", counts.metadataRecoveries);
     if (Switches.DAMAGED_DISKS) {
@@ -49,7 +49,7 @@ public final class NodeSimulation implements Simulation {
         world.scheduler().steps(),
         counts.committed,
         counts.elections,
-        world.messages(),
+        world.links().streams().messages(),
         world.nowMs(),
         others);
   }

@@ -8,7 +8,7 @@ import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.Invariant;
 import io.dure.sim.SimNode;
 import io.dure.sim.Violation;
-import io.dure.sim.node.NodeInvariants.AcknowledgedIsCommitted;
+import io.dure.sim.node.ClientInvariants.AcknowledgedIsCommitted;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -342,7 +342,7 @@ final class Observer {
     try {
       return Batch.of(replica.log(), from, to);
     } catch (DiskException e) {
-      if (!world.wasDamaged(incarnation.node())) {
+      if (!world.damagedDisks().wasDamaged(incarnation.node())) {
         throw e;
       }
       world.trace(

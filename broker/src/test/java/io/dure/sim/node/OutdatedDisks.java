@@ -89,17 +89,17 @@ final class OutdatedDisks {
    * backup would lead again until another node contacts it.
    */
   void backUp(NodeId node) {
-    if (!world.isUp(node)) {
+    if (!world.cluster().isUp(node)) {
       return;
     }
-    SimNode sim = world.sim(node);
+    SimNode sim = world.cluster().sim(node);
     List<NodeId> voters = NodeProbe.voters(sim.node()).nodes();
     if (voters.size() >= 3) {
       backups.put(
           node,
           new Backup(
               disks.get(node).copy(),
-              world.incarnation(node),
+              world.processes().incarnation(node),
               voters,
               sim.node().directoryHistory()));
     }
@@ -128,11 +128,13 @@ final class OutdatedDisks {
     if (unaware.equals(Optional.of(from)) && isWitness(from, to, backups.get(from))) {
       unaware = Optional.empty();
     }
-    connections.put(new Link(from, to), new Contact(world.incarnation(from), world.sim(to)));
+    connections.put(
+        new Link(from, to),
+        new Contact(world.processes().incarnation(from), world.cluster().sim(to)));
   }
 
   void onMessage(NodeId from, NodeId to) {
-    var now = new Contact(world.incarnation(from), world.sim(to));
+    var now = new Contact(world.processes().incarnation(from), world.cluster().sim(to));
     if (now.equals(connections.get(new Link(from, to)))) {
       contacts.put(new Link(from, to), now);
     }
@@ -140,7 +142,11 @@ final class OutdatedDisks {
 
   private boolean isKnownToAll(NodeId node, Backup backup) {
     Optional<UUID> last =
-        world.committedImage().flatMap(image -> image.broker(node)).map(BrokerImage::process);
+        world
+            .cluster()
+            .committedImage()
+            .flatMap(image -> image.broker(node))
+            .map(BrokerImage::process);
     return last.isPresent()
         && !backup.history.processes().contains(last.get())
         && world.nodes().stream()
@@ -150,8 +156,9 @@ final class OutdatedDisks {
 
   /** Returns true if a node has this registration in its image, or will recover it at startup. */
   private boolean knows(NodeId other, NodeId node, UUID registered) {
-    return world.isUp(other)
+    return world.cluster().isUp(other)
         ? world
+            .cluster()
             .sim(other)
             .node()
             .image()
@@ -172,9 +179,9 @@ final class OutdatedDisks {
     return hearing != null
         && backup.voters.contains(other)
         && hearing.incarnation.number() > backup.incarnation.number()
-        && world.isUp(other)
-        && !world.sim(other).isFrozen()
-        && hearing.observer == world.sim(other);
+        && world.cluster().isUp(other)
+        && !world.cluster().sim(other).isFrozen()
+        && hearing.observer == world.cluster().sim(other);
   }
 
   /** Polls every millisecond, which is faster than a node detects that a peer has exited. */
@@ -182,7 +189,8 @@ final class OutdatedDisks {
     if (!unaware.equals(Optional.of(node))) {
       return;
     }
-    Optional<SimNode> now = Optional.of(node).filter(world::isUp).map(world::sim);
+    Optional<SimNode> now =
+        Optional.of(node).filter(world.cluster()::isUp).map(world.cluster()::sim);
     if (!now.equals(process)) {
       process = now;
       startedMs = scheduler.nowMs();
@@ -191,8 +199,8 @@ final class OutdatedDisks {
     boolean late = now.isPresent() && scheduler.nowMs() - startedMs > MAX_WAIT_FRACTION * timeoutMs;
     if (late || !hasWitness(node, backups.get(node))) {
       unaware = Optional.empty();
-      if (world.isUp(node)) {
-        world.bringDown(node, true);
+      if (world.cluster().isUp(node)) {
+        world.processes().bringDown(node, true);
         world.restartLater(node);
       }
       disks.get(node).replace();

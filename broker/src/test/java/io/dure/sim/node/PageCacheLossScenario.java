@@ -94,8 +94,8 @@ final class PageCacheLossScenario {
     blackout = true;
     world.log("all nodes lose power");
     for (NodeId node : world.nodes()) {
-      world.bringDown(node, true);
-      scheduler.afterMs(rng.between(1, 500), () -> world.bringUp(node));
+      world.processes().bringDown(node, true);
+      scheduler.afterMs(rng.between(1, 500), () -> world.processes().bringUp(node));
     }
     blackout = false;
     world.await(
@@ -103,7 +103,7 @@ final class PageCacheLossScenario {
         LEADER_TIMEOUT_MS,
         () ->
             ConvergenceCheck.activeProducers(world).stream()
-                .allMatch(each -> world.hasLeader(each.partition())));
+                .allMatch(each -> world.cluster().hasLeader(each.partition())));
     world.clients().producers().forEach(Producer::drain);
     return true;
   }
@@ -115,9 +115,9 @@ final class PageCacheLossScenario {
   private long flushedEnd(PartitionId partition) {
     var ends = new HashMap<Integer, Long>();
     for (NodeId node :
-        world.newestImage().partition(partition).orElseThrow().votingSet().replicas()) {
+        world.cluster().newestImage().partition(partition).orElseThrow().votingSet().replicas()) {
       NodeProbe.each(
-          world.sim(node).node(),
+          world.cluster().sim(node).node(),
           replica -> {
             if (replica.partition().equals(partition)) {
               long end = Math.min(replica.log().flushedEnd(), replica.highWatermark());

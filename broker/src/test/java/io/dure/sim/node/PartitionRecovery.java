@@ -105,7 +105,10 @@ final class PartitionRecovery {
       if (rng.below(4) == 0) {
         offline.stream().findFirst().ifPresent(this::bringOnline);
       }
-      unstable.filter(world::isUp).filter(_ -> rng.below(3) == 0).ifPresent(this::restart);
+      unstable
+          .filter(world.cluster()::isUp)
+          .filter(_ -> rng.below(3) == 0)
+          .ifPresent(this::restart);
       scheduler.runForMs(rng.between(1, 700));
     }
   }
@@ -120,36 +123,36 @@ final class PartitionRecovery {
    * epoch.
    */
   private List<PartitionImage> leaderless() {
-    return world.newestImage().topics().stream()
+    return world.cluster().newestImage().topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .filter(each ->
             each.votingSets().stream()
                 .flatMap(set -> set.replicas().stream())
                 .anyMatch(node -> !offline.contains(node)))
-        .filter(each -> !world.hasLeader(each.id()))
+        .filter(each -> !world.cluster().hasLeader(each.id()))
         .toList();
   }
 
   private void bringOnline(NodeId node) {
     offline.remove(node);
-    world.bringUp(node);
+    world.processes().bringUp(node);
   }
 
   private void restart(NodeId node) {
-    world.bringDown(node, rng.below(2) == 0);
-    scheduler.afterMs(rng.between(1, 300), () -> world.bringUp(node));
+    world.processes().bringDown(node, rng.below(2) == 0);
+    scheduler.afterMs(rng.between(1, 300), () -> world.processes().bringUp(node));
   }
 
   private void command(NodeId broker) {
-    if (!world.isUp(broker)) {
+    if (!world.cluster().isUp(broker)) {
       return;
     }
-    RecoveryCommand command = world.recoveryCommand(broker);
-    ClusterImage image = world.sim(broker).node().image();
+    RecoveryCommand command = world.processes().recoveryCommand(broker);
+    ClusterImage image = world.cluster().sim(broker).node().image();
     for (PartitionImage partition : RecoveryCommand.withoutLeader(image)) {
       // The operator waits until a running broker is also live in the metadata.
       if (partition.members().stream()
-          .anyMatch(node -> world.serves(node) && !image.isLive(node))) {
+          .anyMatch(node -> world.cluster().serves(node) && !image.isLive(node))) {
         continue;
       }
       TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
@@ -195,6 +198,7 @@ final class PartitionRecovery {
    */
   private boolean canElect(PartitionId partition) {
     return world
+        .cluster()
         .newestImage()
         .partition(partition)
         .filter(found -> found.votingSets().stream().allMatch(set -> canElect(partition, set)))
@@ -204,7 +208,7 @@ final class PartitionRecovery {
   private boolean canElect(PartitionId partition, VotingSet set) {
     return set.replicas().stream()
             .filter(node ->
-                world.serves(node)
+                world.cluster().serves(node)
                     && !unstable.equals(Optional.of(node))
                     && !emptied.contains(node)
                     && !lost.contains(new ReplicaKey(node, partition)))

@@ -122,6 +122,7 @@ final class RestoreWorkload {
 
   private void send(Command command) {
     world
+        .cluster()
         .controller()
         .ifPresent(sim -> {
           world.log(sim.id(), "receives " + command);
@@ -167,7 +168,7 @@ final class RestoreWorkload {
    * fails if the node knew the topic to be deleted the whole time.
    */
   Runnable checkOfRequest(NodeId to, PartitionId partition) {
-    Node node = world.sim(to).node();
+    Node node = world.cluster().sim(to).node();
     OptionalLong atRequest = deletedMs(node, partition);
     return () -> {
       if (atRequest.isPresent() && atRequest.equals(deletedMs(node, partition))) {
@@ -210,8 +211,9 @@ final class RestoreWorkload {
           send(new Command.AlterConfigs(List.of(alteration), false));
           return world.nodes().stream()
               .allMatch(node ->
-                  world.isUp(node)
+                  world.cluster().isUp(node)
                       && world
+                          .cluster()
                           .sim(node)
                           .node()
                           .image()
@@ -225,6 +227,7 @@ final class RestoreWorkload {
   /** Returns true once a command that follows all earlier ones in the log has been committed. */
   private boolean isDrained() {
     world
+        .cluster()
         .controller()
         .ifPresent(sim ->
             sim.node()

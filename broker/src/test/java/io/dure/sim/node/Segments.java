@@ -4,6 +4,7 @@ import io.dure.metadata.format.ImageSnapshot;
 import io.dure.metadata.format.MetadataFormatException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -20,11 +21,11 @@ record Segments(
   private static final String SNAPSHOT = ".checkpoint";
 
   /** Returns the segments among the files of a directory. */
-  static Segments in(TreeMap<String, ByteBuffer> files) {
+  static Segments in(NavigableMap<String, ByteBuffer> files) {
     return in(files, List::of);
   }
 
-  static Segments in(TreeMap<String, ByteBuffer> files, Supplier<List<ByteBuffer>> journaled) {
+  static Segments in(NavigableMap<String, ByteBuffer> files, Supplier<List<ByteBuffer>> journaled) {
     var found = new Segments(new TreeMap<>(), new TreeMap<>(), journaled);
     files.forEach((name, bytes) -> {
       if (name.endsWith(".log")) {
@@ -44,7 +45,7 @@ record Segments(
    * Returns the end offset of the newest readable metadata snapshot, or -1 if there is no such
    * snapshot.
    */
-  static long snapshotEnd(TreeMap<String, ByteBuffer> files) {
+  static long snapshotEnd(NavigableMap<String, ByteBuffer> files) {
     for (var file : files.descendingMap().entrySet()) {
       if (file.getKey().endsWith(SNAPSHOT)) {
         byte[] bytes = new byte[file.getValue().remaining()];

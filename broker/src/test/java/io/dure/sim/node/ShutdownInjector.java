@@ -34,9 +34,9 @@ final class ShutdownInjector {
         () -> {
           if (!stopped) {
             NodeId any = rng.pick(world.nodes());
-            NodeId node = rng.below(3) == 0 ? any : world.controllerNode().orElse(any);
-            if (world.isUp(node)) {
-              world.stop(node, rng.between(100, 2_000), rng.below(5) > 0);
+            NodeId node = rng.below(3) == 0 ? any : world.cluster().controllerNode().orElse(any);
+            if (world.cluster().isUp(node)) {
+              world.processes().stop(node, rng.between(100, 2_000), rng.below(5) > 0);
             }
             next();
           }

@@ -106,6 +106,7 @@ final class TopicWorkload {
     int wanted = Math.min(world.nodes().size(), Math.max(damagedDisks.minReplicas(), some));
     int copies = placementRng.below(3) == 0 ? -1 : wanted;
     world
+        .cluster()
         .controller()
         .ifPresent(sim -> {
           world.log(
@@ -146,11 +147,12 @@ final class TopicWorkload {
         CREATION_TIMEOUT_MS,
         () -> {
           world
+              .cluster()
               .controller()
               .ifPresent(sim -> sim.node().command(command, Runnable::run, result::set));
-          return world.newestImage().topic(id).isPresent();
+          return world.cluster().newestImage().topic(id).isPresent();
         });
-    return world.newestImage().topic(id).orElseThrow();
+    return world.cluster().newestImage().topic(id).orElseThrow();
   }
 
   /**
@@ -172,6 +174,7 @@ final class TopicWorkload {
   /** Requests one more partition for a topic. */
   void grow(SimRng of) {
     world
+        .cluster()
         .controller()
         .ifPresent(sim -> {
           TopicId topic = of.pick(List.copyOf(topics.keySet()));
@@ -194,6 +197,7 @@ final class TopicWorkload {
       return;
     }
     world
+        .cluster()
         .controller()
         .ifPresent(sim -> {
           world.log(
@@ -208,7 +212,7 @@ final class TopicWorkload {
    * Deletes the topics whose deletion was lost again, and forgets those whose creation was lost.
    */
   void deleteAgain() {
-    ClusterImage image = world.newestImage();
+    ClusterImage image = world.cluster().newestImage();
     image.topics().stream()
         .map(TopicImage::id)
         .filter(topic -> !topics.containsKey(topic))
@@ -238,7 +242,7 @@ final class TopicWorkload {
 
   /** Requests or cancels the reassignment of one of these partitions. */
   void reassign(List<PartitionId> known) {
-    Optional<SimNode> controller = world.controller();
+    Optional<SimNode> controller = world.cluster().controller();
     if (known.isEmpty() || controller.isEmpty()) {
       return;
     }
@@ -295,8 +299,8 @@ final class TopicWorkload {
   private void preferRackOf(NodeId node) {
     String racks =
         Stream.of(node, world.nodes().getFirst())
-            .flatMap(
-                each -> world.controller().flatMap(sim -> sim.node().image().rack(each)).stream())
+            .flatMap(each ->
+                world.cluster().controller().flatMap(sim -> sim.node().image().rack(each)).stream())
             .distinct()
             .collect(Collectors.joining(","));
     if (!racks.isEmpty()) {
@@ -329,6 +333,7 @@ final class TopicWorkload {
 
   private void configureBrokers(String purpose, List<Command.ConfigChange> changes, Runnable done) {
     world
+        .cluster()
         .controller()
         .ifPresent(sim -> {
           world.log(sim.id(), "receives a request to " + purpose);

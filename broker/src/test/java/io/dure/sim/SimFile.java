@@ -1,0 +1,130 @@
+package io.dure.sim;
+
+import io.dure.base.Check;
+import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.util.List;
+
+/** A file of a {@link SimDisk} that one process has opened. */
+final class SimFile implements DiskFile {
+  private final SimFileSystem system;
+  private final String name;
+  private final SimInode inode;
+  private final int openedIn;
+  private boolean closed;
+
+  SimFile(SimFileSystem system, String name, SimInode inode) {
+    this.system = system;
+    this.name = name;
+    this.inode = inode;
+    this.openedIn = system.incarnation();
+  }
+
+  private void checkAlive() {
+    Check.that(!closed, "%s was closed", name);
+    Check.that(openedIn == system.incarnation(), "%s was opened before the crash", name);
+  }
+
+  private void checkReadable(long position, long bytes) {
+    if (!inode.isReadable(position, bytes)) {
+      String message = name + ": input/output error: simulated";
+      throw DiskException.unreadable(name, message, new IOException(message));
+    }
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public long size() {
+    checkAlive();
+    return inode.size();
+  }
+
+  @Override
+  public void write(long position, ByteBuffer source) {
+    checkAlive();
+    system.checkWorks(name);
+    system.checkSpace(name, Math.max(0, position + source.remaining() - inode.size()));
+    if (!inode.isWritable(position, source.remaining())) {
+      throw new DiskException(name + ": input/output error: simulated");
+    }
+    system.countWrite();
+    inode.write(position, source);
+  }
+
+  @Override
+  public int read(long position, ByteBuffer target) {
+    checkAlive();
+    checkReadable(position, target.remaining());
+    return inode.read(position, target);
+  }
+
+  @Override
+  public long transferTo(long position, long count, WritableByteChannel target) {
+    checkAlive();
+    ByteBuffer bytes =
+        ByteBuffer.allocate((int) Math.max(0, Math.min(count, inode.size() - position)));
+    checkReadable(position, bytes.remaining());
+    inode.read(position, bytes);
+    try {
+      return target.write(bytes.flip());
+    } catch (IOException rejected) {
+      throw new DiskException(name + ": transfer failed", rejected);
+    }
+  }
+
+  @Override
+  public boolean isCached(long position, long count) {
+    checkAlive();
+    return !system.cachesOnlyReads()
+        || inode.bytesRead().nextClearBit((int) position) >= position + count;
+  }
+
+  @Override
+  public void preallocate(long size) {
+    resize(Math.max(size, size()));
+  }
+
+  @Override
+  public void resize(long size) {
+    checkAlive();
+    inode.resize(size);
+  }
+
+  @Override
+  public void flush() {
+    checkAlive();
+    try {
+      system.countFlush(name);
+    } catch (DiskException e) {
+      inode.flushFailed();
+      throw e;
+    }
+    system.countFlushedBytes(inode.dirtyBytes());
+    inode.flush();
+  }
+
+  /** Writes whole sectors and flushes them, but no others. */
+  void writeDurably(long position, List<ByteBuffer> sectors) {
+    long end = position + sectors.stream().mapToInt(ByteBuffer::remaining).sum();
+    write(position, sectors.stream().map(ByteBuffer::duplicate).toList());
+    system.countFlush(name);
+    system.countFlushedBytes(end - position);
+    inode.flush(position, end);
+  }
+
+  boolean isOpen() {
+    return !closed;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
