@@ -7,7 +7,7 @@ import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.restore.RestorePlan;

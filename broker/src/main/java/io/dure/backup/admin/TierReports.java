@@ -2,8 +2,8 @@ package io.dure.backup.admin;
 
 import static io.dure.security.AclOperation.DESCRIBE;
 
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.RecentProblems;
 import io.dure.base.NodeId;

@@ -1,7 +1,7 @@
 package io.dure.backup.cache;
 
 import io.dure.backup.format.ChunkReader;
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.host.RecentProblems;

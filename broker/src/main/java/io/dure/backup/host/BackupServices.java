@@ -1,11 +1,12 @@
 package io.dure.backup.host;
 
-import static io.dure.backup.host.Async.failure;
+import io.dure.runtime.loop.Async;
+import static io.dure.runtime.loop.Async.failure;
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.Secrets;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;

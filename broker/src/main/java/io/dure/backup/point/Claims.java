@@ -4,8 +4,8 @@ import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.Keys;
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;

@@ -4,8 +4,8 @@ import static io.dure.backup.store.BackupException.retriable;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.backup.format.RestorePoint;
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;

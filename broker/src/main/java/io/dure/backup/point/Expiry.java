@@ -2,8 +2,8 @@ package io.dure.backup.point;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;

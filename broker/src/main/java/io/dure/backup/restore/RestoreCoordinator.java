@@ -3,8 +3,8 @@ package io.dure.backup.restore;
 import static io.dure.broker.topic.TopicCreation.createOffsetsTopic;
 import static java.util.Objects.requireNonNull;
 
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;

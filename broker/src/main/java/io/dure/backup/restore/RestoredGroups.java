@@ -2,7 +2,7 @@ package io.dure.backup.restore;
 
 import static io.dure.backup.store.BackupException.retriable;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;

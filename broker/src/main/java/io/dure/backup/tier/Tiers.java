@@ -1,7 +1,7 @@
 package io.dure.backup.tier;
 
 import io.dure.backup.cache.RemoteCache;
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;

@@ -2,8 +2,8 @@ package io.dure.backup.upload;
 
 import static java.util.Objects.requireNonNull;
 
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;

@@ -1,6 +1,6 @@
 package io.dure.backup.upload;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;

@@ -3,8 +3,8 @@ package io.dure.backup.upload;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.Keys;
-import io.dure.backup.host.Async;
-import io.dure.backup.host.Async.Unit;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;

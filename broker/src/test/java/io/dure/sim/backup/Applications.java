@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;

@@ -2,7 +2,7 @@ package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;

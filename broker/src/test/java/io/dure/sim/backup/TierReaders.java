@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.CheckFailed;
 import io.dure.base.DiskException;

@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.log.format.BatchBuilder;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.sim.SimRng;

@@ -1,6 +1,6 @@
 package io.dure.sim.broker;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;

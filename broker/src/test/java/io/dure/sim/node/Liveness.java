@@ -1,6 +1,6 @@
 package io.dure.sim.node;
 
-import io.dure.backup.host.Async;
+import io.dure.runtime.loop.Async;
 import io.dure.base.PartitionId;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.PartitionImage;

@@ -1,4 +1,4 @@
-package io.dure.backup.host;
+package io.dure.runtime.loop;
 
 import io.dure.backup.store.BackupException;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.dure.backup.host;
+package io.dure.runtime.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
