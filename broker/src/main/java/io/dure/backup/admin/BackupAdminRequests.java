@@ -7,7 +7,6 @@ import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
-import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.restore.RestorePlan;
@@ -16,6 +15,7 @@ import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.broker.operation.AdminHandler;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
@@ -44,6 +44,7 @@ import io.dure.rpc.BackupAdminRequest.PointTopic;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
 import io.dure.rpc.BackupAdminRequest.VerifyRestorePoint;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
 import io.dure.text.PrintableText;
@@ -134,9 +135,12 @@ public final class BackupAdminRequests {
     };
   }
 
-  private static Denial denial(BackupException e) {
+  private static Denial denial(StepException e) {
     return new Denial(
-        e.isPermanent() ? WireError.INVALID_REQUEST : WireError.REQUEST_TIMED_OUT, e.text());
+        BackupException.of(e).isPermanent()
+            ? WireError.INVALID_REQUEST
+            : WireError.REQUEST_TIMED_OUT,
+        e.text());
   }
 
   private <Q, R> AdminHandler<Q, R> limited(Function<Q, Async<R>> step) {

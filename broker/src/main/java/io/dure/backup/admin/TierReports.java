@@ -2,8 +2,6 @@ package io.dure.backup.admin;
 
 import static io.dure.security.AclOperation.DESCRIBE;
 
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.RecentProblems;
 import io.dure.base.NodeId;
@@ -16,6 +14,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.BackupRequest.MeasureTiers;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;

@@ -1,7 +1,6 @@
 package io.dure.backup.cache;
 
 import io.dure.backup.format.ChunkReader;
-import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.host.RecentProblems;
@@ -10,12 +9,14 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
+import io.dure.base.StepException;
 import io.dure.config.BackupKeys;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.RemoteLogs.Batches;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,9 +177,9 @@ public final class RemoteCache {
     complete(piece, Optional.of(loaded), Optional.empty()).forEach(Runnable::run);
   }
 
-  private void onFailed(Piece piece, BackupException e) {
+  private void onFailed(Piece piece, StepException e) {
     problems.add(piece.id, e);
-    failures.add(e.in(services.nameOf(piece.id)), services.wallMs());
+    failures.add(BackupException.of(e).in(services.nameOf(piece.id)), services.wallMs());
     complete(piece, Optional.empty(), Optional.of(e.text())).forEach(Runnable::run);
   }
 

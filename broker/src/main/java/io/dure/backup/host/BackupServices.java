@@ -1,12 +1,10 @@
 package io.dure.backup.host;
 
-import io.dure.runtime.loop.Async;
-import static io.dure.runtime.loop.Async.failure;
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
+import static io.dure.runtime.loop.Async.failure;
 
 import io.dure.backup.format.Secrets;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
@@ -36,6 +34,8 @@ import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Step;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.TypedRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.Partitions;

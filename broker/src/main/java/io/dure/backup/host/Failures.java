@@ -3,6 +3,7 @@ package io.dure.backup.host;
 import static java.util.Comparator.comparing;
 
 import io.dure.backup.store.BackupException;
+import io.dure.base.StepException;
 import io.dure.model.BackupStatus.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,10 @@ public final class Failures {
   }
 
   /** Records the failure of the attempt that began at {@code wallMs}, and returns the backoff. */
-  public long add(BackupException e, long wallMs) {
+  public long add(StepException e, long wallMs) {
     long sinceMs = problem.map(Problem::sinceMs).orElse(wallMs);
-    problem = Optional.of(new Problem(e.text(), e.isPermanent(), sinceMs, wallMs));
+    problem =
+        Optional.of(new Problem(e.text(), BackupException.of(e).isPermanent(), sinceMs, wallMs));
     count++;
     if (count > SILENT_FAILURES && (Integer.bitCount(count) == 1 || count % 64 == 0)) {
       LOG.warn("failed to {} ({} attempts): {}", task, count, e.text());
@@ -44,11 +46,14 @@ public final class Failures {
   /**
    * Records the outcome of an attempt with several steps, and returns the backoff if any failed.
    */
-  public Optional<Long> update(List<BackupException> problems, long wallMs) {
+  public Optional<Long> update(List<StepException> problems, long wallMs) {
     if (problems.isEmpty()) {
       clear();
     }
-    return problems.stream().max(comparing(BackupException::isPermanent)).map(e -> add(e, wallMs));
+    return problems.stream()
+        .map(BackupException::of)
+        .max(comparing(BackupException::isPermanent))
+        .map(e -> add(e, wallMs));
   }
 
   public void clear() {

@@ -1,7 +1,7 @@
 package io.dure.backup.host;
 
-import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class RecentProblems {
     this.services = services;
   }
 
-  public void add(PartitionId id, BackupException e) {
+  public void add(PartitionId id, StepException e) {
     entries.put(id, new Entry(e.text(), services.nowMs() + KEPT_MS));
   }
 

@@ -4,8 +4,6 @@ import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.Keys;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
@@ -19,6 +17,8 @@ import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.model.ChunkSeries;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.text.ProgramName;
 import java.util.ArrayList;
 import java.util.Collections;

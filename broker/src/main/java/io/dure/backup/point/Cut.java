@@ -4,8 +4,6 @@ import static io.dure.backup.store.BackupException.retriable;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.backup.format.RestorePoint;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -19,6 +17,8 @@ import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

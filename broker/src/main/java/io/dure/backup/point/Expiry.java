@@ -2,8 +2,6 @@ package io.dure.backup.point;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
@@ -15,6 +13,8 @@ import io.dure.base.TopicId;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

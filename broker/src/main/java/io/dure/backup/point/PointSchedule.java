@@ -4,8 +4,6 @@ import static java.util.Comparator.naturalOrder;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
@@ -22,6 +20,8 @@ import io.dure.model.BackupStatus;
 import io.dure.model.ChunkSeries;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,6 @@ import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Workers.Lane;
@@ -20,6 +18,8 @@ import io.dure.metadata.PartitionImage;
 import io.dure.model.CopySeal;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.MirrorLogs.Tail;
 import io.dure.runtime.partition.api.Partitions;

@@ -3,8 +3,6 @@ package io.dure.backup.restore;
 import static io.dure.broker.topic.TopicCreation.createOffsetsTopic;
 import static java.util.Objects.requireNonNull;
 
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.store.BackupException;
@@ -12,6 +10,7 @@ import io.dure.backup.store.BackupException.Kind;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -20,6 +19,8 @@ import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.BackupStatus.Problem;
 import io.dure.model.BackupStatus.Progress;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -164,7 +165,7 @@ public final class RestoreCoordinator {
     }
     ClusterImage image = services.image();
     List<PartitionId> pending = pending(image);
-    List<BackupException> problems = new ArrayList<>();
+    List<StepException> problems = new ArrayList<>();
     Async<Unit> step =
         hasGroups && pending.isEmpty()
             ? services.change(new BackupChange.EndRestore(restore.id(), false))

@@ -128,8 +128,9 @@ public final class RestoreCopies {
             e -> {
               // The first attempt often precedes the opening of the log.
               boolean isRepeated = retryMs.containsKey(id);
-              if (isRepeated || e.isPermanent()) {
-                problems.put(id, e.in(services.nameOf(id)));
+              BackupException failure = BackupException.of(e);
+              if (isRepeated || failure.isPermanent()) {
+                problems.put(id, failure.in(services.nameOf(id)));
               }
               retryMs.put(id, services.nowMs() + (isRepeated ? MAX_BACKOFF_MS / 5 : 0));
               startCopies();

@@ -2,7 +2,6 @@ package io.dure.backup.restore;
 
 import static io.dure.backup.store.BackupException.retriable;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
@@ -17,6 +16,7 @@ import io.dure.group.share.ShareRejection;
 import io.dure.group.share.ShareResponse;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.BackupRequest.RestoreGroup;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;

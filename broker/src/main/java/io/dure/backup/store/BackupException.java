@@ -1,9 +1,11 @@
 package io.dure.backup.store;
 
+import io.dure.base.StepException;
+
 /**
  * A failed step of a backup or restore. Its message is a sentence for operators, without secrets.
  */
-public final class BackupException extends RuntimeException {
+public final class BackupException extends StepException {
   private static final long serialVersionUID = 1;
 
   public enum Kind {
@@ -18,8 +20,13 @@ public final class BackupException extends RuntimeException {
   private final Kind kind;
 
   public BackupException(Kind kind, String message) {
-    super(message, null, false, false);
+    super(message);
     this.kind = kind;
+  }
+
+  /** Returns the failure of a step. One that has no kind is transient. */
+  public static BackupException of(StepException e) {
+    return e instanceof BackupException known ? known : retriable(e.text());
   }
 
   public static BackupException retriable(String message) {
@@ -49,9 +56,5 @@ public final class BackupException extends RuntimeException {
 
   public boolean isDamage() {
     return kind == Kind.DAMAGE;
-  }
-
-  public String text() {
-    return String.valueOf(getMessage());
   }
 }

@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.dure.backup.cache.RemoteCache;
 import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.host.RecentProblems;
@@ -16,6 +14,7 @@ import io.dure.backup.store.Workers.Lane;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.config.TopicKeys;
 import io.dure.log.LogView;
 import io.dure.log.format.EpochHistory;
@@ -31,6 +30,8 @@ import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.partition.api.BackupLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -197,7 +198,7 @@ public final class Offloader {
     boolean expires = services.nowMs() >= expiryDueMs;
     expiryDueMs = expires ? services.nowMs() + services.settings().intervalMs() : expiryDueMs;
     problems.expire();
-    List<BackupException> failed = new ArrayList<>();
+    List<StepException> failed = new ArrayList<>();
     boolean[] hasChanged = {false};
     List<PartitionId> begun =
         led.stream().filter(it -> image.backup().remoteOf(it).end() >= 0).toList();
@@ -316,7 +317,9 @@ public final class Offloader {
     return services
         .withMemory(1, verified)
         .recover(e ->
-            (e.isDamage() ? services.reportDamage(state.id(), begun.last().series()) : Async.DONE)
+            (BackupException.of(e).isDamage()
+                    ? services.reportDamage(state.id(), begun.last().series())
+                    : Async.DONE)
                 .then(_ -> Async.failure(e)))
         .then(span ->
             change(

@@ -1,13 +1,12 @@
 package io.dure.backup.tier;
 
 import io.dure.backup.cache.RemoteCache;
-import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.PartitionId;
 import io.dure.log.segment.TimedOffset;
 import io.dure.metadata.backup.RemoteRange.Span;
-import io.dure.mirror.source.Batches;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.RemoteLogs;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,8 @@ package io.dure.backup.upload;
 
 import static java.util.Objects.requireNonNull;
 
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.InternalTopics;
@@ -13,6 +12,8 @@ import io.dure.metadata.TopicImage;
 import io.dure.model.BackupFloor;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnResponse;
@@ -197,7 +198,7 @@ final class LocalCut {
               unpin(List.of(partition));
             });
     return attempt.recover(e ->
-        attempts == 1 || e.isPermanent() || isClosed
+        attempts == 1 || BackupException.of(e).isPermanent() || isClosed
             ? Async.failure(e)
             : services.pause(RETRY_MS).then(_ -> upload(partition, floor, upload, attempts - 1)));
   }

@@ -1,6 +1,5 @@
 package io.dure.backup.upload;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
@@ -14,6 +13,7 @@ import io.dure.log.LogView;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.BackupLog;
 import io.dure.runtime.partition.api.Partitions;
 import java.util.ArrayDeque;

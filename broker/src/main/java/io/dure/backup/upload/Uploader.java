@@ -3,11 +3,8 @@ package io.dure.backup.upload;
 import static io.dure.backup.store.BackupException.retriable;
 
 import io.dure.backup.format.Keys;
-import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
-import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers;
 import io.dure.backup.tier.Offloader;
@@ -15,12 +12,15 @@ import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
+import io.dure.base.StepException;
 import io.dure.broker.txn.TxnShards;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.model.BackupFloor;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Upload;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -192,7 +192,7 @@ public final class Uploader {
     refresh();
     int chunkBytes = services.settings().chunkBytes();
     boolean[] hasUploaded = {false};
-    List<BackupException> problems = new ArrayList<>();
+    List<StepException> problems = new ArrayList<>();
     long wallMs = services.wallMs();
     Function<Map.Entry<PartitionId, Long>, Async<?>> upload =
         it ->

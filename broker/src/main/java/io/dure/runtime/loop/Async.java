@@ -1,6 +1,6 @@
 package io.dure.runtime.loop;
 
-import io.dure.backup.store.BackupException;
+import io.dure.base.StepException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -11,9 +11,12 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 /**
- * A step that begins when it is run, and completes with a value or a {@link BackupException}. The
+ * A step that begins when it is run, and completes with a value or a {@link StepException}. The
  * functions that are chained to it may throw that exception; any other is a bug and is not caught.
- * Confined to the home event loop.
+ * Confined to one event loop.
+ *
+ * <p>Background work and admin requests are chains of steps. They cannot use virtual threads, which
+ * the simulator cannot schedule. The request path counts its parts directly, which allocates less.
  */
 @FunctionalInterface
 public interface Async<T> {
@@ -25,13 +28,13 @@ public interface Async<T> {
   Async<Unit> DONE = of(Unit.UNIT);
 
   /** Calls exactly one of the callbacks. */
-  void run(Consumer<T> done, Consumer<BackupException> failed);
+  void run(Consumer<T> done, Consumer<StepException> failed);
 
   static <T> Async<T> of(T value) {
     return (done, _) -> done.accept(value);
   }
 
-  static <T> Async<T> failure(BackupException e) {
+  static <T> Async<T> failure(StepException e) {
     return (_, failed) -> failed.accept(e);
   }
 
@@ -47,7 +50,7 @@ public interface Async<T> {
               Async<U> step;
               try {
                 step = next.apply(value);
-              } catch (BackupException e) {
+              } catch (StepException e) {
                 failed.accept(e);
                 return;
               }
@@ -67,16 +70,16 @@ public interface Async<T> {
     });
   }
 
-  default Async<T> recover(Function<BackupException, Async<T>> next) {
+  default Async<T> recover(Function<StepException, Async<T>> next) {
     return (done, failed) -> run(done, e -> next.apply(e).run(done, failed));
   }
 
-  default Async<T> onFailure(Consumer<BackupException> listener) {
+  default Async<T> onFailure(Consumer<StepException> listener) {
     return (done, failed) -> run(done, listener.andThen(failed));
   }
 
   /** Replaces a failure with a value. */
-  default Async<T> orElse(T value, Consumer<BackupException> listener) {
+  default Async<T> orElse(T value, Consumer<StepException> listener) {
     return (done, _) -> run(done, listener.andThen(_ -> done.accept(value)));
   }
 
@@ -98,6 +101,15 @@ public interface Async<T> {
     run(_ -> {}, _ -> {});
   }
 
+  /** Runs a step that reports its problems in its value. A failure is a bug. */
+  default void whenDone(Consumer<T> done) {
+    run(
+        done,
+        e -> {
+          throw new IllegalStateException("a step failed unexpectedly: " + e.text(), e);
+        });
+  }
+
   /** Like {@link #each}, for all items at once. */
   static <T> Async<Unit> all(Collection<T> items, Function<T, Async<?>> step) {
     return each(items, Integer.MAX_VALUE, step);
@@ -117,7 +129,7 @@ public interface Async<T> {
     return (done, failed) ->
         new Object() {
           final Iterator<T> rest = List.copyOf(items).iterator();
-          final List<BackupException> failures = new ArrayList<>();
+          final List<StepException> failures = new ArrayList<>();
           int running;
           boolean isStarting;
 

@@ -1,6 +1,5 @@
 package io.dure.sim.backup;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
@@ -8,6 +7,7 @@ import io.dure.group.GroupCommand;
 import io.dure.group.share.ShareCommand;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
+import io.dure.runtime.loop.Async;
 import io.dure.sim.SimRng;
 import io.dure.sim.broker.Client;
 import java.util.LinkedHashMap;

@@ -2,7 +2,6 @@ package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
-import io.dure.runtime.loop.Async;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -18,6 +17,7 @@ import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.TypedRequest;
+import io.dure.runtime.loop.Async;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimRng;

@@ -1,10 +1,10 @@
 package io.dure.sim.backup;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.CheckFailed;
 import io.dure.base.DiskException;
 import io.dure.log.format.LogRecord;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;

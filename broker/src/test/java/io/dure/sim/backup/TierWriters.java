@@ -1,8 +1,8 @@
 package io.dure.sim.backup;
 
-import io.dure.runtime.loop.Async;
 import io.dure.log.format.BatchBuilder;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.runtime.loop.Async;
 import io.dure.sim.SimRng;
 import io.dure.sim.broker.Client;
 import java.util.List;

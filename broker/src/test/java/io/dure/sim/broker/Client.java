@@ -1,10 +1,10 @@
 package io.dure.sim.broker;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.BatchBuilder;
+import io.dure.runtime.loop.Async;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

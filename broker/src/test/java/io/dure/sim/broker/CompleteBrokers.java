@@ -1,6 +1,5 @@
 package io.dure.sim.broker;
 
-import io.dure.runtime.loop.Async;
 import io.dure.backup.store.BackupException;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
@@ -23,6 +22,7 @@ import io.dure.group.GroupSettings;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.sim.SimNode;

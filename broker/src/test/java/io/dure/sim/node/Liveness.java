@@ -1,10 +1,10 @@
 package io.dure.sim.node;
 
-import io.dure.runtime.loop.Async;
 import io.dure.base.PartitionId;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.runtime.loop.Async;
 import io.dure.sim.Violation;
 import io.dure.sim.broker.Client;
 import io.dure.sim.broker.CompleteBrokers;
