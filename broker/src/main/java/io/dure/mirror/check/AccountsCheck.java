@@ -3,6 +3,8 @@ package io.dure.mirror.check;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.SourceErrors;
 import io.dure.mirror.source.SourceRequests;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Objects;
@@ -32,24 +34,24 @@ final class AccountsCheck {
     return missingUsers;
   }
 
-  void checkUsers(Runnable done) {
-    inspection.askAny(
+  Async<Unit> checkUsers() {
+    var query =
         new SourceRequests.Query<>(
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
             0,
             0,
             // Null also means all users, but Kafka then never responds if it denies the request.
             _ -> new DescribeUserScramCredentialsRequestData().setUsers(List.of()),
-            it -> users((DescribeUserScramCredentialsResponseData) it.body())),
-        result -> {
-          result.handle(
-              this::onUsers,
-              reason ->
-                  findings.note(
-                      "The SCRAM users cannot be listed: " + reason + ".",
-                      "Users are not copied. Create them in this cluster before their clients move."));
-          done.run();
-        });
+            it -> users((DescribeUserScramCredentialsResponseData) it.body()));
+    return inspection
+        .askAny(query)
+        .accept(this::onUsers)
+        .orElse(
+            Unit.UNIT,
+            e ->
+                findings.note(
+                    "The SCRAM users cannot be listed: " + e.text() + ".",
+                    "Users are not copied. Create them in this cluster before their clients move."));
   }
 
   private static SourceResult<List<String>> users(
@@ -71,26 +73,25 @@ final class AccountsCheck {
     }
   }
 
-  void checkQuotas(Runnable done) {
-    inspection.askAny(
+  Async<Unit> checkQuotas() {
+    var query =
         new SourceRequests.Query<>(
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             0,
             1,
             _ -> new DescribeClientQuotasRequestData(),
-            it -> entities((DescribeClientQuotasResponseData) it.body())),
-        result -> {
-          String remedy = "Set the quotas that clients need in this cluster.";
-          result.handle(
-              entities ->
-                  entities.forEach(
-                      it -> findings.note("Client quotas are not copied.", remedy, it)),
-              reason ->
-                  findings.note(
-                      "The client quotas, which are not copied, cannot be listed: " + reason + ".",
-                      remedy));
-          done.run();
-        });
+            it -> entities((DescribeClientQuotasResponseData) it.body()));
+    String remedy = "Set the quotas that clients need in this cluster.";
+    return inspection
+        .askAny(query)
+        .accept(entities ->
+            entities.forEach(it -> findings.note("Client quotas are not copied.", remedy, it)))
+        .orElse(
+            Unit.UNIT,
+            e ->
+                findings.note(
+                    "The client quotas, which are not copied, cannot be listed: " + e.text() + ".",
+                    remedy));
   }
 
   private static SourceResult<List<String>> entities(DescribeClientQuotasResponseData response) {

@@ -6,6 +6,8 @@ import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
 import io.dure.security.AclSet;
 import io.dure.security.ResourceType;
@@ -31,17 +33,14 @@ final class AclsCheck {
     return inspection.options().copyAcls() ? count : Optional.of(0);
   }
 
-  void run(List<String> groups, Runnable done) {
-    inspection
-        .source()
-        .acls(result -> {
-          result.handle(acls -> check(acls, groups), this::onUnreadable);
-          if (result instanceof SourceResult.Ok<Source.Acls>(Source.Acls acls) && acls.enabled()) {
-            new AuthorizerCheck(inspection, principal, acls.acls()).run(done);
-          } else {
-            done.run();
-          }
-        });
+  Async<Unit> run(List<String> groups) {
+    Async<SourceResult<Source.Acls>> read = (done, _) -> inspection.source().acls(done);
+    return read.then(result -> {
+      result.handle(acls -> check(acls, groups), this::onUnreadable);
+      return result instanceof SourceResult.Ok<Source.Acls>(Source.Acls acls) && acls.enabled()
+          ? new AuthorizerCheck(inspection, principal, acls.acls()).run()
+          : Async.DONE;
+    });
   }
 
   private void onUnreadable(String reason) {

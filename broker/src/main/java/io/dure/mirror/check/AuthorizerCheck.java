@@ -10,6 +10,8 @@ import io.dure.config.SecurityKeys;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourceRequests;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;
@@ -60,7 +62,7 @@ final class AuthorizerCheck {
     this.user = new Authorizer(Set.of(), false).permissionsOf(principal, "", source);
   }
 
-  void run(Runnable done) {
+  Async<Unit> run() {
     var broker = inspection.metadata().brokers().entrySet().iterator().next();
     var resource =
         new DescribeConfigsRequestData.DescribeConfigsResource()
@@ -75,7 +77,12 @@ final class AuthorizerCheck {
             4,
             _ -> request,
             it -> read((DescribeConfigsResponseData) it.body()));
-    inspection.requests().ask(broker.getValue(), query, _ -> probe(done));
+    // The settings remain unknown if the source rejects the request.
+    return inspection
+        .requests()
+        .ask(broker.getValue(), query)
+        .orElse(false, _ -> {})
+        .then(_ -> probe());
   }
 
   private SourceResult<Boolean> read(DescribeConfigsResponseData response) {
@@ -87,23 +94,20 @@ final class AuthorizerCheck {
   }
 
   /** A source that denies a topic without an ACL does not allow everyone. */
-  private void probe(Runnable done) {
-    inspection
-        .source()
-        .metadata(
-            Optional.of(Set.of(PROBE)),
-            result -> {
-              if (result instanceof SourceResult.Ok<SourceMetadata>(SourceMetadata metadata)
-                  && metadata.absent().get(PROBE) == SourceMetadata.Absence.DENIED
-                  && !source.hasAclFor(TOPIC, PROBE)) {
-                settings.put(OPEN, "false");
-              }
-              boolean closed = "false".equalsIgnoreCase(settings.get(OPEN));
-              inspection.services().authorizer().ifPresent(here -> compare(here, closed));
-              printGrants(closed);
-              printFence(closed);
-              done.run();
-            });
+  private Async<Unit> probe() {
+    Async<SourceResult<SourceMetadata>> read =
+        (done, _) -> inspection.source().metadata(Optional.of(Set.of(PROBE)), done);
+    return read.accept(result -> {
+      if (result instanceof SourceResult.Ok<SourceMetadata>(SourceMetadata metadata)
+          && metadata.absent().get(PROBE) == SourceMetadata.Absence.DENIED
+          && !source.hasAclFor(TOPIC, PROBE)) {
+        settings.put(OPEN, "false");
+      }
+      boolean closed = "false".equalsIgnoreCase(settings.get(OPEN));
+      inspection.services().authorizer().ifPresent(here -> compare(here, closed));
+      printGrants(closed);
+      printFence(closed);
+    });
   }
 
   private void compare(Authorizer here, boolean closed) {

@@ -1,20 +1,18 @@
 package io.dure.mirror.check;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.request.CompletionCounter;
+import io.dure.base.StepException;
 import io.dure.log.format.BatchFormat;
-import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /**
@@ -41,39 +39,27 @@ final class FormatCheck {
   record Range(SourcePartition partition, long start, long end) {}
 
   private final Inspection inspection;
-  private final ArrayDeque<Range> sample;
-  private final int total;
-  private final CompletionCounter workers;
   private int checked;
   private int searches;
   private long readBytes;
 
-  /** Creates a check of partitions that are not empty. */
-  FormatCheck(Inspection inspection, List<Range> ranges, Runnable done) {
+  FormatCheck(Inspection inspection) {
     this.inspection = inspection;
-    this.total = ranges.size();
+  }
+
+  /** Checks partitions that are not empty. */
+  Async<Unit> run(List<Range> ranges) {
     // The first partition of every topic comes first. It is also the oldest one.
-    this.sample =
+    List<Range> sample =
         ranges.stream()
             .sorted(Comparator.comparingInt(it -> it.partition().index()))
             .limit(MAX_PARTITIONS)
-            .collect(Collectors.toCollection(ArrayDeque::new));
-    this.workers =
-        new CompletionCounter(() -> {
-          reportSample();
-          done.run();
-        });
+            .toList();
+    return Async.each(sample, CONCURRENT_PARTITIONS, this::check)
+        .accept(_ -> reportSample(ranges.size()));
   }
 
-  void start() {
-    for (int i = 0; i < CONCURRENT_PARTITIONS; i++) {
-      workers.open();
-      checkNext();
-    }
-    workers.close();
-  }
-
-  private void reportSample() {
+  private void reportSample(int total) {
     if (checked < total) {
       inspection
           .findings()
@@ -89,90 +75,73 @@ final class FormatCheck {
         || inspection.services().cluster().nowMs() >= inspection.sampleUntilMs();
   }
 
-  private void checkNext() {
-    if (sample.isEmpty() || isExhausted()) {
-      workers.close();
-      return;
-    }
-    Range range = sample.remove();
-    probe(
-        range.partition(),
-        range.start(),
-        old -> {
+  private Async<Unit> check(Range range) {
+    return probe(range.partition(), range.start())
+        .then(old -> {
           checked += old.isPresent() ? 1 : 0;
           if (!old.orElse(false)) {
-            checkNext();
-          } else if (searches++ < MAX_SEARCHES) {
-            search(range, range.start(), range.end());
-          } else {
-            reportOld(range.partition().toString());
+            return Async.DONE;
           }
+          return searches++ < MAX_SEARCHES
+              ? search(range, range.start(), range.end())
+              : reportOld(range.partition().toString());
         });
   }
 
   /** Bisects between an offset with an old format and one from which none follows. */
-  private void search(Range range, long old, long good) {
+  private Async<Unit> search(Range range, long old, long good) {
     if (good - old <= 1) {
-      reportOld(
+      return reportOld(
           good == range.end()
               ? "%s (all records, up to offset %d)".formatted(range.partition(), good)
               : "%s (can be copied from offset %d)".formatted(range.partition(), good));
-      return;
     }
     long middle = old + (good - old) / 2;
-    probe(
-        range.partition(),
-        middle,
-        result ->
-            result.ifPresentOrElse(
-                isOld -> search(range, isOld ? middle : old, isOld ? good : middle),
-                () -> reportOld(range.partition().toString())));
+    return probe(range.partition(), middle)
+        .then(result ->
+            result
+                .map(isOld -> search(range, isOld ? middle : old, isOld ? good : middle))
+                .orElseGet(() -> reportOld(range.partition().toString())));
   }
 
-  private void reportOld(String subject) {
-    inspection.findings().block(OLD_FORMAT, REMEDY, subject);
-    checkNext();
+  private Async<Unit> reportOld(String subject) {
+    return Async.DONE.accept(_ -> inspection.findings().block(OLD_FORMAT, REMEDY, subject));
   }
 
-  /** Reports whether the batch at an offset has an old format, or empty if that is unknown. */
-  private void probe(SourcePartition partition, long offset, Consumer<Optional<Boolean>> done) {
+  /** Returns whether the batch at an offset has an old format, or empty if that is unknown. */
+  private Async<Optional<Boolean>> probe(SourcePartition partition, long offset) {
+    return fetch(partition, offset)
+        .orElse(
+            Optional.empty(),
+            e ->
+                inspection
+                    .findings()
+                    .note(
+                        "The records of partitions cannot be read: " + e.text() + ".",
+                        "Run the check again.",
+                        partition.toString()));
+  }
+
+  private Async<Optional<Boolean>> fetch(SourcePartition partition, long offset) {
     if (isExhausted()) {
-      done.accept(Optional.empty());
-      return;
+      return Async.of(Optional.empty());
     }
     Endpoint leader = inspection.metadata().leader(partition).orElseThrow().endpoint();
-    Consumer<String> onFailure =
-        reason -> {
-          inspection
-              .findings()
-              .note(
-                  "The records of partitions cannot be read: " + reason + ".",
-                  "Run the check again.",
-                  partition.toString());
-          done.accept(Optional.empty());
-        };
-    FetchQuery.probe(Map.of(partition, offset))
-        .send(
-            inspection.services(),
-            inspection.source(),
-            leader,
-            result ->
-                result.handle(
-                    responses -> {
-                      FetchResponseData.PartitionData data = responses.get(partition);
-                      if (data == null) {
-                        after(THROTTLED_RETRY_MS, () -> probe(partition, offset, done));
-                      } else if (data.errorCode() != WireError.NONE.code()) {
-                        onFailure.accept(
-                            "the source responded with " + WireError.of(data.errorCode()));
-                      } else {
-                        onBatch(WireRecords.bytes(data), done);
-                      }
-                    },
-                    onFailure));
+    return inspection
+        .probe(leader, Map.of(partition, offset))
+        .then(responses -> {
+          FetchResponseData.PartitionData data = responses.get(partition);
+          if (data == null) {
+            return pause(THROTTLED_RETRY_MS).then(_ -> fetch(partition, offset));
+          }
+          if (data.errorCode() != WireError.NONE.code()) {
+            throw new StepException("the source responded with " + WireError.of(data.errorCode()));
+          }
+          return onBatch(WireRecords.bytes(data));
+        });
   }
 
-  private void onBatch(ByteBuffer batch, Consumer<Optional<Boolean>> done) {
+  private Async<Optional<Boolean>> onBatch(ByteBuffer batch) {
     readBytes += batch.remaining();
     boolean old =
         batch.remaining() >= PREFIX_BYTES && BatchFormat.magic(batch, batch.position()) < 2;
@@ -181,11 +150,12 @@ final class FormatCheck {
             * CONCURRENT_PARTITIONS
             * batch.remaining()
             / Math.max(1, inspection.options().bytesPerSecond());
-    after(delayMs, () -> done.accept(Optional.of(old)));
+    return pause(delayMs).map(_ -> Optional.of(old));
   }
 
-  private void after(long delayMs, Runnable task) {
+  private Async<Unit> pause(long delayMs) {
     long remainingMs = inspection.sampleUntilMs() - inspection.services().cluster().nowMs();
-    inspection.services().home().schedule(Math.max(0, Math.min(delayMs, remainingMs)), task);
+    long waitMs = Math.max(0, Math.min(delayMs, remainingMs));
+    return (done, _) -> inspection.services().home().schedule(waitMs, () -> done.accept(Unit.UNIT));
   }
 }

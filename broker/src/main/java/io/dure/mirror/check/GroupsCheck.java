@@ -7,6 +7,8 @@ import io.dure.mirror.coordinator.GroupOwner;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.Source;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,26 +39,27 @@ final class GroupsCheck {
     return withOffsets;
   }
 
-  void run(Runnable done) {
-    inspection.metadata().unlistedGroups().ifPresent(it -> inspection.findings().block(it, ""));
-    inspection
-        .source()
-        .groups(
-            inspection.metadata(),
-            result ->
-                result.handle(
-                    groups -> check(groups, done),
-                    reason -> {
-                      inspection
-                          .findings()
-                          .block(
-                              "The groups cannot be listed: " + reason + ".",
-                              "Correct the cause, and run the check again.");
-                      done.run();
-                    }));
+  Async<Unit> run() {
+    Findings findings = inspection.findings();
+    inspection.metadata().unlistedGroups().ifPresent(it -> findings.block(it, ""));
+    Async<SourceResult<List<Source.Group>>> listed =
+        (done, _) -> inspection.source().groups(inspection.metadata(), done);
+    return listed
+        .map(SourceResult::orElseThrow)
+        .map(this::select)
+        .then(this::checkOffsets)
+        .then(this::checkOwners)
+        .then(this::checkSettings)
+        .orElse(
+            Unit.UNIT,
+            e ->
+                findings.block(
+                    "The groups cannot be listed: " + e.text() + ".",
+                    "Correct the cause, and run the check again."));
   }
 
-  private void check(List<Source.Group> groups, Runnable done) {
+  /** Returns a sample of the selected groups. */
+  private List<Source.Group> select(List<Source.Group> groups) {
     List<String> ids = groups.stream().map(Source.Group::id).toList();
     inspection.findings().noteUnmatched("--groups", inspection.options().groups(), ids);
     Findings findings = inspection.findings();
@@ -68,56 +71,57 @@ final class GroupsCheck {
           "The offsets were checked for %d of %d groups.".formatted(MAX_SAMPLED, copied.size()),
           "To check the others, select fewer groups with --groups.");
     }
-    Set<String> topics = Set.copyOf(inspection.names());
-    inspection
-        .source()
-        .committedOffsets(
-            copied.subList(0, Math.min(copied.size(), MAX_SAMPLED)),
-            results -> {
-              results.forEach((group, result) ->
-                  result.handle(
-                      offsets -> {
-                        if (offsets.committed().keySet().stream()
-                            .anyMatch(it -> topics.contains(it.topic()))) {
-                          withOffsets.add(group);
-                        }
-                      },
-                      reason ->
-                          findings.block(
-                              "The offsets of groups cannot be read: " + reason + ".",
-                              REMEDY,
-                              group)));
-              checkOwners(
-                  copied.stream().filter(it -> withOffsets.contains(it.id())).toList(), done);
-            });
+    return copied.subList(0, Math.min(copied.size(), MAX_SAMPLED));
   }
 
-  private void checkOwners(List<Source.Group> groups, Runnable done) {
+  /** Returns the groups with offsets for the selected topics. */
+  private Async<List<Source.Group>> checkOffsets(List<Source.Group> groups) {
+    Set<String> topics = Set.copyOf(inspection.names());
+    Async<Map<String, SourceResult<Source.GroupOffsets>>> read =
+        (done, _) -> inspection.source().committedOffsets(groups, done);
+    return read.accept(results -> results.forEach((id, it) -> onOffsets(id, it, topics)))
+        .map(_ -> stillCopied(groups));
+  }
+
+  private void onOffsets(
+      String group, SourceResult<Source.GroupOffsets> result, Set<String> topics) {
+    result.handle(
+        offsets -> {
+          if (offsets.committed().keySet().stream().anyMatch(it -> topics.contains(it.topic()))) {
+            withOffsets.add(group);
+          }
+        },
+        reason ->
+            inspection
+                .findings()
+                .block("The offsets of groups cannot be read: " + reason + ".", REMEDY, group));
+  }
+
+  /** Returns the groups that do not belong to this cluster. */
+  private Async<List<Source.Group>> checkOwners(List<Source.Group> groups) {
     Map<String, Boolean> isShare = new LinkedHashMap<>();
     groups.forEach(it -> isShare.put(it.id(), it.isShare()));
-    GroupOwner.find(
-        inspection.services(),
-        isShare,
-        owners -> {
+    return GroupOwner.find(inspection.services(), isShare)
+        .map(owners -> {
           owners.forEach((id, owner) ->
               owner
                   .problem()
                   .ifPresent(it ->
                       inspection.findings().block("A group " + it.effect(), it.remedy(), id)));
           withOffsets.removeIf(it -> owners.get(it) == GroupOwner.CLUSTER);
-          checkSettings(groups.stream().filter(it -> withOffsets.contains(it.id())).toList(), done);
+          return stillCopied(groups);
         });
   }
 
-  private void checkSettings(List<Source.Group> groups, Runnable done) {
-    inspection
-        .source()
-        .groupSettings(
-            groups,
-            results -> {
-              groups.forEach(it -> check(it, Objects.requireNonNull(results.get(it.id()))));
-              done.run();
-            });
+  private List<Source.Group> stillCopied(List<Source.Group> groups) {
+    return groups.stream().filter(it -> withOffsets.contains(it.id())).toList();
+  }
+
+  private Async<Unit> checkSettings(List<Source.Group> groups) {
+    Async<Map<String, SourceResult<CopiedGroupSettings>>> read =
+        (done, _) -> inspection.source().groupSettings(groups, done);
+    return read.accept(
+        results -> groups.forEach(it -> check(it, Objects.requireNonNull(results.get(it.id())))));
   }
 
   private void check(Source.Group group, SourceResult<CopiedGroupSettings> result) {

@@ -1,19 +1,23 @@
 package io.dure.mirror.check;
 
+import io.dure.base.Endpoint;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.mirror.source.SourceRequests;
 import io.dure.model.MirrorOptions;
+import io.dure.runtime.loop.Async;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.FetchResponseData;
 
 /**
  * The state that the parts of one check share. Confined to the home event loop.
@@ -78,7 +82,18 @@ record Inspection(
         .mapToObj(index -> new SourcePartition(topic.name(), index));
   }
 
-  <T> void askAny(SourceRequests.Query<T> query, Consumer<SourceResult<T>> done) {
-    requests().askAny(List.copyOf(metadata.brokers().values()), query, done);
+  /** Asks the brokers until one responds. The step fails if none does. */
+  <T> Async<T> askAny(SourceRequests.Query<T> query) {
+    Async<SourceResult<T>> sent =
+        (done, _) -> requests().askAny(List.copyOf(metadata.brokers().values()), query, done);
+    return sent.map(SourceResult::orElseThrow);
+  }
+
+  /** Fetches at these offsets. The step fails if the request does. */
+  Async<Map<SourcePartition, FetchResponseData.PartitionData>> probe(
+      Endpoint leader, Map<SourcePartition, Long> offsets) {
+    Async<SourceResult<Map<SourcePartition, FetchResponseData.PartitionData>>> sent =
+        (done, _) -> FetchQuery.probe(offsets).send(services, source, leader, done);
+    return sent.map(SourceResult::orElseThrow);
   }
 }

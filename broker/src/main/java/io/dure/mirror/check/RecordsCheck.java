@@ -1,13 +1,13 @@
 package io.dure.mirror.check;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.coordinator.RangeReader;
 import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.link.SourceResult;
-import io.dure.mirror.source.Batches;
-import io.dure.mirror.source.FetchQuery;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.mirror.source.SourceRequests;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the offset ranges of the source's partitions, and checks that their records can be read.
@@ -38,19 +39,14 @@ final class RecordsCheck {
     return range == null ? 0 : range.end() - range.start();
   }
 
-  void run(Runnable done) {
+  Async<Unit> run() {
     List<SourcePartition> partitions = inspection.partitions();
-    RangeReader.read(
-        inspection.source(),
-        inspection.metadata(),
-        partitions,
-        read -> {
-          partitions.forEach(it -> addRange(it, Objects.requireNonNull(read.get(it))));
-          checkPermissions(() -> {
-            var readable = ranges.values().stream().filter(this::isReadable).toList();
-            new FormatCheck(inspection, readable, done).start();
-          });
-        });
+    return RangeReader.read(inspection.source(), inspection.metadata(), partitions)
+        .accept(
+            read -> partitions.forEach(it -> addRange(it, Objects.requireNonNull(read.get(it)))))
+        .then(_ -> checkPermissions())
+        .map(_ -> ranges.values().stream().filter(this::isReadable).toList())
+        .then(readable -> new FormatCheck(inspection).run(readable));
   }
 
   private boolean isReadable(FormatCheck.Range range) {
@@ -73,60 +69,46 @@ final class RecordsCheck {
   }
 
   /** Fetches from the end of one partition of each topic, because offsets need only DESCRIBE. */
-  private void checkPermissions(Runnable done) {
+  private Async<Unit> checkPermissions() {
     var onePerTopic = new LinkedHashMap<String, SourcePartition>();
     ranges.keySet().forEach(partition -> onePerTopic.putIfAbsent(partition.topic(), partition));
-    var parts = new CompletionCounter(done);
-    inspection
-        .metadata()
-        .byLeader(onePerTopic.values())
-        .forEach((leader, partitions) ->
-            Batches.send(
-                partitions,
-                TOPICS_PER_REQUEST,
-                (batch, sent) -> probe(leader, batch, sent),
-                (partition, reason) ->
-                    inspection
-                        .findings()
-                        .block("Topics cannot be read: " + reason + ".", RETRY, partition.topic()),
-                parts));
-    parts.close();
+    var byLeader = inspection.metadata().byLeader(onePerTopic.values());
+    return Async.all(byLeader.entrySet(), it -> checkPermissions(it.getKey(), it.getValue()));
   }
 
-  private void probe(
-      Endpoint leader, List<SourcePartition> batch, Consumer<SourceResult<Integer>> done) {
+  private Async<Unit> checkPermissions(Endpoint leader, List<SourcePartition> partitions) {
+    return SourceRequests.inBatches(
+        partitions,
+        TOPICS_PER_REQUEST,
+        batch -> probe(leader, batch).map(_ -> batch.size()),
+        (partition, reason) ->
+            inspection
+                .findings()
+                .block("Topics cannot be read: " + reason + ".", RETRY, partition.topic()));
+  }
+
+  private Async<Unit> probe(Endpoint leader, List<SourcePartition> batch) {
     var ends = new LinkedHashMap<SourcePartition, Long>();
     batch.forEach(
         partition -> ends.put(partition, Objects.requireNonNull(ranges.get(partition)).end()));
-    FetchQuery.probe(ends)
-        .send(
-            inspection.services(),
-            inspection.source(),
-            leader,
-            result ->
-                done.accept(
-                    result.map(responses -> {
-                      for (SourcePartition partition : batch) {
-                        var data = responses.get(partition);
-                        if (data == null) {
-                          inspection
-                              .findings()
-                              .note(
-                                  "The permission to read topics was not checked, because the source throttles this client.",
-                                  "Run the check again.",
-                                  partition.topic());
-                        } else if (data.errorCode()
-                            == WireError.TOPIC_AUTHORIZATION_FAILED.code()) {
-                          denied.add(partition.topic());
-                          inspection
-                              .findings()
-                              .block(
-                                  "The mirror's user is not allowed to read topics.",
-                                  "Grant it READ on the topics, or omit them with --exclude.",
-                                  partition.topic());
-                        }
-                      }
-                      return batch.size();
-                    })));
+    return inspection
+        .probe(leader, ends)
+        .accept(responses -> batch.forEach(it -> onProbed(it.topic(), responses.get(it))));
+  }
+
+  private void onProbed(String topic, FetchResponseData.@Nullable PartitionData data) {
+    Findings findings = inspection.findings();
+    if (data == null) {
+      findings.note(
+          "The permission to read topics was not checked, because the source throttles this client.",
+          "Run the check again.",
+          topic);
+    } else if (data.errorCode() == WireError.TOPIC_AUTHORIZATION_FAILED.code()) {
+      denied.add(topic);
+      findings.block(
+          "The mirror's user is not allowed to read topics.",
+          "Grant it READ on the topics, or omit them with --exclude.",
+          topic);
+    }
   }
 }

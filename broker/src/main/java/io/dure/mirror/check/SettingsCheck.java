@@ -6,8 +6,11 @@ import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.TopicSettings;
 import io.dure.mirror.core.CopiedSettings;
+import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceErrors;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,30 +44,23 @@ final class SettingsCheck {
     return compacted.contains(topic);
   }
 
-  void run(Runnable done) {
+  Async<Unit> run() {
     Map<String, TopicId> ids = new TreeMap<>();
     inspection.topics().forEach(it -> ids.put(it.name(), it.id()));
-    inspection
-        .source()
-        .settingsOf(
-            Optional.empty(),
-            ids,
-            results -> {
-              var verdicts = new HashMap<Map<String, Source.SettingValue>, Verdict>();
-              results.forEach((topic, result) ->
-                  result.handle(
-                      settings ->
-                          check(
-                              topic,
-                              settings,
-                              verdicts.computeIfAbsent(settings, SettingsCheck::judge)),
-                      reason ->
-                          findings.block(
-                              "The settings of topics cannot be read: " + reason + ".",
-                              "The mirror creates a topic only with its settings. Correct the cause, or omit the topics with --exclude.",
-                              topic)));
-              done.run();
-            });
+    Async<Map<String, SourceResult<Map<String, Source.SettingValue>>>> read =
+        (done, _) -> inspection.source().settingsOf(Optional.empty(), ids, done);
+    return read.accept(results -> {
+      var verdicts = new HashMap<Map<String, Source.SettingValue>, Verdict>();
+      results.forEach((topic, result) ->
+          result.handle(
+              settings ->
+                  check(topic, settings, verdicts.computeIfAbsent(settings, SettingsCheck::judge)),
+              reason ->
+                  findings.block(
+                      "The settings of topics cannot be read: " + reason + ".",
+                      "The mirror creates a topic only with its settings. Correct the cause, or omit the topics with --exclude.",
+                      topic)));
+    });
   }
 
   private static Verdict judge(Map<String, Source.SettingValue> settings) {

@@ -1,11 +1,12 @@
 package io.dure.mirror.check;
 
-import io.dure.broker.request.CompletionCounter;
+import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceResult;
-import io.dure.mirror.source.Batches;
 import io.dure.mirror.source.SourceErrors;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.mirror.source.SourceRequests;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,24 +35,22 @@ final class SizeCheck {
     return Optional.ofNullable(sizes.get(partition));
   }
 
-  void run(Runnable done) {
-    var parts = new CompletionCounter(done);
-    inspection
-        .metadata()
-        .byLeader(inspection.partitions())
-        .forEach((leader, partitions) ->
-            Batches.send(
-                partitions,
-                PARTITIONS_PER_REQUEST,
-                (batch, sent) -> inspection.requests().ask(leader, query(batch), sent),
-                (_, reason) ->
-                    inspection
-                        .findings()
-                        .note(
-                            "The sizes of topics cannot be read: " + reason + ".",
-                            "The mirror does not need them. Make sure that the disks of this cluster can hold the topics."),
-                parts));
-    parts.close();
+  Async<Unit> run() {
+    var byLeader = inspection.metadata().byLeader(inspection.partitions());
+    return Async.all(byLeader.entrySet(), it -> ask(it.getKey(), it.getValue()));
+  }
+
+  private Async<Unit> ask(Endpoint leader, List<SourcePartition> partitions) {
+    return SourceRequests.inBatches(
+        partitions,
+        PARTITIONS_PER_REQUEST,
+        batch -> inspection.requests().ask(leader, query(batch)),
+        (_, reason) ->
+            inspection
+                .findings()
+                .note(
+                    "The sizes of topics cannot be read: " + reason + ".",
+                    "The mirror does not need them. Make sure that the disks of this cluster can hold the topics."));
   }
 
   private SourceRequests.Query<Integer> query(List<SourcePartition> batch) {

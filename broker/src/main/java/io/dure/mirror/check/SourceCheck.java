@@ -52,7 +52,7 @@ public final class SourceCheck {
                       services, visit.source, metadata, identity.version(), options, sampleUntilMs);
               var survey = new Survey(inspection, principal);
               visit.atLimit = () -> new SourceResult.Ok<>(survey.report());
-              survey.run(() -> visit.finish(visit.atLimit));
+              survey.run().whenDone(_ -> visit.finish(visit.atLimit));
             })));
   }
 

@@ -1,13 +1,16 @@
 package io.dure.mirror.check;
 
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.rpc.SourceReport;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the parts of a check concurrently. A report is available at any time, and names the parts
@@ -34,25 +37,18 @@ final class Survey {
     this.accounts = new AccountsCheck(inspection);
   }
 
-  void run(Runnable done) {
+  Async<Unit> run() {
     NamesCheck.run(inspection);
-    var parts = new CompletionCounter(done);
-    start("users", accounts::checkUsers, parts);
-    start("quotas", accounts::checkQuotas, parts);
-    start("topic settings", settings::run, parts);
-    start("offsets and records", records::run, parts);
-    start("groups and ACLs", next -> groups.run(() -> acls.run(groups.withOffsets(), next)), parts);
-    start("sizes", sizes::run, parts);
-    parts.close();
-  }
-
-  private void start(String name, Consumer<Runnable> part, CompletionCounter parts) {
-    unfinished.add(name);
-    parts.open();
-    part.accept(() -> {
-      unfinished.remove(name);
-      parts.close();
-    });
+    Map<String, Supplier<Async<Unit>>> parts = new LinkedHashMap<>();
+    parts.put("users", accounts::checkUsers);
+    parts.put("quotas", accounts::checkQuotas);
+    parts.put("topic settings", settings::run);
+    parts.put("offsets and records", records::run);
+    parts.put("groups and ACLs", () -> groups.run().then(_ -> acls.run(groups.withOffsets())));
+    parts.put("sizes", sizes::run);
+    unfinished.addAll(parts.keySet());
+    return Async.all(
+        parts.entrySet(), it -> it.getValue().get().accept(_ -> unfinished.remove(it.getKey())));
   }
 
   /** Returns the report. Called once. */

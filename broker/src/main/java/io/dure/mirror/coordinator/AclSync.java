@@ -10,6 +10,8 @@ import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
 import io.dure.security.Authorizer;
 import io.dure.security.PermissionType;
@@ -18,8 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Copies the ACLs of a mirror's source, as {@link CopiedAcls} decides. */
@@ -75,45 +77,30 @@ final class AclSync {
    *
    * @param everyPartition whether the offsets of all read-only partitions were requested
    */
-  void onGroups(
-      Round round,
-      TopicComparison comparison,
-      SourceGroups found,
-      boolean everyPartition,
-      Runnable done) {
+  Async<Unit> onGroups(
+      Round round, TopicComparison comparison, SourceGroups found, boolean everyPartition) {
     groupsChanged |= groups.addAll(found.ownedBy(GroupOwner.MIRROR).groups().keySet());
     allGroups = everyPartition && found.isComplete();
     if (allGroups) {
       groups.retainAll(found.groups().keySet());
     }
-    if (groupsChanged) {
-      run(round, comparison, done);
-    } else {
-      done.run();
-    }
+    return groupsChanged ? run(round, comparison) : Async.DONE;
   }
 
-  void run(Round round, TopicComparison comparison, Runnable done) {
+  Async<Unit> run(Round round, TopicComparison comparison) {
     if (!round.mirror().options().copyAcls()) {
       problems = List.of();
       copied = 0;
-      done.run();
-      return;
+      return Async.DONE;
     }
-    Consumer<List<MirrorFinding>> finish =
-        found -> {
+    Async<Source.Acls> read = round.read(done -> round.source().acls(done));
+    return read.then(acls -> copy(round, comparison, acls))
+        .recover(e -> Async.of(List.of(unreadable(round.mirror(), e.text()))))
+        .accept(found -> {
           problems = found;
           groupsChanged = false;
           topics = new HashSet<>(comparison.followed().keySet());
-          done.run();
-        };
-    round
-        .source()
-        .acls(
-            round.guard(result ->
-                result.handle(
-                    acls -> copy(round, comparison, acls, finish),
-                    reason -> finish.accept(List.of(unreadable(round.mirror(), reason))))));
+        });
   }
 
   private static boolean hasFailed(List<MirrorFinding> findings) {
@@ -129,18 +116,14 @@ final class AclSync {
                 Messages.command("alter", mirror)));
   }
 
-  private void copy(
-      Round round,
-      TopicComparison comparison,
-      Source.Acls source,
-      Consumer<List<MirrorFinding>> done) {
+  private Async<List<MirrorFinding>> copy(
+      Round round, TopicComparison comparison, Source.Acls source) {
     CopiedAcls rules = rules(round, comparison);
     Optional<Authorizer> here = round.services().authorizer();
     ClusterImage image = round.image();
     if (here.isEmpty() || !source.enabled()) {
       // A source whose authorizer was turned off has not deleted its ACLs.
-      done.accept(new AccessComparison(rules, here, image.acls()).findings(source.acls()));
-      return;
+      return Async.of(new AccessComparison(rules, here, image.acls()).findings(source.acls()));
     }
     CopiedAcls.Changes changes =
         rules.changes(source.acls(), image.acls(), image.mirrors().aclsOf(round.mirror()));
@@ -152,32 +135,26 @@ final class AclSync {
         source.acls().stream()
             .anyMatch(it -> it.permission() == PermissionType.DENY && rules.isRelevant(it));
     copied = changes.copied() - changes.added().size();
-    Tasks.run(
-        requests(round.mirror(), changes),
-        1,
-        (request, next) -> send(round, request, found, next),
-        () -> done.accept(found));
+    return Async.each(requests(round.mirror(), changes), 1, it -> send(round, it, found))
+        .map(_ -> found);
   }
 
   /** After a failure, only revocations are sent: any other change may rely on the failed one. */
-  private void send(
-      Round round, MirrorChange.FollowAcls request, List<MirrorFinding> found, Runnable next) {
+  private Async<Unit> send(
+      Round round, MirrorChange.FollowAcls request, List<MirrorFinding> found) {
     if (hasFailed(found)
         && request.removed().stream().noneMatch(it -> it.permission() == PermissionType.ALLOW)) {
-      next.run();
-      return;
+      return Async.DONE;
     }
-    round.change(
-        request,
-        _ -> {
-          copied += request.added().size();
-          next.run();
-        },
-        reason -> {
-          found.add(
-              Code.ACLS_NOT_COPIED.of("", Messages.because("ACLs could not be copied", reason)));
-          next.run();
-        });
+    return round
+        .change(request)
+        .accept(_ -> copied += request.added().size())
+        .orElse(
+            Unit.UNIT,
+            e ->
+                found.add(
+                    Code.ACLS_NOT_COPIED.of(
+                        "", Messages.because("ACLs could not be copied", e.text()))));
   }
 
   private CopiedAcls rules(Round round, TopicComparison comparison) {
@@ -275,7 +252,7 @@ final class AclSync {
   private static List<List<Acl>> chunks(List<Acl> acls, PermissionType... order) {
     return Stream.of(order)
         .map(type -> acls.stream().filter(it -> it.permission() == type).toList())
-        .flatMap(it -> Tasks.chunks(it, ACLS_PER_REQUEST).stream())
+        .flatMap(it -> it.stream().gather(Gatherers.windowFixed(ACLS_PER_REQUEST)))
         .toList();
   }
 }

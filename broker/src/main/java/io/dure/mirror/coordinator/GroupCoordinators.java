@@ -9,9 +9,10 @@ import io.dure.metadata.PartitionImage;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Reaches the group coordinators of this cluster on behalf of a mirror. */
 final class GroupCoordinators {
@@ -26,37 +27,32 @@ final class GroupCoordinators {
   }
 
   /** Attempts to create the offsets topic if no client has used a group in this cluster yet. */
-  static void create(Round round, Runnable done) {
+  static Async<Unit> create(Round round) {
     MirrorServices services = round.services();
-    Consumer<Boolean> guarded = round.guard(_ -> done.run());
-    TopicCreation.createOffsetsTopic(
-        services.cluster(),
-        services.settings(),
-        services.rng(),
-        services.home(),
-        () -> guarded.accept(true));
+    return round.await(done ->
+        TopicCreation.createOffsetsTopic(
+            services.cluster(),
+            services.settings(),
+            services.rng(),
+            services.home(),
+            () -> done.accept(Unit.UNIT)));
   }
 
   /**
-   * Sends offsets to the coordinator of their group.
-   *
-   * @param done receives an empty outcome if the coordinator is unavailable. An outcome with an
-   *     error has a message
+   * Sends offsets to the coordinator of their group. The outcome is empty if the coordinator is
+   * unavailable. An outcome with an error has a message.
    */
-  static void send(
-      Round round,
-      MirrorRequest.CopyOffsets request,
-      boolean isShare,
-      Consumer<Optional<PeerRequest.Outcome>> done) {
-    of(round.image(), request.groupId())
-        .ifPresentOrElse(
-            leader ->
-                round.request(
-                    leader,
-                    isShare ? new MirrorRequest.CopyStartOffsets(request) : request,
-                    round.timing().requestTimeoutMs(),
-                    outcome -> done.accept(outcome.filter(GroupCoordinators::isDecided))),
-            () -> done.accept(Optional.empty()));
+  static Async<Optional<PeerRequest.Outcome>> send(
+      Round round, MirrorRequest.CopyOffsets request, boolean isShare) {
+    Optional<NodeId> coordinator = of(round.image(), request.groupId());
+    if (coordinator.isEmpty()) {
+      return Async.of(Optional.empty());
+    }
+    MirrorRequest<PeerRequest.Outcome> sent =
+        isShare ? new MirrorRequest.CopyStartOffsets(request) : request;
+    return round
+        .request(coordinator.get(), sent, round.timing().requestTimeoutMs())
+        .map(outcome -> outcome.filter(GroupCoordinators::isDecided));
   }
 
   /** The errors of a coordinator that has not decided the request come without a message. */

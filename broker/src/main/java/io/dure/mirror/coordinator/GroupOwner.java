@@ -8,6 +8,7 @@ import io.dure.model.GroupUse;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
+import io.dure.runtime.loop.Async;
 import io.dure.security.AclFilter;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
@@ -15,7 +16,6 @@ import io.dure.text.ProgramName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * The owner of a group ID that the source uses. Only a group that belongs to the mirror gets ACLs
@@ -45,48 +45,37 @@ public enum GroupOwner {
    *
    * @param groups for each ID, whether it is a share group on the source
    */
-  public static void find(
-      MirrorServices services,
-      Map<String, Boolean> groups,
-      Consumer<Map<String, GroupOwner>> done) {
+  public static Async<Map<String, GroupOwner>> find(
+      MirrorServices services, Map<String, Boolean> groups) {
     Map<String, GroupOwner> owners = new TreeMap<>();
-    Tasks.run(
-        groups.entrySet(),
-        CONCURRENT_REQUESTS,
-        (group, next) ->
-            ask(
-                services,
-                new MirrorRequest.DescribeGroup(group.getKey(), group.getValue()),
-                owner -> {
-                  owners.put(group.getKey(), owner);
-                  next.run();
-                }),
-        () -> done.accept(owners));
+    return Async.each(
+            groups.entrySet(),
+            CONCURRENT_REQUESTS,
+            group ->
+                ask(services, new MirrorRequest.DescribeGroup(group.getKey(), group.getValue()))
+                    .accept(owner -> owners.put(group.getKey(), owner)))
+        .map(_ -> owners);
   }
 
-  private static void ask(
-      MirrorServices services, MirrorRequest.DescribeGroup request, Consumer<GroupOwner> done) {
+  private static Async<GroupOwner> ask(
+      MirrorServices services, MirrorRequest.DescribeGroup request) {
     ClusterImage image = services.cluster().image();
     Optional<NodeId> coordinator = GroupCoordinators.of(image, request.groupId());
     if (image.topic(InternalTopics.OFFSETS).isEmpty()) {
-      done.accept(MIRROR);
-    } else if (coordinator.isEmpty()) {
-      done.accept(UNKNOWN);
-    } else {
-      services
-          .cluster()
-          .requests()
-          .request(
-              coordinator.get(),
-              request,
-              services.cluster().nowMs() + services.timing().syncMs(),
-              services.home(),
-              response ->
-                  done.accept(
-                      response
-                          .map(it -> of(services, request.groupId(), it.use()))
-                          .orElse(UNKNOWN)));
+      return Async.of(MIRROR);
     }
+    if (coordinator.isEmpty()) {
+      return Async.of(UNKNOWN);
+    }
+    long deadlineMs = services.cluster().nowMs() + services.timing().syncMs();
+    Async<Optional<MirrorRequest.DescribeGroup.Response>> sent =
+        (done, _) ->
+            services
+                .cluster()
+                .requests()
+                .request(coordinator.get(), request, deadlineMs, services.home(), done);
+    return sent.map(
+        response -> response.map(it -> of(services, request.groupId(), it.use())).orElse(UNKNOWN));
   }
 
   private static GroupOwner of(MirrorServices services, String group, GroupUse use) {

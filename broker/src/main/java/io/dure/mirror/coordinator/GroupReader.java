@@ -10,6 +10,8 @@ import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -57,57 +58,41 @@ final class GroupReader {
   /**
    * @param known the groups that had offsets in earlier reads, which this read updates
    */
-  static void read(
+  static Async<SourceGroups> read(
       Round round,
       SourceMetadata metadata,
       Set<SourcePartition> partitions,
-      Map<String, Source.Group> known,
-      Consumer<SourceGroups> done) {
-    new GroupReader(round, partitions, known).list(metadata, done);
+      Map<String, Source.Group> known) {
+    var reader = new GroupReader(round, partitions, known);
+    return (partitions.isEmpty() ? Async.DONE : reader.list(metadata)).map(_ -> reader.result());
   }
 
-  private void list(SourceMetadata metadata, Consumer<SourceGroups> then) {
-    Runnable done =
-        () -> then.accept(new SourceGroups(groups, unreadable, incomplete, unselected, Map.of()));
-    if (partitions.isEmpty()) {
-      done.run();
-      return;
-    }
+  private SourceGroups result() {
+    return new SourceGroups(groups, unreadable, incomplete, unselected, Map.of());
+  }
+
+  private Async<Unit> list(SourceMetadata metadata) {
     incomplete = metadata.unlistedGroups();
-    Consumer<String> failed =
-        reason -> {
-          incomplete =
-              Optional.of(Messages.because("The groups of the source cannot be listed", reason));
-          done.run();
-        };
-    round
-        .source()
-        .groups(
-            metadata,
-            round.guard(result ->
-                result.handle(it -> readOffsets(it, () -> checkTopics(metadata, done)), failed)));
+    Async<List<Source.Group>> listed = round.read(done -> round.source().groups(metadata, done));
+    String text = "The groups of the source cannot be listed";
+    return listed
+        .then(this::readOffsets)
+        .orElse(Unit.UNIT, e -> incomplete = Optional.of(Messages.because(text, e.text())))
+        .then(_ -> groups.isEmpty() ? Async.DONE : checkTopics(metadata));
   }
 
-  private void checkTopics(SourceMetadata metadata, Runnable done) {
-    if (groups.isEmpty()) {
-      done.run();
-      return;
-    }
-    TopicIdCheck.run(
-        round,
-        metadata,
-        partitions,
-        failure -> {
+  private Async<Unit> checkTopics(SourceMetadata metadata) {
+    return TopicIdCheck.run(round, metadata, partitions)
+        .accept(failure -> {
           if (failure.isPresent()) {
             groups.clear();
             String text = "The group offsets of the source cannot be used";
             incomplete = Optional.of(Messages.because(text, failure.get()));
           }
-          done.run();
         });
   }
 
-  private void readOffsets(List<Source.Group> listed, Runnable done) {
+  private Async<Unit> readOffsets(List<Source.Group> listed) {
     // The list omits a group that the user may no longer describe, as if it had been deleted.
     Map<String, Source.Group> all = new TreeMap<>();
     known.forEach((id, group) -> all.put(id, new Source.Group(id, group.type(), true)));
@@ -117,39 +102,35 @@ final class GroupReader {
     typos = MirrorSelection.unmatched(round.mirror().options().groups(), all.keySet());
     boolean promoting = round.isIn(MirrorPhase.CATCHING_UP) || round.isIn(MirrorPhase.SEALING);
     all.keySet().removeIf(id -> !promoting && !round.selection().copiesGroup(id));
-    Tasks.run(
-        Tasks.chunks(List.copyOf(all.values()), GROUPS_PER_QUERY),
+    return Async.inGroups(
+        List.copyOf(all.values()),
+        GROUPS_PER_QUERY,
         1,
-        (chunk, next) -> {
-          if (remainingBytes < 0) {
-            next.run();
-          } else {
-            round
-                .source()
-                .groupOffsets(chunk, named, round.guard(it -> readSettings(chunk, it, next)));
-          }
-        },
-        done);
+        chunk -> remainingBytes < 0 ? Async.DONE : readChunk(chunk, named));
   }
 
-  private void readSettings(
+  private Async<Unit> readChunk(List<Source.Group> chunk, Optional<Set<SourcePartition>> named) {
+    Async<Map<String, SourceResult<Source.GroupOffsets>>> readOffsets =
+        round.await(done -> round.source().groupOffsets(chunk, named, done));
+    Async<Map<String, SourceResult<CopiedGroupSettings>>> readSettings =
+        round.await(done -> round.source().groupSettings(chunk, done));
+    return readOffsets.then(
+        offsets -> readSettings.accept(settings -> addAll(chunk, offsets, settings)));
+  }
+
+  private void addAll(
       List<Source.Group> chunk,
       Map<String, SourceResult<Source.GroupOffsets>> offsets,
-      Runnable done) {
-    Consumer<Map<String, SourceResult<CopiedGroupSettings>>> addAll =
-        settings -> {
-          for (Source.Group group : chunk) {
-            var own = Objects.requireNonNull(settings.get(group.id()));
-            var read = Objects.requireNonNull(offsets.get(group.id()));
-            if (round.selection().copiesGroup(group.id())) {
-              read.handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
-            } else {
-              addUnselected(group.id(), read);
-            }
-          }
-          done.run();
-        };
-    round.source().groupSettings(chunk, round.guard(addAll));
+      Map<String, SourceResult<CopiedGroupSettings>> settings) {
+    for (Source.Group group : chunk) {
+      var own = Objects.requireNonNull(settings.get(group.id()));
+      var read = Objects.requireNonNull(offsets.get(group.id()));
+      if (round.selection().copiesGroup(group.id())) {
+        read.handle(it -> add(group, it, own), reason -> unreadable.put(group.id(), reason));
+      } else {
+        addUnselected(group.id(), read);
+      }
+    }
   }
 
   /** Names a group that a promotion leaves behind. It blocks only if that seems unintended. */

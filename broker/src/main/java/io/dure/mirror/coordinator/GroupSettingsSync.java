@@ -2,15 +2,17 @@ package io.dure.mirror.coordinator;
 
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MirrorChange;
+import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Copies the settings of groups of any type. Stateless. */
 final class GroupSettingsSync {
@@ -22,59 +24,55 @@ final class GroupSettingsSync {
    * @param rejected the groups whose offsets were not accepted. Their settings are left unchanged,
    *     because another application in this cluster may use the ID
    */
-  static void run(
-      Round round, SourceGroups source, Set<String> rejected, Consumer<List<MirrorFinding>> done) {
+  static Async<List<MirrorFinding>> run(Round round, SourceGroups source, Set<String> rejected) {
     List<MirrorFinding> findings = new ArrayList<>();
-    Tasks.run(
-        source.ownedBy(GroupOwner.MIRROR).groups().entrySet(),
-        CONCURRENT_REQUESTS,
-        (group, next) -> {
-          String id = group.getKey();
-          Consumer<List<String>> finish =
-              reasons -> {
-                if (!reasons.isEmpty()) {
-                  findings.add(finding(id, group.getValue(), reasons));
-                }
-                next.run();
-              };
-          group
-              .getValue()
-              .settings()
-              .handle(
-                  settings -> copy(round, id, settings, rejected.contains(id), finish),
-                  reason ->
-                      finish.accept(List.of(Messages.because("They cannot be read", reason))));
-        },
-        () -> done.accept(findings));
+    return Async.each(
+            source.ownedBy(GroupOwner.MIRROR).groups().entrySet(),
+            CONCURRENT_REQUESTS,
+            group ->
+                copy(round, group.getKey(), group.getValue().settings(), rejected)
+                    .accept(reasons -> {
+                      if (!reasons.isEmpty()) {
+                        findings.add(finding(group.getKey(), group.getValue(), reasons));
+                      }
+                    }))
+        .map(_ -> findings);
   }
 
-  private static void copy(
-      Round round,
-      String group,
-      CopiedGroupSettings settings,
-      boolean isRejected,
-      Consumer<List<String>> done) {
+  /** Returns the reasons for which the settings are not copied completely. */
+  private static Async<List<String>> copy(
+      Round round, String group, SourceResult<CopiedGroupSettings> read, Set<String> rejected) {
+    return switch (read) {
+      case SourceResult.Ok<CopiedGroupSettings>(var settings) ->
+          follow(round, group, settings, rejected.contains(group));
+      case SourceResult.Failed<CopiedGroupSettings>(String reason, _) ->
+          Async.of(List.of(Messages.because("They cannot be read", reason)));
+    };
+  }
+
+  private static Async<List<String>> follow(
+      Round round, String group, CopiedGroupSettings settings, boolean isRejected) {
     Optional<String> disabled = settings.streamsRejection(round.image());
     if (disabled.isPresent()) {
-      done.accept(List.of("It is a streams group.", disabled.get()));
-      return;
+      return Async.of(List.of("It is a streams group.", disabled.get()));
     }
     Map<String, String> overrides = round.image().configs().of(ConfigResource.group(group));
     List<String> reasons = new ArrayList<>(settings.omitted(overrides));
-    Consumer<List<String>> finish =
-        more -> {
-          reasons.addAll(more);
-          done.accept(reasons);
-        };
     var changes = settings.changes(overrides);
-    if (changes.isEmpty() || isRejected) {
-      finish.accept(changes.isEmpty() ? List.of() : List.of("They are copied after its offsets."));
-      return;
+    if (changes.isEmpty()) {
+      return Async.of(reasons);
     }
-    round.change(
-        new MirrorChange.FollowGroup(round.mirror().id(), round.mirror().step(), group, changes),
-        problems -> finish.accept(problems.stream().map(MirrorChange.Problem::message).toList()),
-        reason -> finish.accept(List.of(reason)));
+    if (isRejected) {
+      reasons.add("They are copied after its offsets.");
+      return Async.of(reasons);
+    }
+    return round
+        .change(
+            new MirrorChange.FollowGroup(
+                round.mirror().id(), round.mirror().step(), group, changes))
+        .accept(problems -> problems.forEach(it -> reasons.add(it.message())))
+        .orElse(Unit.UNIT, e -> reasons.add(e.text()))
+        .map(_ -> reasons);
   }
 
   private static MirrorFinding finding(String id, SourceGroups.Positions group, List<String> why) {

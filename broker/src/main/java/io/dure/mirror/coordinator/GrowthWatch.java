@@ -12,6 +12,8 @@ import io.dure.model.CopySeal;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.SyncStatus;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +60,7 @@ final class GrowthWatch {
     return problems;
   }
 
-  void run(Round round, SourceMetadata metadata, Runnable done) {
+  Async<Unit> run(Round round, SourceMetadata metadata) {
     MirrorTopics topics = round.topics();
     List<MirrorFinding> found = new ArrayList<>();
     Map<SourcePartition, Long> copiedEnds = new LinkedHashMap<>();
@@ -95,23 +96,20 @@ final class GrowthWatch {
         .filter(it -> !metadata.topics().containsKey(it))
         .filter(it -> metadata.absent().get(it) != SourceMetadata.Absence.NONEXISTENT)
         .forEach(it -> found.add(TopicComparison.hidden(it, metadata)));
-    Consumer<Map<SourcePartition, SourceResult<Long>>> finish =
-        ends -> {
-          compare(round.mirror(), copiedEnds, ends, found);
-          problems = found;
-          if (found.stream().noneMatch(MirrorFinding::blocking)) {
-            complete = Optional.of(round);
-          }
-          done.run();
-        };
-    if (copiedEnds.isEmpty()) {
-      finish.accept(Map.of());
-    } else {
-      round
-          .source()
-          .offsets(
-              metadata, copiedEnds.keySet(), Source.Boundary.HIGH_WATERMARK, round.guard(finish));
-    }
+    Async<Map<SourcePartition, SourceResult<Long>>> read =
+        copiedEnds.isEmpty()
+            ? Async.of(Map.of())
+            : round.await(done ->
+                round
+                    .source()
+                    .offsets(metadata, copiedEnds.keySet(), Source.Boundary.HIGH_WATERMARK, done));
+    return read.accept(ends -> {
+      compare(round.mirror(), copiedEnds, ends, found);
+      problems = found;
+      if (found.stream().noneMatch(MirrorFinding::blocking)) {
+        complete = Optional.of(round);
+      }
+    });
   }
 
   private void compare(

@@ -72,9 +72,9 @@ final class MirrorCoordinator {
     } else if (round.mirror().paused()) {
       finish.run();
     } else if (round.mirror().finished()) {
-      sync.readMetadata(round, it -> sync.watch(round, it, finish), _ -> finish.run());
+      sync.readMetadata(round).then(it -> sync.watch(round, it)).andAlways(finish);
     } else {
-      sync.readMetadata(round, it -> sync.run(round, it, _ -> finish.run()), _ -> finish.run());
+      sync.readMetadata(round).then(it -> sync.run(round, it)).andAlways(finish);
     }
   }
 
@@ -85,7 +85,7 @@ final class MirrorCoordinator {
         if (round.isIn(MirrorPhase.SEALING)) {
           blockers = List.of();
         }
-        reader.read(it.subject(), () -> decide(reader));
+        reader.read(it.subject()).whenDone(_ -> decide(reader));
       }
       case Promotion.Wait it -> finish(it.blockers());
       case Promotion.Advance it -> advance(it.phase(), it.findings());
@@ -100,18 +100,21 @@ final class MirrorCoordinator {
     if (phase == MirrorPhase.CATCHING_UP && !findings.isEmpty()) {
       attempts.onFailed(mirror.step(), findings, round.nowMs(), round.timing());
     }
-    round.change(
+    var change =
         new MirrorChange.Advance(
-            mirror.id(), mirror.step(), phase, phase.isWritable() ? limited : List.of()),
-        _ -> finish(List.of()),
-        reason -> {
-          var rejected = List.of(MirrorFinding.Code.PHASE_REJECTED.of("", reason));
-          if (phase == MirrorPhase.PROMOTED) {
-            advance(MirrorPhase.CATCHING_UP, rejected);
-          } else {
-            finish(rejected);
-          }
-        });
+            mirror.id(), mirror.step(), phase, phase.isWritable() ? limited : List.of());
+    round
+        .change(change)
+        .run(
+            _ -> finish(List.of()),
+            e -> {
+              var rejected = List.of(MirrorFinding.Code.PHASE_REJECTED.of("", e.text()));
+              if (phase == MirrorPhase.PROMOTED) {
+                advance(MirrorPhase.CATCHING_UP, rejected);
+              } else {
+                finish(rejected);
+              }
+            });
   }
 
   /** Ends the round and schedules the next. The blockers matter only during a switch. */

@@ -7,6 +7,8 @@ import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -78,12 +81,11 @@ final class OffsetSync {
    * @param ends the committed end of each copy, at which offsets are capped. The offsets of a
    *     partition without an entry are not copied
    */
-  void run(
+  Async<List<MirrorFinding>> run(
       Round round,
       SourceGroups all,
       List<MirrorTopics.Partition> partitions,
-      Map<PartitionId, Long> ends,
-      Consumer<List<MirrorFinding>> done) {
+      Map<PartitionId, Long> ends) {
     SourceGroups source = all.ownedBy(GroupOwner.MIRROR);
     Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
     partitions.stream()
@@ -104,12 +106,8 @@ final class OffsetSync {
     Map<Batch, PeerRequest.Outcome> outcomes = new HashMap<>(stored);
     outcomes.keySet().retainAll(new HashSet<>(batches));
     stored = Map.of();
-    send(
-        round,
-        batches,
-        outcomes,
-        ATTEMPTS,
-        () -> {
+    return send(round, batches, outcomes, ATTEMPTS)
+        .then(_ -> {
           List<MirrorFinding> problems = new ArrayList<>(all.failures());
           source
               .groups()
@@ -144,11 +142,8 @@ final class OffsetSync {
           if (source.incomplete().isEmpty()) {
             onListed(round.startMs(), source.groups().size(), incomplete);
           }
-          GroupSettingsSync.run(
-              round,
-              source.of(copies.keySet()),
-              rejected,
-              more -> done.accept(Stream.concat(problems.stream(), more.stream()).toList()));
+          return GroupSettingsSync.run(round, source.of(copies.keySet()), rejected)
+              .map(more -> Stream.concat(problems.stream(), more.stream()).toList());
         });
   }
 
@@ -199,12 +194,13 @@ final class OffsetSync {
       Map<PartitionId, Long> ends) {
     List<Batch> batches = new ArrayList<>();
     for (boolean switching : List.of(true, false)) {
-      List<MirrorTopics.Partition> partitions =
+      List<List<MirrorTopics.Partition>> chunks =
           group.committed().keySet().stream()
               .flatMap(it -> Optional.ofNullable(copies.get(it)).stream())
               .filter(it -> it.switching() == switching)
+              .gather(Gatherers.windowFixed(OFFSETS_PER_REQUEST))
               .toList();
-      for (List<MirrorTopics.Partition> chunk : Tasks.chunks(partitions, OFFSETS_PER_REQUEST)) {
+      for (List<MirrorTopics.Partition> chunk : chunks) {
         Map<PartitionId, MirrorRequest.CopiedOffset> offsets = new LinkedHashMap<>();
         for (MirrorTopics.Partition partition : chunk) {
           var offset = Objects.requireNonNull(group.committed().get(partition.source()));
@@ -226,42 +222,24 @@ final class OffsetSync {
   }
 
   /** Sends the batches that have no outcome yet, and adds the outcomes that are not temporary. */
-  private static void send(
-      Round round,
-      List<Batch> batches,
-      Map<Batch, PeerRequest.Outcome> outcomes,
-      int attempts,
-      Runnable done) {
+  private static Async<Unit> send(
+      Round round, List<Batch> batches, Map<Batch, PeerRequest.Outcome> outcomes, int attempts) {
     List<Batch> unsent = batches.stream().filter(it -> !outcomes.containsKey(it)).toList();
     if (unsent.isEmpty()) {
-      done.run();
-      return;
+      return Async.DONE;
     }
-    Runnable retry =
-        () -> {
-          if (attempts == 1 || outcomes.keySet().containsAll(unsent)) {
-            done.run();
-          } else {
-            round.after(
-                round.timing().switchMs(), () -> send(round, unsent, outcomes, attempts - 1, done));
-          }
-        };
-    GroupCoordinators.create(
-        round,
-        () ->
-            Tasks.run(
-                unsent,
-                CONCURRENT_REQUESTS,
-                (batch, next) ->
-                    GroupCoordinators.send(
-                        round,
-                        batch.request(),
-                        batch.isShare(),
-                        outcome -> {
-                          outcome.ifPresent(it -> outcomes.put(batch, it));
-                          next.run();
-                        }),
-                retry));
+    Function<Batch, Async<?>> sendOne =
+        batch ->
+            GroupCoordinators.send(round, batch.request(), batch.isShare())
+                .accept(outcome -> outcome.ifPresent(it -> outcomes.put(batch, it)));
+    return GroupCoordinators.create(round)
+        .then(_ -> Async.each(unsent, CONCURRENT_REQUESTS, sendOne))
+        .then(_ ->
+            attempts == 1 || outcomes.keySet().containsAll(unsent)
+                ? Async.DONE
+                : round
+                    .pause(round.timing().switchMs())
+                    .then(_ -> send(round, unsent, outcomes, attempts - 1)));
   }
 
   private static Optional<MirrorFinding> problem(

@@ -1,18 +1,25 @@
 package io.dure.mirror.coordinator;
 
+import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.base.StepException;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
+import io.dure.mirror.source.SourceMetadata;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -91,9 +98,23 @@ final class Round {
     canceled = true;
   }
 
-  /** Returns a callback that does nothing once the round is outdated. */
-  <T> Consumer<T> guard(Consumer<T> callback) {
-    return value -> runIfCurrent(() -> callback.accept(value));
+  /** Returns a step that makes a call, and never completes once the round is outdated. */
+  <T> Async<T> await(Consumer<Consumer<T>> call) {
+    return (done, _) -> call.accept(value -> runIfCurrent(() -> done.accept(value)));
+  }
+
+  /** Like {@link #await}, for a call to the source. The step fails if the call does. */
+  <T> Async<T> read(Consumer<Consumer<SourceResult<T>>> call) {
+    return await(call).map(SourceResult::orElseThrow);
+  }
+
+  /** Reads the metadata that one broker of the source has, for these topics or for all. */
+  Async<SourceMetadata> metadataFrom(Endpoint broker, Optional<Set<String>> topics) {
+    return read(done -> source().metadataFrom(broker, topics, done));
+  }
+
+  Async<Unit> pause(long delayMs) {
+    return (done, _) -> after(delayMs, () -> done.accept(Unit.UNIT));
   }
 
   void after(long delayMs, Runnable task) {
@@ -110,39 +131,36 @@ final class Round {
   }
 
   /** Sends a request to a node of this cluster once. The response is empty if it is lost. */
-  <R> void request(
-      NodeId to, MirrorRequest<R> request, long timeoutMs, Consumer<Optional<R>> done) {
-    services
-        .cluster()
-        .requests()
-        .request(to, request, nowMs() + timeoutMs, services.home(), guard(done));
+  <R> Async<Optional<R>> request(NodeId to, MirrorRequest<R> request, long timeoutMs) {
+    return await(done ->
+        services
+            .cluster()
+            .requests()
+            .request(to, request, nowMs() + timeoutMs, services.home(), done));
   }
 
   /**
-   * Requests a change from the controller.
-   *
-   * @param accepted receives the parts of the change that were rejected
-   * @param failed receives the reason if the change was rejected or its result is unknown
+   * Requests a change from the controller, and returns the parts that were rejected. The step fails
+   * if the whole change was rejected or its result is unknown.
    */
-  void change(
-      MirrorChange change, Consumer<List<MirrorChange.Problem>> accepted, Consumer<String> failed) {
-    Consumer<Optional<MirrorChange.Result>> done =
-        result -> {
-          if (result.isEmpty()) {
-            failed.accept("The controller did not respond.");
-          } else if (result.get().errorCode() == WireError.NONE.code()) {
-            accepted.accept(result.get().problems());
-          } else {
-            failed.accept(result.get().message().orElse("The controller rejected the change."));
-          }
-        };
-    services
-        .cluster()
-        .requests()
-        .requestController(
-            new MirrorRequest.Change(change),
-            nowMs() + timing().requestTimeoutMs(),
-            services.home(),
-            guard(done));
+  Async<List<MirrorChange.Problem>> change(MirrorChange change) {
+    Async<Optional<MirrorChange.Result>> sent =
+        await(done ->
+            services
+                .cluster()
+                .requests()
+                .requestController(
+                    new MirrorRequest.Change(change),
+                    nowMs() + timing().requestTimeoutMs(),
+                    services.home(),
+                    done));
+    return sent.map(response -> {
+      MirrorChange.Result result =
+          response.orElseThrow(() -> new StepException("The controller did not respond."));
+      if (result.errorCode() != WireError.NONE.code()) {
+        throw new StepException(result.message().orElse("The controller rejected the change."));
+      }
+      return result.problems();
+    });
   }
 }

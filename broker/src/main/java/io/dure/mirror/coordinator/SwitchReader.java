@@ -2,6 +2,7 @@ package io.dure.mirror.coordinator;
 
 import io.dure.base.Endpoint;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.mirror.core.Promotion;
 import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.core.SwitchReadings;
@@ -15,6 +16,8 @@ import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.CopyProgress;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -79,56 +82,43 @@ final class SwitchReader {
         });
   }
 
-  /** Makes one reading, and then runs {@code then}. */
-  void read(Subject subject, Runnable then) {
-    Consumer<List<MirrorFinding>> done =
-        findings -> {
-          readings.put(subject, new Reading(round.nowMs(), findings));
-          then.run();
-        };
-    switch (subject) {
+  /** Makes one reading. */
+  Async<Unit> read(Subject subject) {
+    return findings(subject).accept(it -> readings.put(subject, new Reading(round.nowMs(), it)));
+  }
+
+  private Async<List<MirrorFinding>> findings(Subject subject) {
+    return switch (subject) {
       case METADATA ->
-          sync.readMetadata(
-              round,
-              it -> done.accept(onMetadata(it)),
-              it -> done.accept(List.of(unreachable(it))));
-      case PASS -> sync.run(round, metadata.orElseThrow(), it -> done.accept(onPass(it)));
-      case TAILS -> TailCheck.run(round, partitions, done);
+          sync.readMetadata(round)
+              .map(this::onMetadata)
+              .recover(e -> Async.of(List.of(unreachable(e.text()))));
+      case PASS -> sync.run(round, metadata.orElseThrow()).map(this::onPass);
+      case TAILS -> TailCheck.run(round, partitions);
       case LEADERS ->
-          Sync.readProgress(
-              round,
-              partitions,
-              it -> {
-                progress = it;
-                done.accept(List.of());
-              });
+          Sync.readProgress(round, partitions).accept(it -> progress = it).map(_ -> List.of());
       case SETTINGS ->
-          sync.copyTopicsAndAcls(
-              round,
-              TopicComparison.of(round, metadata.orElseThrow()),
-              true,
-              () -> done.accept(sync.topicAndAclProblems()));
-      case GROUPS -> readGroups(done);
-      case OFFSETS -> copyOffsets(done);
-      case BROKERS -> readBrokers(done);
+          sync.copyTopicsAndAcls(round, TopicComparison.of(round, metadata.orElseThrow()), true)
+              .map(_ -> sync.topicAndAclProblems());
+      case GROUPS -> sync.readGroups(round, metadata.orElseThrow(), names()).map(this::onGroups);
+      case OFFSETS -> copyOffsets();
+      case BROKERS -> readBrokers();
       case GROUPS_AGAIN ->
-          GroupReader.read(
-              round,
-              metadata.orElseThrow(),
-              names(),
-              sync.knownGroups,
-              it -> done.accept(GroupFindings.afterCopy(copiedGroups.orElseThrow(), it)));
-      case RANGES ->
-          RangeReader.read(
-              round.source(),
-              metadata.orElseThrow(),
-              partitions.stream().map(MirrorTopics.Partition::source).toList(),
-              round.guard(it -> {
-                ranges = it;
-                activity.observe(round, it);
-                done.accept(List.of());
-              }));
-    }
+          GroupReader.read(round, metadata.orElseThrow(), names(), sync.knownGroups)
+              .map(it -> GroupFindings.afterCopy(copiedGroups.orElseThrow(), it));
+      case RANGES -> readRanges();
+    };
+  }
+
+  private Async<List<MirrorFinding>> readRanges() {
+    List<SourcePartition> names = partitions.stream().map(MirrorTopics.Partition::source).toList();
+    return round
+        .await(RangeReader.read(round.source(), metadata.orElseThrow(), names)::whenDone)
+        .map(it -> {
+          ranges = it;
+          activity.observe(round, it);
+          return List.of();
+        });
   }
 
   private Set<SourcePartition> names() {
@@ -158,28 +148,21 @@ final class SwitchReader {
         .toList();
   }
 
-  private void readGroups(Consumer<List<MirrorFinding>> done) {
-    sync.readGroups(
-        round,
-        metadata.orElseThrow(),
-        names(),
-        groups -> {
-          copiedGroups = Optional.of(groups);
-          done.accept(
-              Stream.concat(GroupFindings.of(groups).stream(), sync.topicAndAclProblems().stream())
-                  .toList());
-        });
+  private List<MirrorFinding> onGroups(SourceGroups groups) {
+    copiedGroups = Optional.of(groups);
+    return Stream.concat(GroupFindings.of(groups).stream(), sync.topicAndAclProblems().stream())
+        .toList();
   }
 
-  private void copyOffsets(Consumer<List<MirrorFinding>> done) {
+  private Async<List<MirrorFinding>> copyOffsets() {
     Map<PartitionId, Long> ends = new HashMap<>();
     partitions.forEach(
         it -> ends.put(it.id(), it.state().sealIn(round.mirror().step()).orElseThrow().end()));
-    new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, ends, done);
+    return new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, ends);
   }
 
   /** Asks every broker, because one that lags would not know of a new topic or partition. */
-  private void readBrokers(Consumer<List<MirrorFinding>> done) {
+  private Async<List<MirrorFinding>> readBrokers() {
     Map<Integer, Endpoint> brokers = new TreeMap<>(metadata.orElseThrow().brokers());
     List<MirrorFinding> found = new ArrayList<>();
     Consumer<String> unknown = text -> found.add(Code.SOURCE_UNREACHABLE.of("", text));
@@ -194,23 +177,14 @@ final class SwitchReader {
     if (brokers.isEmpty()) {
       unknown.accept("The source lists no brokers.");
     }
-    Consumer<String> failed =
-        reason ->
-            unknown.accept(Messages.because("A broker of the source cannot be reached", reason));
-    Tasks.run(
-        brokers.values(),
-        CONCURRENT_BROKERS,
-        (broker, next) ->
-            round
-                .source()
-                .metadataFrom(
-                    broker,
-                    Optional.empty(),
-                    round.guard(result -> {
-                      result.handle(compare, failed);
-                      next.run();
-                    })),
-        () -> done.accept(found));
+    Consumer<StepException> failed =
+        e -> unknown.accept(Messages.because("A broker of the source cannot be reached", e.text()));
+    return Async.each(
+            brokers.values(),
+            CONCURRENT_BROKERS,
+            it ->
+                round.metadataFrom(it, Optional.empty()).accept(compare).orElse(Unit.UNIT, failed))
+        .map(_ -> found);
   }
 
   /** Prefers the leaders of later epochs, because a deposed leader reports an old end. */

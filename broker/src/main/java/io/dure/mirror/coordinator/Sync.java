@@ -11,6 +11,8 @@ import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,71 +40,64 @@ final class Sync {
   private Optional<Long> endedMs = Optional.empty();
 
   /** What one run has read. Its findings are the {@link #problems}. */
-  record Findings(SourceGroups groups, Map<PartitionId, CopyProgress> progress) {}
+  record Findings(SourceGroups groups, Map<PartitionId, CopyProgress> progress) {
+    Map<PartitionId, Long> ends() {
+      Map<PartitionId, Long> ends = new HashMap<>();
+      progress.forEach((id, it) -> ends.put(id, it.end()));
+      return ends;
+    }
+  }
 
   /** Makes the next run thorough. */
   void onMirrorChanged() {
     nextThoroughMs = Long.MIN_VALUE;
   }
 
-  void readMetadata(Round round, Consumer<SourceMetadata> done, Consumer<String> failed) {
-    Consumer<SourceMetadata> received =
-        metadata -> {
-          contactMs = Optional.of(round.nowMs());
-          sourceProblem = Optional.empty();
-          done.accept(metadata);
-        };
-    Consumer<String> remember = reason -> sourceProblem = Optional.of(reason);
+  /** Reads the source's metadata. The step fails if the source cannot be reached. */
+  Async<SourceMetadata> readMetadata(Round round) {
     Set<String> names = new HashSet<>(round.topics().readOnly().keySet());
     names.addAll(round.topics().switched().keySet());
-    round
-        .source()
-        .metadataExpecting(names, round.guard(it -> it.handle(received, remember.andThen(failed))));
+    Async<SourceMetadata> read = round.read(done -> round.source().metadataExpecting(names, done));
+    return read.onFailure(e -> sourceProblem = Optional.of(e.text()))
+        .map(metadata -> {
+          contactMs = Optional.of(round.nowMs());
+          sourceProblem = Optional.empty();
+          return metadata;
+        });
   }
 
   /** Compares the source with the topics that have become writable. */
-  void watch(Round round, SourceMetadata metadata, Runnable done) {
-    watch.run(round, metadata, done);
+  Async<Unit> watch(Round round, SourceMetadata metadata) {
+    return watch.run(round, metadata);
   }
 
   /** Copies what has changed. A thorough run reads all settings and ACLs, and sends all offsets. */
-  void run(Round round, SourceMetadata metadata, Consumer<Findings> done) {
-    watch(round, metadata, () -> copy(round, metadata, done));
+  Async<Findings> run(Round round, SourceMetadata metadata) {
+    return watch(round, metadata)
+        .then(_ -> copyTopics(round, metadata))
+        .then(_ -> copyOffsets(round, metadata));
   }
 
-  private void copy(Round round, SourceMetadata metadata, Consumer<Findings> done) {
+  private Async<Unit> copyTopics(Round round, SourceMetadata metadata) {
     boolean thorough = round.startMs() >= nextThoroughMs;
     if (thorough) {
       nextThoroughMs = round.startMs() + round.timing().slowSyncMs();
       offsets.resendAll();
     }
-    copyTopicsAndAcls(
-        round,
-        TopicComparison.of(round, metadata),
-        thorough,
-        () -> copyOffsets(round, metadata, done));
+    return copyTopicsAndAcls(round, TopicComparison.of(round, metadata), thorough);
   }
 
   /** Copies the ACLs and then the topics that they protect. */
-  void copyTopicsAndAcls(Round round, TopicComparison comparison, boolean thorough, Runnable done) {
-    Runnable copyTopics =
-        () ->
-            topics.run(
-                round,
-                acls.mayLackDenials(round) ? comparison.withoutNewTopics() : comparison,
-                thorough,
-                problems -> {
-                  topicProblems = problems;
-                  done.run();
-                });
-    if (thorough || acls.isOutdated(comparison)) {
-      acls.run(round, comparison, copyTopics);
-    } else {
-      copyTopics.run();
-    }
+  Async<Unit> copyTopicsAndAcls(Round round, TopicComparison comparison, boolean thorough) {
+    Async<Unit> copyAcls =
+        thorough || acls.isOutdated(comparison) ? acls.run(round, comparison) : Async.DONE;
+    return copyAcls
+        .map(_ -> acls.mayLackDenials(round) ? comparison.withoutNewTopics() : comparison)
+        .then(allowed -> topics.run(round, allowed, thorough))
+        .accept(problems -> topicProblems = problems);
   }
 
-  private void copyOffsets(Round round, SourceMetadata metadata, Consumer<Findings> done) {
+  private Async<Findings> copyOffsets(Round round, SourceMetadata metadata) {
     TopicComparison comparison = TopicComparison.of(round, metadata);
     List<MirrorTopics.Partition> partitions =
         comparison.topics().partitions().stream()
@@ -114,95 +108,68 @@ final class Sync {
     Set<SourcePartition> names =
         partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
     // The ends are read first, because a share group without members may start at them.
-    readProgress(
-        round,
-        comparison.topics().partitions(),
-        progress ->
-            readGroups(
-                round,
-                metadata,
-                names,
-                groups -> {
-                  Map<PartitionId, Long> ends = new HashMap<>();
-                  progress.forEach((id, it) -> ends.put(id, it.end()));
-                  offsets.run(
-                      round,
-                      groups,
-                      partitions,
-                      ends,
-                      problems -> {
-                        offsetProblems = problems;
-                        copyProblems = new ArrayList<>(comparison.differences());
-                        comparison
-                            .topics()
-                            .partitions()
-                            .forEach(it ->
-                                Optional.ofNullable(progress.get(it.id()))
-                                    .map(CopyProgress::findings)
-                                    .ifPresent(copyProblems::addAll));
-                        endedMs = Optional.of(round.nowMs());
-                        done.accept(new Findings(groups, progress));
-                      });
-                }));
+    return readProgress(round, comparison.topics().partitions())
+        .then(progress -> readGroups(round, metadata, names).map(it -> new Findings(it, progress)))
+        .then(read ->
+            offsets
+                .run(round, read.groups(), partitions, read.ends())
+                .map(problems -> onCopied(round, comparison, read, problems)));
+  }
+
+  private Findings onCopied(
+      Round round, TopicComparison comparison, Findings read, List<MirrorFinding> problems) {
+    offsetProblems = problems;
+    copyProblems = new ArrayList<>(comparison.differences());
+    for (MirrorTopics.Partition partition : comparison.topics().partitions()) {
+      Optional.ofNullable(read.progress().get(partition.id()))
+          .map(CopyProgress::findings)
+          .ifPresent(copyProblems::addAll);
+    }
+    endedMs = Optional.of(round.nowMs());
+    return read;
   }
 
   /** Reads the groups with offsets for the partitions, and copies the ACLs of new ones. */
-  void readGroups(
-      Round round,
-      SourceMetadata metadata,
-      Set<SourcePartition> partitions,
-      Consumer<SourceGroups> done) {
+  Async<SourceGroups> readGroups(
+      Round round, SourceMetadata metadata, Set<SourcePartition> partitions) {
     TopicComparison comparison = TopicComparison.of(round, metadata);
     boolean all =
         partitions.size() == comparison.topics().partitions().size()
             && comparison.followed().values().stream().allMatch(it -> it.local().isPresent());
-    GroupReader.read(
-        round,
-        metadata,
-        partitions,
-        knownGroups,
-        read ->
-            findOwners(
-                round,
-                read,
-                groups ->
-                    acls.onGroups(round, comparison, groups, all, () -> done.accept(groups))));
+    return GroupReader.read(round, metadata, partitions, knownGroups)
+        .then(read -> findOwners(round, read))
+        .then(groups -> acls.onGroups(round, comparison, groups, all).map(_ -> groups));
   }
 
-  private void findOwners(Round round, SourceGroups source, Consumer<SourceGroups> done) {
+  private Async<SourceGroups> findOwners(Round round, SourceGroups source) {
     Map<String, Boolean> unknown = new LinkedHashMap<>();
     source.groups().forEach((id, group) -> unknown.put(id, group.isShare()));
     unknown.keySet().removeIf(acls::hasAdopted);
-    GroupOwner.find(round.services(), unknown, round.guard(it -> done.accept(source.with(it))));
+    return round.await(GroupOwner.find(round.services(), unknown)::whenDone).map(source::with);
   }
 
   /** Asks the leaders for their progress. A partition whose leader does not respond is omitted. */
-  static void readProgress(
-      Round round,
-      List<MirrorTopics.Partition> partitions,
-      Consumer<Map<PartitionId, CopyProgress>> done) {
+  static Async<Map<PartitionId, CopyProgress>> readProgress(
+      Round round, List<MirrorTopics.Partition> partitions) {
     Map<NodeId, List<PartitionId>> led = new LinkedHashMap<>();
     partitions.forEach(it ->
         it.leader()
             .ifPresent(node -> led.computeIfAbsent(node, _ -> new ArrayList<>()).add(it.id())));
     Map<PartitionId, CopyProgress> progress = new HashMap<>();
-    Tasks.run(
-        led.entrySet(),
-        led.size(),
-        (leader, next) ->
-            round.request(
-                leader.getKey(),
-                new MirrorRequest.DescribeCopies(round.mirror().id()),
-                round.timing().syncMs(),
-                response -> {
-                  for (PartitionId id : leader.getValue()) {
-                    response
-                        .map(it -> it.partitions().get(id))
-                        .ifPresent(it -> progress.put(id, it));
-                  }
-                  next.run();
-                }),
-        () -> done.accept(progress));
+    var request = new MirrorRequest.DescribeCopies(round.mirror().id());
+    return Async.all(
+            led.entrySet(),
+            leader ->
+                round
+                    .request(leader.getKey(), request, round.timing().syncMs())
+                    .accept(response -> {
+                      for (PartitionId id : leader.getValue()) {
+                        response
+                            .map(it -> it.partitions().get(id))
+                            .ifPresent(it -> progress.put(id, it));
+                      }
+                    }))
+        .map(_ -> progress);
   }
 
   /** Returns the findings of the last {@link #copyTopicsAndAcls} and {@link #readGroups}. */

@@ -11,11 +11,12 @@ import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.Verification;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /** Has the leaders compare the last records of sealed partitions with the source. */
 final class TailCheck {
@@ -29,63 +30,54 @@ final class TailCheck {
     this.round = round;
   }
 
-  /** Passes the blockers to {@code done}. No further partition is compared after the first. */
-  static void run(
-      Round round, List<MirrorTopics.Partition> partitions, Consumer<List<MirrorFinding>> done) {
+  /** Returns the blockers. No further partition is compared after the first. */
+  static Async<List<MirrorFinding>> run(Round round, List<MirrorTopics.Partition> partitions) {
     var check = new TailCheck(round);
-    Tasks.run(
-        partitions,
-        CONCURRENT_PARTITIONS,
-        (partition, next) -> check.start(partition, ATTEMPTS, next),
-        () -> done.accept(check.blockers));
+    return Async.each(partitions, CONCURRENT_PARTITIONS, it -> check.attempt(it, ATTEMPTS))
+        .map(_ -> check.blockers);
   }
 
-  private void start(MirrorTopics.Partition partition, int attempts, Runnable done) {
+  private Async<Unit> attempt(MirrorTopics.Partition partition, int attempts) {
     if (!blockers.isEmpty()) {
-      done.run();
-      return;
+      return Async.DONE;
     }
     Rng rng = round.services().rng();
-    compare(
-        partition.id(),
-        new UUID(rng.nextLong(), rng.nextLong()),
-        0,
-        result -> {
+    return compare(partition.id(), new UUID(rng.nextLong(), rng.nextLong()), 0)
+        .then(result -> {
           if (result.state() == Verification.State.FAILED && attempts > 1) {
-            round.after(round.timing().switchMs(), () -> start(partition, attempts - 1, done));
-            return;
+            return round
+                .pause(round.timing().switchMs())
+                .then(_ -> attempt(partition, attempts - 1));
           }
           if (result.state() != Verification.State.EQUAL) {
             blockers.add(blocker(partition.source(), result));
           }
-          done.run();
+          return Async.DONE;
         });
   }
 
-  private void compare(PartitionId partition, UUID run, int part, Consumer<Verification> done) {
+  private Async<Verification> compare(PartitionId partition, UUID run, int part) {
     Optional<NodeId> leader = round.image().partition(partition).flatMap(PartitionImage::leader);
     if (leader.isEmpty()) {
-      done.accept(Verification.failed("it has no leader in this cluster"));
-      return;
+      return Async.of(Verification.failed("it has no leader in this cluster"));
     }
-    round.request(
-        leader.get(),
-        new MirrorRequest.Verify(partition, run, part, true),
-        2L * round.timing().requestTimeoutMs(),
-        response -> {
-          Verification result =
-              response.orElseGet(() -> Verification.failed("its leader did not respond"));
-          if (result.state() == Verification.State.RUNNING) {
-            compare(partition, run, part + 1, done);
-          } else if (result.state() == Verification.State.DIFFERENT) {
-            // Further records would move the difference out of the next attempt's range.
-            MirrorServices services = round.services();
-            Consumer<Verification> saved = round.guard(_ -> done.accept(result));
-            new VerifiedStops(services.cluster(), services.home(), partition, result, saved).save();
-          } else {
-            done.accept(result);
-          }
-        });
+    var request = new MirrorRequest.Verify(partition, run, part, true);
+    return round
+        .request(leader.get(), request, 2L * round.timing().requestTimeoutMs())
+        .map(it -> it.orElseGet(() -> Verification.failed("its leader did not respond")))
+        .then(result ->
+            switch (result.state()) {
+              case RUNNING -> compare(partition, run, part + 1);
+              case DIFFERENT -> stop(partition, result).map(_ -> result);
+              default -> Async.of(result);
+            });
+  }
+
+  /** Further records would move the difference out of the next attempt's range. */
+  private Async<Verification> stop(PartitionId partition, Verification difference) {
+    MirrorServices services = round.services();
+    return round.await(done ->
+        new VerifiedStops(services.cluster(), services.home(), partition, difference, done).save());
   }
 
   private MirrorFinding blocker(SourcePartition partition, Verification result) {

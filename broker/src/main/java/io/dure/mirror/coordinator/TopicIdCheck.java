@@ -2,6 +2,8 @@ package io.dure.mirror.coordinator;
 
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,12 +17,9 @@ import java.util.function.Consumer;
 final class TopicIdCheck {
   private TopicIdCheck() {}
 
-  /** Passes on the reason if the offsets that were read must not be used. */
-  static void run(
-      Round round,
-      SourceMetadata before,
-      Set<SourcePartition> partitions,
-      Consumer<Optional<String>> done) {
+  /** Returns the reason if the offsets that were read must not be used. */
+  static Async<Optional<String>> run(
+      Round round, SourceMetadata before, Set<SourcePartition> partitions) {
     Set<String> names = new TreeSet<>();
     partitions.forEach(it -> names.add(it.topic()));
     Set<String> reasons = new TreeSet<>();
@@ -33,19 +32,13 @@ final class TopicIdCheck {
                     reasons.add("topic %s was created again".formatted(Messages.quoted(name)));
                   }
                 });
-    Tasks.run(
-        new TreeMap<>(before.brokers()).values(),
-        Math.max(1, before.brokers().size()),
-        (broker, next) ->
-            round
-                .source()
-                .metadataFrom(
-                    broker,
-                    Optional.of(names),
-                    round.guard(result -> {
-                      result.handle(compare, reasons::add);
-                      next.run();
-                    })),
-        () -> done.accept(reasons.stream().findFirst()));
+    return Async.all(
+            new TreeMap<>(before.brokers()).values(),
+            broker ->
+                round
+                    .metadataFrom(broker, Optional.of(names))
+                    .accept(compare)
+                    .orElse(Unit.UNIT, e -> reasons.add(e.text())))
+        .map(_ -> reasons.stream().findFirst());
   }
 }

@@ -9,6 +9,8 @@ import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /** Creates the topics of a mirror, adds their partitions and copies their settings. */
 final class TopicSync {
@@ -26,29 +27,25 @@ final class TopicSync {
   private final Map<String, List<String>> failures = new TreeMap<>();
 
   /**
-   * Copies the topics that lack partitions or have failed before.
+   * Copies the topics that lack partitions or have failed before, and returns the problems of all
+   * topics.
    *
    * @param all whether the settings of the other topics are read again too
-   * @param done receives the problems of all topics
    */
-  void run(
-      Round round, TopicComparison comparison, boolean all, Consumer<List<MirrorFinding>> done) {
+  Async<List<MirrorFinding>> run(Round round, TopicComparison comparison, boolean all) {
     failures.keySet().retainAll(comparison.followed().keySet());
     List<TopicComparison.Followed> due =
         comparison.followed().values().stream()
             .filter(it -> all || !it.hasAllPartitions() || failures.containsKey(it.name()))
             .toList();
-    Tasks.run(
-        Tasks.chunks(due, TOPICS_PER_REQUEST),
-        1,
-        (topics, next) ->
-            round
-                .source()
-                .settingsOf(
-                    Optional.empty(),
-                    ids(topics),
-                    round.guard(settings -> follow(round, changes(round, topics, settings), next))),
-        () -> done.accept(problems(comparison)));
+    return Async.inGroups(due, TOPICS_PER_REQUEST, 1, topics -> copy(round, topics))
+        .map(_ -> problems(comparison));
+  }
+
+  private Async<Unit> copy(Round round, List<TopicComparison.Followed> topics) {
+    Async<Map<String, SourceResult<Map<String, Source.SettingValue>>>> read =
+        round.await(done -> round.source().settingsOf(Optional.empty(), ids(topics), done));
+    return read.then(settings -> follow(round, changes(round, topics, settings)));
   }
 
   private static Map<String, TopicId> ids(List<TopicComparison.Followed> topics) {
@@ -93,21 +90,14 @@ final class TopicSync {
         id, topic.name(), topic.source().id(), topic.partitions(), settings.values());
   }
 
-  private void follow(Round round, List<MirrorChange.FollowedTopic> topics, Runnable done) {
+  private Async<Unit> follow(Round round, List<MirrorChange.FollowedTopic> topics) {
     if (topics.isEmpty()) {
-      done.run();
-      return;
+      return Async.DONE;
     }
-    round.change(
-        new MirrorChange.FollowTopics(round.mirror().id(), round.mirror().step(), topics),
-        problems -> {
-          problems.forEach(problem -> fail(problem.topic(), problem.message()));
-          done.run();
-        },
-        reason -> {
-          topics.forEach(topic -> fail(topic.name(), reason));
-          done.run();
-        });
+    return round
+        .change(new MirrorChange.FollowTopics(round.mirror().id(), round.mirror().step(), topics))
+        .accept(problems -> problems.forEach(it -> fail(it.topic(), it.message())))
+        .orElse(Unit.UNIT, e -> topics.forEach(it -> fail(it.name(), e.text())));
   }
 
   private void fail(String topic, String reason) {

@@ -1,5 +1,6 @@
 package io.dure.mirror.link;
 
+import io.dure.base.StepException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,6 +31,14 @@ public sealed interface SourceResult<T> {
     return switch (this) {
       case Ok<T>(T value) -> mapper.apply(value);
       case Failed<T>(String reason, boolean tooLarge) -> new Failed<>(reason, tooLarge);
+    };
+  }
+
+  /** Returns the value, or throws a {@link StepException} with the reason. */
+  default T orElseThrow() {
+    return switch (this) {
+      case Ok<T>(T value) -> value;
+      case Failed<T>(String reason, _) -> throw new StepException(reason);
     };
   }
 

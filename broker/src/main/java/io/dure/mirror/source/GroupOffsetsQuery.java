@@ -1,10 +1,11 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,35 +79,34 @@ final class GroupOffsetsQuery {
       Consumer<Map<String, SourceResult<Source.GroupOffsets>>> done) {
     var isShare = new LinkedHashMap<String, Boolean>();
     groups.forEach(it -> isShare.put(it.id(), it.isShare()));
-    coordinators.find(
-        isShare.keySet(),
-        found -> {
-          var byCoordinator = new LinkedHashMap<Target, List<String>>();
-          found.forEach((group, coordinator) -> {
-            results.put(group, SourceErrors.omitted());
-            coordinator.handle(
-                it ->
-                    byCoordinator
-                        .computeIfAbsent(
-                            new Target(it, isShare.getOrDefault(group, false)),
-                            _ -> new ArrayList<>())
-                        .add(group),
-                reason -> fail(group, reason));
-          });
-          var parts = new CompletionCounter(() -> done.accept(results));
-          byCoordinator.forEach((target, its) ->
-              Batches.send(
-                  its,
-                  groupsPerRequest,
-                  (batch, sent) ->
-                      requests.ask(
-                          target.coordinator(),
-                          target.isShare() ? shareQuery(batch) : query(batch),
-                          sent),
-                  this::fail,
-                  parts));
-          parts.close();
-        });
+    coordinators
+        .find(isShare.keySet())
+        .map(found -> byCoordinator(found, isShare))
+        .then(targets -> Async.all(targets.entrySet(), it -> read(it.getKey(), it.getValue())))
+        .whenDone(_ -> requests.home().execute(() -> done.accept(results)));
+  }
+
+  private Map<Target, List<String>> byCoordinator(
+      Map<String, SourceResult<Endpoint>> found, Map<String, Boolean> isShare) {
+    var targets = new LinkedHashMap<Target, List<String>>();
+    found.forEach((group, coordinator) -> {
+      results.put(group, SourceErrors.omitted());
+      coordinator
+          .map(it -> new Target(it, isShare.getOrDefault(group, false)))
+          .handle(
+              it -> targets.computeIfAbsent(it, _ -> new ArrayList<>()).add(group),
+              reason -> fail(group, reason));
+    });
+    return targets;
+  }
+
+  private Async<Unit> read(Target target, List<String> groups) {
+    return SourceRequests.inBatches(
+        groups,
+        groupsPerRequest,
+        batch ->
+            requests.ask(target.coordinator(), target.isShare() ? shareQuery(batch) : query(batch)),
+        this::fail);
   }
 
   private void fail(String group, String reason) {

@@ -1,6 +1,5 @@
 package io.dure.mirror.source;
 
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceResult;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -26,12 +25,6 @@ final class GroupsQuery {
       SourceRequests requests,
       SourceMetadata metadata,
       Consumer<SourceResult<List<Source.Group>>> done) {
-    var parts =
-        new CompletionCounter(() ->
-            done.accept(
-                failures.isEmpty()
-                    ? new SourceResult.Ok<>(List.copyOf(groups.values()))
-                    : new SourceResult.Failed<>(failures.first())));
     // Version 4 is the first that reports the state of a group.
     var query =
         new SourceRequests.Query<>(
@@ -40,13 +33,18 @@ final class GroupsQuery {
             5,
             _ -> new ListGroupsRequestData(),
             it -> add((ListGroupsResponseData) it.body()));
-    Batches.send(
-        metadata.brokers().values(),
-        1,
-        (batch, sent) -> requests.ask(batch.getFirst(), query, sent),
-        (_, reason) -> failures.add(reason),
-        parts);
-    requests.home().execute(parts::close);
+    SourceRequests.inBatches(
+            metadata.brokers().values(),
+            1,
+            batch -> requests.ask(batch.getFirst(), query),
+            (_, reason) -> failures.add(reason))
+        .whenDone(_ -> requests.home().execute(() -> done.accept(result())));
+  }
+
+  private SourceResult<List<Source.Group>> result() {
+    return failures.isEmpty()
+        ? new SourceResult.Ok<>(List.copyOf(groups.values()))
+        : new SourceResult.Failed<>(failures.first());
   }
 
   private SourceResult<Integer> add(ListGroupsResponseData response) {

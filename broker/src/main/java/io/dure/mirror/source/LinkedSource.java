@@ -24,7 +24,7 @@ final class LinkedSource implements Source {
     this.requests = requests;
     this.brokers = brokers;
     this.clusterId = clusterId;
-    this.coordinators = new SourceCoordinators(brokers, requests.home());
+    this.coordinators = new SourceCoordinators(brokers);
   }
 
   @Override

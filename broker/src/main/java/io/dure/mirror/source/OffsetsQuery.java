@@ -1,7 +1,9 @@
 package io.dure.mirror.source;
 
-import io.dure.broker.request.CompletionCounter;
+import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceResult;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.HashSet;
@@ -41,15 +43,16 @@ final class OffsetsQuery {
         it -> fail(it, metadata.topics().containsKey(it.topic()) ? NO_LEADER : NO_TOPIC));
     var byLeader = metadata.byLeader(results.keySet());
     byLeader.values().forEach(led -> led.forEach(it -> results.put(it, SourceErrors.omitted())));
-    var parts = new CompletionCounter(() -> done.accept(results));
-    byLeader.forEach((leader, led) ->
-        Batches.send(
-            led,
-            PARTITIONS_PER_REQUEST,
-            (batch, sent) -> requests.ask(leader, query(batch), sent),
-            this::fail,
-            parts));
-    requests.home().execute(parts::close);
+    Async.all(byLeader.entrySet(), it -> ask(it.getKey(), it.getValue()))
+        .whenDone(_ -> requests.home().execute(() -> done.accept(results)));
+  }
+
+  private Async<Unit> ask(Endpoint leader, List<SourcePartition> partitions) {
+    return SourceRequests.inBatches(
+        partitions,
+        PARTITIONS_PER_REQUEST,
+        batch -> requests.ask(leader, query(batch)),
+        this::fail);
   }
 
   private void fail(SourcePartition partition, String reason) {

@@ -1,6 +1,5 @@
 package io.dure.mirror.source;
 
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceResult;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
@@ -53,15 +52,12 @@ final class SettingsQuery {
       Collection<String> topics,
       Consumer<Map<String, SourceResult<Map<String, Source.SettingValue>>>> done) {
     topics.forEach(topic -> results.put(topic, SourceErrors.omitted()));
-    var parts = new CompletionCounter(() -> done.accept(results));
-    Batches.send(
-        results.keySet(),
-        TOPICS_PER_REQUEST,
-        (batch, sent) ->
-            sender.ask(query(batch), result -> sent.accept(result.map(it -> read(batch, it)))),
-        (topic, reason) -> results.put(topic, new SourceResult.Failed<>(reason)),
-        parts);
-    home.execute(parts::close);
+    SourceRequests.inBatches(
+            results.keySet(),
+            TOPICS_PER_REQUEST,
+            batch -> sender.ask(query(batch)).map(it -> read(batch, it)),
+            (topic, reason) -> results.put(topic, new SourceResult.Failed<>(reason)))
+        .whenDone(_ -> home.execute(() -> done.accept(results)));
   }
 
   private SourceRequests.Query<DescribeConfigsResponseData> query(List<String> batch) {

@@ -2,6 +2,7 @@ package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceResult;
+import io.dure.runtime.loop.Async;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -64,6 +65,12 @@ final class SourceBrokers {
     /** Returns a sender for only the broker that has responded last. */
     Sender responder() {
       return new Sender(order.stream().limit(1).collect(Collectors.toCollection(ArrayList::new)));
+    }
+
+    /** Returns a step that fails if no broker responds. */
+    <T> Async<T> ask(SourceRequests.Query<T> query) {
+      Async<SourceResult<T>> sent = (done, _) -> ask(query, done);
+      return sent.map(SourceResult::orElseThrow);
     }
 
     <T> void ask(SourceRequests.Query<T> query, Consumer<SourceResult<T>> done) {

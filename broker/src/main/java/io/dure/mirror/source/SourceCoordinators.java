@@ -1,11 +1,10 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.request.CompletionCounter;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.link.SourceSettings;
-import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.Async;
 import io.dure.wire.WireError;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,18 +24,16 @@ final class SourceCoordinators {
   private static final int MAX_CACHED = 50_000;
 
   private final SourceBrokers brokers;
-  private final Loop home;
 
   /** Used only for sources that need one request for each group. */
   private final Map<String, Endpoint> cached = new HashMap<>();
 
-  SourceCoordinators(SourceBrokers brokers, Loop home) {
+  SourceCoordinators(SourceBrokers brokers) {
     this.brokers = brokers;
-    this.home = home;
   }
 
   /** Finds the coordinators. The result has an entry for each group. */
-  void find(Collection<String> groups, Consumer<Map<String, SourceResult<Endpoint>>> done) {
+  Async<Map<String, SourceResult<Endpoint>>> find(Collection<String> groups) {
     var results = new LinkedHashMap<String, SourceResult<Endpoint>>();
     var unknown = new LinkedHashSet<String>();
     for (String group : groups) {
@@ -49,16 +45,12 @@ final class SourceCoordinators {
       }
     }
     SourceBrokers.Sender sender = brokers.sender(ApiKeys.FIND_COORDINATOR);
-    var parts = new CompletionCounter(() -> done.accept(results));
-    Batches.send(
-        unknown,
-        GROUPS_PER_REQUEST,
-        (batch, sent) ->
-            sender.ask(
-                query(batch), result -> sent.accept(result.map(it -> read(batch, it, results)))),
-        (group, reason) -> results.put(group, new SourceResult.Failed<>(reason)),
-        parts);
-    home.execute(parts::close);
+    return SourceRequests.inBatches(
+            unknown,
+            GROUPS_PER_REQUEST,
+            batch -> sender.ask(query(batch)).map(it -> read(batch, it, results)),
+            (group, reason) -> results.put(group, new SourceResult.Failed<>(reason)))
+        .map(_ -> results);
   }
 
   /** Forgets the coordinator of a group after a failed request. */

@@ -3,10 +3,15 @@ package io.dure.mirror.source;
 import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.loop.Loop;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -21,6 +26,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public record SourceRequests(SourceLink link, Loop home, int timeoutMs) {
   /** The time after which a request to any broker is also sent to the next one. */
   private static final int NEXT_BROKER_MS = 1_000;
+
+  private static final int CONCURRENT_BATCHES = 8;
 
   /**
    * A request and the interpretation of its response.
@@ -43,6 +50,62 @@ public record SourceRequests(SourceLink link, Loop home, int timeoutMs) {
             query.api(), query.minVersion(), query.maxVersion(), query.body(), timeoutMs),
         home,
         result -> done.accept(result.flatMap(query.reader())));
+  }
+
+  /** Like {@link #ask(Endpoint, Query, Consumer)}, as a step that fails if the request does. */
+  public <T> Async<T> ask(Endpoint broker, Query<T> query) {
+    Async<SourceResult<T>> sent = (done, _) -> ask(broker, query, done);
+    return sent.map(SourceResult::orElseThrow);
+  }
+
+  /**
+   * Sends items in requests of bounded size, a few at a time. After a request has failed, the
+   * remaining items fail without being sent. The step itself does not fail.
+   *
+   * @param send returns the number of leading items that its request covered, which is less than
+   *     the batch's size if the source's version of the API accepts only one
+   */
+  public static <T> Async<Unit> inBatches(
+      Collection<T> items,
+      int batchSize,
+      Function<List<T>, Async<Integer>> send,
+      BiConsumer<T, String> onFailure) {
+    if (items.isEmpty()) {
+      return Async.DONE;
+    }
+    List<String> failures = new ArrayList<>();
+    Function<List<T>, Async<Integer>> attempt =
+        batch -> {
+          if (!failures.isEmpty()) {
+            batch.forEach(item -> onFailure.accept(item, failures.getFirst()));
+            return Async.of(batch.size());
+          }
+          return send.apply(batch)
+              .orElse(
+                  batch.size(),
+                  e -> {
+                    failures.add(e.text());
+                    batch.forEach(item -> onFailure.accept(item, e.text()));
+                  });
+        };
+    // The first response shows whether the broker is reachable and accepts batches.
+    List<T> all = List.copyOf(items);
+    return attempt
+        .apply(all.subList(0, Math.min(batchSize, all.size())))
+        .then(covered ->
+            Async.inGroups(
+                all.subList(covered, all.size()),
+                covered,
+                CONCURRENT_BATCHES,
+                batch -> cover(batch, attempt)));
+  }
+
+  /** Another broker than the first may respond, and accept fewer items. */
+  private static <T> Async<Unit> cover(List<T> batch, Function<List<T>, Async<Integer>> send) {
+    return send.apply(batch)
+        .then(covered ->
+            Async.inGroups(
+                batch.subList(covered, batch.size()), covered, 1, rest -> cover(rest, send)));
   }
 
   /**
