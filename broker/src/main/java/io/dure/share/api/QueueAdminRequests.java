@@ -4,6 +4,8 @@ import static io.dure.broker.operation.Permission.group;
 import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.DESCRIBE;
 import static io.dure.security.AclOperation.READ;
+import static io.dure.share.api.DeniedException.handler;
+import static io.dure.share.api.DeniedException.throwIfPresent;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -25,15 +27,16 @@ import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
+import io.dure.rpc.ShareSummary;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -52,94 +55,84 @@ public final class QueueAdminRequests {
 
   public void addTo(Operations table) {
     table
-        .read(DescribeQueue.class, group(DESCRIBE).and(topic(DESCRIBE)), this::describe)
-        .read(DescribeDeadRecords.class, group(DESCRIBE).and(topic(DESCRIBE)), this::findDead)
+        .read(DescribeQueue.class, group(DESCRIBE).and(topic(DESCRIBE)), handler(this::describe))
+        .read(
+            DescribeDeadRecords.class,
+            group(DESCRIBE).and(topic(DESCRIBE)),
+            handler(this::findDead))
         .change(
             RedriveRecords.class,
             group(READ).and(topic(READ)),
             (it, _, _) -> Optional.of(change(it)),
-            this::redrive);
+            handler(this::redrive));
   }
 
-  void describe(
-      DescribeQueue request,
-      RequestContext context,
-      Consumer<QueueReport> done,
-      Consumer<Denial> rejected) {
+  private Async<QueueReport> describe(DescribeQueue request, RequestContext context) {
     Access access = context.access();
+    throwIfPresent(Denial.of(access, DESCRIBE, ResourceType.GROUP, request.groupId()));
     Predicate<String> visible = topic -> access.allowsQuietly(DESCRIBE, ResourceType.TOPIC, topic);
-    Consumer<QueueReport> next =
-        request.withAges()
-            ? it -> new QueueRecordRequests(cluster, reports).addAges(it, context.loop(), done)
-            : done;
-    Denial.of(access, DESCRIBE, ResourceType.GROUP, request.groupId())
-        .ifPresentOrElse(
-            rejected,
-            () ->
-                reports.build(
-                    request.groupId(),
-                    visible,
-                    access.allowsQuietlyOnCluster(DESCRIBE),
-                    context.loop(),
-                    next,
-                    rejected));
+    Async<QueueReport> report =
+        reports.build(
+            request.groupId(), visible, access.allowsQuietlyOnCluster(DESCRIBE), context.loop());
+    return request.withAges()
+        ? report.then(it -> new QueueRecordRequests(cluster, reports).addAges(it, context.loop()))
+        : report;
   }
 
-  void findDead(
-      DescribeDeadRecords request,
-      RequestContext context,
-      Consumer<DeadRecords> done,
-      Consumer<Denial> rejected) {
+  private Async<DeadRecords> findDead(DescribeDeadRecords request, RequestContext context) {
     var target =
         new Target(request.groupId(), request.topic(), request.partition(), request.topicId());
-    Consumer<State> all = state -> done.accept(DeadRecords.all(request.offsets(), state));
-    target.locate(
-        DESCRIBE,
-        context,
-        rejected,
-        (state, _) -> all.accept(state),
-        (key, leader) -> {
-          if (!FeatureLevel.RELEASE_0_2.isReached(cluster.image())) {
-            all.accept(State.UNKNOWN);
-            return;
-          }
-          ask(
-              leader,
-              new FindDead(key, request.offsets(), request.listFrom()),
-              context.loop(),
-              () -> rejected.accept(target.timedOut("Try again shortly.")),
-              it ->
-                  failure(it.errorCode(), it.message())
-                      .ifPresentOrElse(rejected, () -> done.accept(it.records())));
+    return target
+        .locate(DESCRIBE, context)
+        .then(location ->
+            switch (location) {
+              case Absent it -> Async.of(DeadRecords.all(request.offsets(), it.state()));
+              case Found it -> findDead(request, it);
+            });
+  }
+
+  private Async<DeadRecords> findDead(DescribeDeadRecords request, Found partition) {
+    if (!FeatureLevel.RELEASE_0_2.isReached(cluster.image())) {
+      return Async.of(DeadRecords.all(request.offsets(), State.UNKNOWN));
+    }
+    var find = new FindDead(partition.key(), request.offsets(), request.listFrom());
+    return ask(partition, find, "Try again shortly.")
+        .map(it -> {
+          throwIfPresent(failure(it.errorCode(), it.message()));
+          return it.records();
         });
   }
 
-  void redrive(
-      RedriveRecords request,
-      RequestContext context,
-      Consumer<RedriveRecords.Response> done,
-      Consumer<Denial> rejected) {
-    var target =
-        new Target(request.groupId(), request.topic(), request.partition(), request.topicId());
-    target.locate(
-        READ,
-        context,
-        rejected,
-        (_, denial) -> rejected.accept(denial),
-        (key, leader) ->
+  private Async<RedriveRecords.Response> redrive(RedriveRecords request, RequestContext context) {
+    return new Target(request.groupId(), request.topic(), request.partition(), request.topicId())
+        .locate(READ, context)
+        .map(location ->
+            switch (location) {
+              case Absent it -> throw new DeniedException(it.denial());
+              case Found it -> it;
+            })
+        .then(it ->
             ask(
-                leader,
-                new Redrive(key, request.offsets()),
-                context.loop(),
-                () -> rejected.accept(target.timedOut("The records may have been redriven.")),
-                it ->
-                    failure(it.errorCode(), it.message())
-                        .ifPresentOrElse(
-                            rejected,
-                            () ->
-                                done.accept(
-                                    new RedriveRecords.Response(it.redriven(), it.states())))));
+                it,
+                new Redrive(it.key(), request.offsets()),
+                "The records may have been redriven."))
+        .map(it -> {
+          throwIfPresent(failure(it.errorCode(), it.message()));
+          return new RedriveRecords.Response(it.redriven(), it.states());
+        });
   }
+
+  private sealed interface Location {}
+
+  /** The group has no such partition. A lookup reports the state, and a change the denial. */
+  private record Absent(State state, Denial denial) implements Location {}
+
+  /**
+   * The partition has state and a leader.
+   *
+   * @param loop receives the leader's responses
+   */
+  private record Found(String name, ShareKey key, NodeId leader, Loop loop) implements Location {}
 
   /** A share-partition as a client names it. */
   private final class Target {
@@ -158,60 +151,55 @@ public final class QueueAdminRequests {
     }
 
     /** Finds the leader if the group has state for the partition, which a leader would create. */
-    void locate(
-        AclOperation operation,
-        RequestContext context,
-        Consumer<Denial> rejected,
-        BiConsumer<State, Denial> absent,
-        BiConsumer<ShareKey, NodeId> found) {
+    Async<Location> locate(AclOperation operation, RequestContext context) {
       ClusterImage image = cluster.image();
-      Optional<Denial> denial =
+      throwIfPresent(
           Denial.of(context.access(), operation, ResourceType.GROUP, groupId)
               .or(() -> Denial.of(context.access(), operation, ResourceType.TOPIC, topic))
-              .or(() -> QueueReports.disabled(image));
+              .or(() -> QueueReports.disabled(image)));
       Optional<TopicImage> current = image.topic(topic);
-      if (denial.isPresent()) {
-        rejected.accept(denial.get());
-      } else if (current.isPresent()
+      if (current.isPresent()
           && topicId.filter(id -> !id.equals(current.get().id().toString())).isPresent()) {
         String text = "The record's topic was deleted; " + name + " belongs to a new topic.";
-        absent.accept(State.REPLACED, new Denial(WireError.UNKNOWN_TOPIC_ID, text));
-      } else if (current.isEmpty() || index < 0 || index >= current.get().partitions().size()) {
-        String text = "Partition " + name + " does not exist.";
-        absent.accept(State.DELETED, new Denial(WireError.UNKNOWN_TOPIC_OR_PARTITION, text));
-      } else {
-        var key = new ShareKey(groupId, new PartitionId(current.get().id(), index));
-        reports.stored(
-            groupId,
-            context.loop(),
-            stored -> {
-              Optional<Leadership> leader = cluster.leaderForClients(key.partition());
-              if (stored.getOrDefault(key.partition(), Optional.empty()).isEmpty()) {
-                String text = "The share group does not read " + name + ".";
-                absent.accept(State.UNREAD, new Denial(WireError.INVALID_REQUEST, text));
-              } else if (leader.isEmpty()) {
-                String text = "Partition " + name + " has no leader. Try again shortly.";
-                rejected.accept(new Denial(WireError.LEADER_NOT_AVAILABLE, text));
-              } else {
-                found.accept(key, leader.get().leader());
-              }
-            },
-            rejected);
+        return Async.of(new Absent(State.REPLACED, new Denial(WireError.UNKNOWN_TOPIC_ID, text)));
       }
+      if (current.isEmpty() || index < 0 || index >= current.get().partitions().size()) {
+        String text = "Partition " + name + " does not exist.";
+        return Async.of(
+            new Absent(State.DELETED, new Denial(WireError.UNKNOWN_TOPIC_OR_PARTITION, text)));
+      }
+      var key = new ShareKey(groupId, new PartitionId(current.get().id(), index));
+      return reports.stored(groupId, context.loop()).map(it -> locate(key, it, context.loop()));
     }
 
-    Denial timedOut(String detail) {
-      return new Denial(
-          WireError.REQUEST_TIMED_OUT, "The leader of " + name + " did not respond. " + detail);
+    private Location locate(
+        ShareKey key, Map<PartitionId, Optional<ShareSummary>> stored, Loop loop) {
+      if (stored.getOrDefault(key.partition(), Optional.empty()).isEmpty()) {
+        String text = "The share group does not read " + name + ".";
+        return new Absent(State.UNREAD, new Denial(WireError.INVALID_REQUEST, text));
+      }
+      Optional<Leadership> leader = cluster.leaderForClients(key.partition());
+      if (leader.isEmpty()) {
+        String text = "Partition " + name + " has no leader. Try again shortly.";
+        throw new DeniedException(new Denial(WireError.LEADER_NOT_AVAILABLE, text));
+      }
+      return new Found(name, key, leader.get().leader(), loop);
     }
   }
 
-  private <R> void ask(
-      NodeId leader, ShareRequest<R> request, Loop loop, Runnable timedOut, Consumer<R> done) {
+  /** Sends a request to the leader. The advice is for the client if no response arrives. */
+  private <R> Async<R> ask(Found partition, ShareRequest<R> request, String advice) {
     long deadlineMs = cluster.nowMs() + REDRIVE_TIMEOUT_MS;
-    cluster
-        .requests()
-        .request(leader, request, deadlineMs, loop, it -> it.ifPresentOrElse(done, timedOut));
+    Async<Optional<R>> sent =
+        (done, _) ->
+            cluster
+                .requests()
+                .request(partition.leader(), request, deadlineMs, partition.loop(), done);
+    var timedOut =
+        new Denial(
+            WireError.REQUEST_TIMED_OUT,
+            "The leader of " + partition.name() + " did not respond. " + advice);
+    return sent.map(it -> it.orElseThrow(() -> new DeniedException(timedOut)));
   }
 
   private static Optional<Denial> failure(short code, Optional<String> message) {

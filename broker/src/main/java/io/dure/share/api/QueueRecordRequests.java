@@ -6,12 +6,13 @@ import static io.dure.security.AclOperation.DESCRIBE;
 import static io.dure.security.AclOperation.READ;
 import static io.dure.security.ResourceType.GROUP;
 import static io.dure.security.ResourceType.TOPIC;
+import static io.dure.share.api.DeniedException.handler;
+import static io.dure.share.api.DeniedException.throwIfPresent;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.FeatureLevel;
@@ -23,18 +24,19 @@ import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
 import io.dure.runtime.loop.Loop;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -56,19 +58,16 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
 
   public void addTo(Operations table) {
     table
-        .read(ListQueuedRecords.class, group(DESCRIBE).and(topic(READ)), this::list)
+        .read(ListQueuedRecords.class, group(DESCRIBE).and(topic(READ)), handler(this::list))
         .change(
             RemedyRecord.class,
             group(READ).and(topic(READ)),
             (it, _, _) -> Optional.of(change(it)),
-            this::remedy);
+            handler(this::remedy));
   }
 
-  private void list(
-      ListQueuedRecords request,
-      RequestContext context,
-      Consumer<ListQueuedRecords.Response> done,
-      Consumer<Denial> rejected) {
+  private Async<ListQueuedRecords.Response> list(
+      ListQueuedRecords request, RequestContext context) {
     Access access = context.access();
     Predicate<String> topics =
         name ->
@@ -76,33 +75,22 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
                 .topic()
                 .map(name::equals)
                 .orElseGet(() -> access.allowsQuietly(DESCRIBE, TOPIC, name));
-    Denial.of(access, DESCRIBE, GROUP, request.groupId())
-        .or(() -> request.topic().flatMap(name -> Denial.of(access, READ, TOPIC, name)))
-        .ifPresentOrElse(
-            rejected,
-            () ->
-                reports.build(
-                    request.groupId(),
-                    topics,
-                    false,
-                    context.loop(),
-                    report -> list(request, report, context, done, rejected),
-                    rejected));
+    throwIfPresent(
+        Denial.of(access, DESCRIBE, GROUP, request.groupId())
+            .or(() -> request.topic().flatMap(name -> Denial.of(access, READ, TOPIC, name))));
+    return reports
+        .build(request.groupId(), topics, false, context.loop())
+        .then(report -> list(request, report, context));
   }
 
-  private void list(
-      ListQueuedRecords request,
-      QueueReport report,
-      RequestContext context,
-      Consumer<ListQueuedRecords.Response> done,
-      Consumer<Denial> rejected) {
+  private Async<ListQueuedRecords.Response> list(
+      ListQueuedRecords request, QueueReport report, RequestContext context) {
     List<Partition> selected =
         report.partitions().stream()
             .filter(it -> request.partition().orElse(it.index()) == it.index())
             .toList();
     if (selected.isEmpty() && (request.topic().isPresent() || request.partition().isPresent())) {
-      rejected.accept(notConsumed(request.groupId()));
-      return;
+      throw notConsumed(request.groupId());
     }
     List<QueuedRecord> records = new ArrayList<>();
     List<String> problems = new ArrayList<>();
@@ -116,7 +104,7 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
         asked.add(each);
       }
     }
-    new Calls(request.groupId(), context.loop(), QueueAdminRequests.REDRIVE_TIMEOUT_MS)
+    return new Calls(request.groupId(), context.loop(), QueueAdminRequests.REDRIVE_TIMEOUT_MS)
         .<ShareRequest.ListRecords.Response>toEach(
             asked,
             (key, _) -> new ShareRequest.ListRecords(key, request.onlyBlocking(), request.max()),
@@ -128,14 +116,14 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
               response.ifPresent(it -> records.addAll(it.records()));
               records.sort(OLDEST_FIRST);
               records.subList(Math.min(request.max(), records.size()), records.size()).clear();
-            },
-            () -> done.accept(new ListQueuedRecords.Response(records, problems, cluster.wallMs())));
+            })
+        .map(_ -> new ListQueuedRecords.Response(records, problems, cluster.wallMs()));
   }
 
   /** Adds the age of the oldest waiting record to each partition whose leader can tell it. */
-  void addAges(QueueReport report, Loop loop, Consumer<QueueReport> done) {
+  Async<QueueReport> addAges(QueueReport report, Loop loop) {
     var ages = new HashMap<String, Long>();
-    new Calls(report.groupId(), loop, AGES_TIMEOUT_MS)
+    return new Calls(report.groupId(), loop, AGES_TIMEOUT_MS)
         .<ShareRequest.FindOldest.Response>toEach(
             report.partitions().stream()
                 .filter(it -> it.status().isPresent() && it.lag().orElse(0L) > 0)
@@ -144,66 +132,46 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
             (partition, response) ->
                 response
                     .flatMap(ShareRequest.FindOldest.Response::waitingMs)
-                    .ifPresent(ms -> ages.put(name(partition), ms)),
-            () ->
-                done.accept(
-                    new QueueReport(
-                        report.groupId(),
-                        report.partitions().stream()
-                            .map(it ->
-                                it.withOldestWaitingMs(
-                                    it.logEnd().isPresent() && it.lag().orElse(0L) == 0
-                                        ? Optional.of(0L)
-                                        : Optional.ofNullable(ages.get(name(it)))))
-                            .toList(),
-                        report.deadLetterTopic(),
-                        report.wallMs())));
+                    .ifPresent(ms -> ages.put(name(partition), ms)))
+        .map(_ -> withAges(report, ages));
   }
 
-  private void remedy(
-      RemedyRecord request,
-      RequestContext context,
-      Consumer<RemedyRecord.Response> done,
-      Consumer<Denial> rejected) {
-    Consumer<Optional<Outcome>> respond =
-        response ->
-            failure(response)
-                .ifPresentOrElse(rejected, () -> done.accept(new RemedyRecord.Response()));
+  private static QueueReport withAges(QueueReport report, Map<String, Long> ages) {
+    List<Partition> partitions =
+        report.partitions().stream()
+            .map(it ->
+                it.withOldestWaitingMs(
+                    it.logEnd().isPresent() && it.lag().orElse(0L) == 0
+                        ? Optional.of(0L)
+                        : Optional.ofNullable(ages.get(name(it)))))
+            .toList();
+    return new QueueReport(report.groupId(), partitions, report.deadLetterTopic(), report.wallMs());
+  }
+
+  private Async<RemedyRecord.Response> remedy(RemedyRecord request, RequestContext context) {
+    throwIfPresent(
+        Denial.of(context.access(), READ, GROUP, request.groupId())
+            .or(() -> Denial.of(context.access(), READ, TOPIC, request.topic()))
+            .or(() ->
+                FeatureLevel.RELEASE_0_2
+                    .rejection(cluster.image())
+                    .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text))));
+    Function<ShareKey, ShareRequest<Outcome>> apply =
+        key ->
+            new ShareRequest.ApplyRemedy(key, request.offset(), request.remedy(), request.force());
     // The report keeps the leader from starting the group in a partition that it does not consume.
-    Consumer<QueueReport> send =
-        report ->
+    return reports
+        .build(request.groupId(), request.topic()::equals, false, context.loop())
+        .map(report ->
             report.partitions().stream()
                 .filter(it -> it.index() == request.partition())
                 .findFirst()
-                .ifPresentOrElse(
-                    partition ->
-                        new Calls(
-                                request.groupId(),
-                                context.loop(),
-                                QueueAdminRequests.REDRIVE_TIMEOUT_MS)
-                            .to(
-                                partition,
-                                key ->
-                                    new ShareRequest.ApplyRemedy(
-                                        key, request.offset(), request.remedy(), request.force()),
-                                respond),
-                    () -> rejected.accept(notConsumed(request.groupId())));
-    Denial.of(context.access(), READ, GROUP, request.groupId())
-        .or(() -> Denial.of(context.access(), READ, TOPIC, request.topic()))
-        .or(() ->
-            FeatureLevel.RELEASE_0_2
-                .rejection(cluster.image())
-                .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text)))
-        .ifPresentOrElse(
-            rejected,
-            () ->
-                reports.build(
-                    request.groupId(),
-                    request.topic()::equals,
-                    false,
-                    context.loop(),
-                    send,
-                    rejected));
+                .orElseThrow(() -> notConsumed(request.groupId())))
+        .then(partition ->
+            new Calls(request.groupId(), context.loop(), QueueAdminRequests.REDRIVE_TIMEOUT_MS)
+                .to(partition, apply))
+        .accept(response -> throwIfPresent(failure(response)))
+        .map(_ -> new RemedyRecord.Response());
   }
 
   private static Optional<Denial> failure(Optional<Outcome> response) {
@@ -215,11 +183,12 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
     return outcome.message().map(text -> new Denial(WireError.of(outcome.errorCode()), text));
   }
 
-  private static Denial notConsumed(String groupId) {
-    return new Denial(
-        WireError.UNKNOWN_TOPIC_OR_PARTITION,
-        "Share group %s does not consume such a partition."
-            .formatted(PrintableText.escape(groupId)));
+  private static DeniedException notConsumed(String groupId) {
+    return new DeniedException(
+        new Denial(
+            WireError.UNKNOWN_TOPIC_OR_PARTITION,
+            "Share group %s does not consume such a partition."
+                .formatted(PrintableText.escape(groupId))));
   }
 
   private static String name(Partition partition) {
@@ -256,50 +225,29 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
     }
 
     /** The response is empty if there is no leader, or no time left. */
-    <R> void to(
-        Partition partition,
-        Function<ShareKey, ShareRequest<R>> request,
-        Consumer<Optional<R>> done) {
+    <R> Async<Optional<R>> to(Partition partition, Function<ShareKey, ShareRequest<R>> request) {
       var topic = cluster.image().topic(partition.topic());
       if (topic.isEmpty() || partition.leader().isEmpty() || cluster.nowMs() >= deadlineMs) {
-        loop.execute(() -> done.accept(Optional.empty()));
-        return;
+        return Async.of(Optional.empty());
       }
       var key = new ShareKey(groupId, new PartitionId(topic.get().id(), partition.index()));
-      cluster
-          .requests()
-          .request(partition.leader().orElseThrow(), request.apply(key), deadlineMs, loop, done);
+      return (done, _) ->
+          cluster
+              .requests()
+              .request(
+                  partition.leader().orElseThrow(), request.apply(key), deadlineMs, loop, done);
     }
 
-    <R> void toEach(
+    <R> Async<Unit> toEach(
         List<Partition> partitions,
         BiFunction<ShareKey, Partition, ShareRequest<R>> request,
-        BiConsumer<Partition, Optional<R>> each,
-        Runnable done) {
-      var remaining = new ArrayDeque<>(partitions);
-      var pending = new CompletionCounter(done);
-      var next =
-          new Runnable() {
-            @Override
-            public void run() {
-              Partition partition = remaining.poll();
-              if (partition != null) {
-                pending.open();
-                to(
-                    partition,
-                    key -> request.apply(key, partition),
-                    response -> {
-                      each.accept(partition, response);
-                      run();
-                      pending.close();
-                    });
-              }
-            }
-          };
-      for (int i = 0; i < CONCURRENCY; i++) {
-        next.run();
-      }
-      pending.close();
+        BiConsumer<Partition, Optional<R>> each) {
+      return Async.each(
+          partitions,
+          CONCURRENCY,
+          it ->
+              this.<R>to(it, key -> request.apply(key, it))
+                  .accept(response -> each.accept(it, response)));
     }
   }
 }

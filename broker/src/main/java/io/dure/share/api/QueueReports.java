@@ -16,6 +16,7 @@ import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareRequest.ListSummaries;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.share.core.ShareDefaults;
@@ -73,8 +74,19 @@ public final class QueueReports {
     stored(groupId, loop, new Build(groupId, topics, namesGroups, loop, done)::askLeaders, failed);
   }
 
+  /** Like the other {@code build}, as a step that fails with a {@link DeniedException}. */
+  Async<QueueReport> build(
+      String groupId, Predicate<String> topics, boolean namesGroups, Loop loop) {
+    return DeniedException.step(
+        (done, failed) -> build(groupId, topics, namesGroups, loop, done, failed));
+  }
+
   /** Requests the group's partitions and their summaries from its coordinator. */
-  void stored(
+  Async<Map<PartitionId, Optional<ShareSummary>>> stored(String groupId, Loop loop) {
+    return DeniedException.step((done, failed) -> stored(groupId, loop, done, failed));
+  }
+
+  private void stored(
       String groupId,
       Loop loop,
       Consumer<Map<PartitionId, Optional<ShareSummary>>> done,
