@@ -190,7 +190,7 @@ public final class RemoteCache {
     piece.unreportedFailure = failure;
     piece.usedMs = services.nowMs();
     resize(piece, loaded.map(it -> it.batches().bytes().capacity()).orElse(0));
-    rate.onRead(piece.bytes, piece.usedMs);
+    rate.take(piece.bytes, piece.usedMs);
     if (!isTicking) {
       tick();
     }

@@ -174,7 +174,7 @@ final class PartitionUpload {
           usesIndex = true;
           if (services.isTiered(id)) {
             tieredRate.setRate(services.dynamic(BackupKeys.COPY_RATE));
-            tieredRate.onRead(tip.chunk().sizeBytes(), services.nowMs());
+            tieredRate.take(tip.chunk().sizeBytes(), services.nowMs());
           }
         })
         .then(_ -> awaitRate());

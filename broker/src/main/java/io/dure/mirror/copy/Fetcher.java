@@ -240,7 +240,7 @@ final class Fetcher {
       }
     }
     request.memory().resize(sizeBytes);
-    owner.rateLimit().onRead(sizeBytes, context.nowMs());
+    owner.rateLimit().take(sizeBytes, context.nowMs());
     notBeforeMs = context.nowMs() + (sizeBytes < SMALL_RESPONSE_BYTES ? SMALL_INTERVAL_MS : 0);
     boolean throttled = body.throttleTimeMs() > 0 && topics.isEmpty();
     throttling = throttled ? Optional.of(THROTTLED) : Optional.empty();

@@ -211,7 +211,7 @@ final class VerifyRun {
                             maxBytes,
                             current.compacted(),
                             data -> {
-                              rateLimit.onRead(
+                              rateLimit.take(
                                   WireRecords.bytes(data).remaining(), services.cluster().nowMs());
                               compare(current, data, local);
                             },

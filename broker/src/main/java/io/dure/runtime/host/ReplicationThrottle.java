@@ -2,6 +2,7 @@ package io.dure.runtime.host;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.RateLimit;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
@@ -34,19 +35,7 @@ public final class ReplicationThrottle {
   /** A limit that applies to a send. */
   public record Limit(String key, NodeId node, long bytesPerSecond) {}
 
-  private static final class Bucket {
-    private double bytes;
-    private long filledMs;
-
-    void fill(long bytesPerSecond, long nowMs) {
-      double most = Math.max(1, bytesPerSecond * (BURST_MS / 1000.0));
-      double more = bytesPerSecond * ((nowMs - filledMs) / 1000.0);
-      bytes = Math.min(most, bytes + more);
-      filledMs = nowMs;
-    }
-  }
-
-  private final Map<BucketKey, Bucket> buckets = new HashMap<>();
+  private final Map<BucketKey, RateLimit> buckets = new HashMap<>();
 
   /**
    * Returns the limits for a learner on {@code to} that replicates a partition from {@code self}.
@@ -100,24 +89,22 @@ public final class ReplicationThrottle {
   public synchronized int allowed(List<Limit> limits, int wanted, long nowMs) {
     long allowed = wanted;
     for (Limit limit : limits) {
-      Bucket bucket = bucketOf(limit, nowMs);
-      bucket.fill(limit.bytesPerSecond(), nowMs);
-      allowed = Math.min(allowed, bucket.bytes > 0 ? (long) Math.ceil(bucket.bytes) : 0);
+      allowed = Math.min(allowed, bucketOf(limit).availableBytes(nowMs));
     }
     return (int) allowed;
   }
 
   public synchronized void sent(List<Limit> limits, int bytes, long nowMs) {
-    limits.forEach(limit -> bucketOf(limit, nowMs).bytes -= bytes);
+    limits.forEach(limit -> bucketOf(limit).take(bytes, nowMs));
   }
 
-  private Bucket bucketOf(Limit limit, long nowMs) {
-    return buckets.computeIfAbsent(
-        new BucketKey(limit.key(), limit.node()),
-        _ -> {
-          Bucket fresh = new Bucket();
-          fresh.filledMs = nowMs - BURST_MS;
-          return fresh;
-        });
+  /** Returns the bucket of a limit, at the limit's current rate. */
+  private RateLimit bucketOf(Limit limit) {
+    RateLimit bucket =
+        buckets.computeIfAbsent(
+            new BucketKey(limit.key(), limit.node()),
+            _ -> new RateLimit(limit.bytesPerSecond(), BURST_MS));
+    bucket.setRate(limit.bytesPerSecond());
+    return bucket;
   }
 }
