@@ -30,12 +30,6 @@ final class ShelvedKeys {
 
   private long nextAskFrom;
 
-  /** The shelved records that wait for their own time, and for an earlier record. */
-  int delayed;
-
-  int blocked;
-  long firstBlocked = Long.MAX_VALUE;
-
   ShelvedKeys(long seed) {
     this.keys = new LastOffsets(seed);
   }
@@ -67,18 +61,8 @@ final class ShelvedKeys {
     }
   }
 
-  /** Counts a shelved record that is known to wait. */
-  void count(long offset, boolean isBlocked) {
-    delayed += isBlocked ? 0 : 1;
-    blocked += isBlocked ? 1 : 0;
-    firstBlocked = isBlocked ? Math.min(firstBlocked, offset) : firstBlocked;
-  }
-
   /** Begins the next scan. */
   void rewind() {
-    delayed = 0;
-    blocked = 0;
-    firstBlocked = Long.MAX_VALUE;
     keys.clear();
     for (int i = 0; i < askedCount; i++) {
       keys.put(asked[i], CLEAR);

@@ -6,7 +6,6 @@ import io.dure.share.core.PendingRecord.Flag;
 import io.dure.share.core.ShelvedKeys.Answer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.stream.LongStream;
 
 /**
  * The scanned part of a share-partition. It decides when a pending record is available: when the
@@ -17,24 +16,17 @@ import java.util.stream.LongStream;
  * record: loading stored state, changed settings, a redrive, or a completion out of order.
  *
  * <p>If too many records are delayed, those that are due last are {@linkplain Page shelved}. When
- * the first of them is due, the scan rewinds and reads them from the log again.
+ * the first of them is due, the scan rewinds and reads them from the log again. {@link ShelfCutoff}
+ * chooses these records, and {@link RewindTimer} limits the rate of rewinds.
  */
 public final class Window {
-  /** The number of delayed records from which half are shelved, even if there is memory. */
-  private static final int MAX_DELAYED = 1 << 17;
-
-  private static final int SHELVING_RETRY_MS = 1_000;
-
-  /** A rescan is followed by a pause of 1 ms for this many records, to limit its CPU time. */
-  private static final int RECORDS_PER_PAUSE_MS = 1_000;
-
-  /** A rescan that waits for members is abandoned after this time, plus ten times its pause. */
-  private static final int SLOW_RESCAN_MS = 10_000;
-
   final PendingRecords records;
   private final KeyChains chains;
   private final long seed;
+  private final ShelfCutoff cutoff;
+  private final RewindTimer rewinds = new RewindTimer();
   private ShelvedKeys shelvedKeys;
+  private ShelvedCounts shelvedCounts = new ShelvedCounts();
   private boolean keyOrder;
 
   /** The offset (exclusive) below which each record is pending or complete. */
@@ -47,14 +39,6 @@ public final class Window {
   private long searched = -1;
 
   private boolean isRescanning = true;
-  private long rescannedRecords;
-  private long rescanStartMs;
-  private long nextRewindMs;
-
-  /** The scan shelves the delayed records that are due at or after this time. */
-  private long cutoffMs;
-
-  private long nextShelvingMs;
 
   /** The number of records that the scan may still track, and of those, make pending. */
   private int room = Integer.MAX_VALUE;
@@ -73,8 +57,7 @@ public final class Window {
     this.keyOrder = keyOrder;
     this.end = summary.end();
     this.deleted = summary.deleted();
-    // Reading many delayed records ahead of their time would hold up the due ones.
-    this.cutoffMs = summary.delayed() >= MAX_DELAYED && !keyOrder ? 0 : Long.MAX_VALUE;
+    this.cutoff = new ShelfCutoff(records, chains, summary, keyOrder);
   }
 
   /** Returns the offset of the first pending record, or the end. */
@@ -102,17 +85,17 @@ public final class Window {
   }
 
   int delayedRecords() {
-    int shelved = keyOrder ? shelvedKeys.delayed : records.shelvedUntilAfter(wallMs);
+    int shelved = keyOrder ? shelvedCounts.delayed() : records.shelvedUntilAfter(wallMs);
     return records.counts.delayed + Math.min(shelved, records.counts.unscanned);
   }
 
   int blockedRecords() {
-    return records.counts.blocked + Math.min(shelvedKeys.blocked, records.counts.unscanned);
+    return records.counts.blocked + Math.min(shelvedCounts.blocked(), records.counts.unscanned);
   }
 
   /** Returns the offset of the first record that is available or blocked or may be, or the end. */
   long firstDueOffset() {
-    return Math.min(Math.min(end, shelvedKeys.firstBlocked), records.firstDueOffset(wallMs));
+    return Math.min(Math.min(end, shelvedCounts.firstBlocked()), records.firstDueOffset(wallMs));
   }
 
   // ---- time
@@ -125,7 +108,7 @@ public final class Window {
   void setTime(long wallMs) {
     this.wallMs = wallMs;
     records.releaseDue(wallMs);
-    rescanStartMs = rescanStartMs == 0 ? wallMs : rescanStartMs;
+    rewinds.onTime(wallMs);
     if (records.counts.unscanned > 0 && wallMs >= records.wakeMs() && mayRewind()) {
       rewind();
     }
@@ -133,13 +116,8 @@ public final class Window {
 
   private boolean mayRewind() {
     return isRescanning()
-        ? records.counts.available + records.counts.acquired > 0
-            && wallMs - rescanStartMs > SLOW_RESCAN_MS + 10 * pauseMs()
-        : wallMs >= nextRewindMs;
-  }
-
-  private long pauseMs() {
-    return rescannedRecords / RECORDS_PER_PAUSE_MS;
+        ? records.counts.available + records.counts.acquired > 0 && rewinds.isRescanSlow(wallMs)
+        : wallMs >= rewinds.nextRewindMs();
   }
 
   /** Returns the wall-clock time before which no delayed record becomes available. */
@@ -147,7 +125,9 @@ public final class Window {
     scanOffset(); // passes the pages that have nothing due
     long tracked = records.counts.delayed > 0 ? records.nextDueMs() : Long.MAX_VALUE;
     long shelved =
-        records.counts.unscanned > 0 ? Math.max(records.wakeMs(), nextRewindMs) : Long.MAX_VALUE;
+        records.counts.unscanned > 0
+            ? Math.max(records.wakeMs(), rewinds.nextRewindMs())
+            : Long.MAX_VALUE;
     return Optional.of(Math.min(tracked, shelved)).filter(it -> it < Long.MAX_VALUE);
   }
 
@@ -157,12 +137,12 @@ public final class Window {
   public long scanOffset() {
     if (isRescanning && scanned != searched) {
       // With key order, the scan must see the keys of the records that stay shelved.
-      long dueMs = keyOrder ? Long.MAX_VALUE : Math.max(cutoffMs - 1, wallMs);
+      long dueMs = keyOrder ? Long.MAX_VALUE : cutoff.lastKeptMs(wallMs);
       scanned = Math.min(end, records.nextToRead(searched, Math.max(scanned, logStart), dueMs));
       searched = scanned;
       if (scanned == end) {
         isRescanning = false;
-        nextRewindMs = wallMs + pauseMs();
+        rewinds.onRescanEnd(wallMs);
       }
     }
     return scanned;
@@ -178,10 +158,10 @@ public final class Window {
     scanned = 0;
     searched = -1;
     isRescanning = true;
-    rescannedRecords = 0;
-    rescanStartMs = wallMs;
-    cutoffMs = Long.MAX_VALUE;
+    rewinds.onRewind(wallMs);
+    cutoff.reset();
     lacksRoom = false;
+    shelvedCounts = new ShelvedCounts();
     shelvedKeys.rewind();
     records.rewind();
   }
@@ -250,7 +230,7 @@ public final class Window {
     long dueMs = known != null && hasOwnTime ? known.dueMs() : deliveryMs;
     long hash = key.isPresent() ? KeyChains.hash(key.get()) : 0;
     Answer follows = key.isPresent() ? shelvedKeys.find(hash) : Answer.NO;
-    boolean stays = follows != Answer.NO || (!isHeld && dueMs > wallMs && dueMs >= cutoffMs);
+    boolean stays = follows != Answer.NO || (!isHeld && cutoff.shelves(dueMs, wallMs));
     if (known == null || !(stays || isHeld)) {
       lacksRoom = room == 0 || (known == null && roomForNew == 0);
       if (lacksRoom) {
@@ -260,7 +240,9 @@ public final class Window {
       roomForNew -= known == null ? 1 : 0;
     }
     PendingRecord record = known == null ? records.add(offset) : known;
-    rescannedRecords += isRescanning ? 1 : 0;
+    if (isRescanning) {
+      rewinds.onRecordRescanned();
+    }
     scanned = offset + 1;
     end = Math.max(end, scanned);
     record.setDueMs(dueMs);
@@ -277,7 +259,7 @@ public final class Window {
     // A record that follows a shelved one is read again together with it.
     records.wakeAt(record, follows == Answer.YES ? Long.MAX_VALUE : dueMs, true);
     if (!isHeld && (follows == Answer.YES || dueMs > wallMs)) {
-      shelvedKeys.count(offset, follows == Answer.YES);
+      shelvedCounts.add(offset, follows == Answer.YES);
     }
     if (follows == Answer.UNKNOWN && dueMs <= wallMs) {
       shelvedKeys.ask(hash, offset);
@@ -374,33 +356,16 @@ public final class Window {
   }
 
   /**
-   * Shelves the later half of the records that wait for a time, their own or that of an earlier
-   * record of their key, if they are most of the waiting records. Returns whether it did.
+   * Shelves the later half of the delayed records, if that is worthwhile. Returns whether it did.
    *
    * @param isFull whether there is no memory for more records
    */
   public boolean shelveDelayed(boolean isFull) {
-    StateCounts counts = records.counts;
-    if (counts.delayed < (isFull ? 1 : MAX_DELAYED) || wallMs < nextShelvingMs) {
+    int waiting = cutoff.moveToMedian(isFull, wallMs);
+    if (waiting == 0) {
       return false;
     }
-    LongStream.Builder found = LongStream.builder();
-    records.forEachHead(head -> {
-      long dueMs = 0;
-      for (PendingRecord each = head; each != null; each = chains.successor(each)) {
-        dueMs = Math.max(dueMs, waitsUntil(each));
-        if (dueMs > 0) {
-          found.add(dueMs);
-        }
-      }
-    });
-    long[] times = found.build().sorted().toArray();
-    if (times.length == 0 || 2L * times.length < counts.delayed + counts.blocked) {
-      nextShelvingMs = wallMs + SHELVING_RETRY_MS;
-      return false;
-    }
-    cutoffMs = times[times.length / 2];
-    shelvedKeys.growTo(times.length / 6);
+    shelvedKeys.growTo(waiting / 6);
     records.forEachHead(this::shelveFromCutoff);
     chains.trim();
     records.settle();
@@ -408,17 +373,9 @@ public final class Window {
     return true;
   }
 
-  private long waitsUntil(PendingRecord record) {
-    return record.state().isWaiting() && record.dueMs() > wallMs ? record.dueMs() : 0;
-  }
-
   private void shelveFromCutoff(PendingRecord head) {
-    PendingRecord kept = null;
-    PendingRecord next = head;
-    while (next != null && waitsUntil(next) < cutoffMs) {
-      kept = next;
-      next = chains.successor(next);
-    }
+    PendingRecord kept = cutoff.lastKept(head, wallMs);
+    PendingRecord next = kept == null ? head : chains.successor(kept);
     if (next != null && next.is(Flag.CHAINED)) {
       chains.cut(next.key(), kept);
       if (next.offset() < scanned) {
@@ -429,7 +386,7 @@ public final class Window {
       PendingRecord record = next;
       next = chains.successor(record);
       if (record.offset() < scanned && record.state().isWaiting()) {
-        shelvedKeys.count(record.offset(), record.state() == RecordState.BLOCKED);
+        shelvedCounts.add(record.offset(), record.state() == RecordState.BLOCKED);
       }
       shelve(record, dueMs);
     }
