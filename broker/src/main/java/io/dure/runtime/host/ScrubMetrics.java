@@ -1,10 +1,8 @@
 package io.dure.runtime.host;
 
-import io.dure.runtime.Node;
-
 /**
- * The scrubber counters of one event loop since startup. Accessed only from that loop; {@link
- * Node#collectMetrics} returns the sum.
+ * The scrubber counters of one event loop since startup. Accessed only from that loop; {@code
+ * Node.collectMetrics} returns the sum.
  */
 public final class ScrubMetrics {
   private long readBytes;

@@ -120,7 +120,7 @@ final class CommittedMetadata {
     onPublished.accept(newer);
   }
 
-  /** See {@link io.dure.runtime.Node#findMissingProcess}; callable from any thread. */
+  /** See {@code Node.findMissingProcess}; callable from any thread. */
   Optional<UUID> findMissingProcess(NodeId peer, DataDirectoryHistory dataDirectoryHistory) {
     return previousIncarnations.onConnected(published.image(), peer, dataDirectoryHistory);
   }

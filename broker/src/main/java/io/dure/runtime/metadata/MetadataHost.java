@@ -24,7 +24,6 @@ import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaSettings;
-import io.dure.runtime.Node;
 import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
@@ -462,12 +461,12 @@ public final class MetadataHost implements ControllerHost.MetadataLog, Durabilit
     return groupCommitLog.log().endOffset();
   }
 
-  /** See {@link Node#findMissingProcess}; callable from any thread. */
+  /** See {@code Node.findMissingProcess}; callable from any thread. */
   public Optional<UUID> findMissingProcess(NodeId peer, DataDirectoryHistory dataDirectoryHistory) {
     return committed.findMissingProcess(peer, dataDirectoryHistory);
   }
 
-  /** See {@link Node#onProcessKnownToPeer}. */
+  /** See {@code Node.onProcessKnownToPeer}. */
   public void onProcessKnownToPeer(UUID process) {
     if (!closed) {
       committed.onProcessKnownToPeer(process);

@@ -1,12 +1,11 @@
 package io.dure.runtime.partition.api;
 
 import io.dure.base.Latencies;
-import io.dure.runtime.Node;
 import io.dure.runtime.host.ScrubMetrics;
 
 /**
- * The partition counters of one event loop since startup. Accessed only from that loop; {@link
- * Node#collectMetrics} returns the sum over all loops.
+ * The partition counters of one event loop since startup. Accessed only from that loop; {@code
+ * Node.collectMetrics} returns the sum over all loops.
  */
 public final class PartitionMetrics {
   private final Latencies commits = new Latencies();
