@@ -1,7 +1,9 @@
 package io.dure.mirror.link;
 
 import io.dure.text.ErrorText;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -15,6 +17,8 @@ import javax.net.ssl.SSLException;
 
 /** Describes the failures of connections to a source, with their likely causes. */
 final class FailureReasons {
+  static final String DISCONNECTED = "the connection was closed";
+
   private static final int MAX_CAUSES = 10;
 
   private FailureReasons() {}
@@ -25,6 +29,12 @@ final class FailureReasons {
     }
     if (error instanceof UnknownHostException) {
       return "the host name cannot be resolved on this broker";
+    }
+    // A TLS socket wraps the end of its stream in an SSLException.
+    Throwable root = causes(error).getLast();
+    if (error instanceof IOException
+        && (root instanceof EOFException || root instanceof SocketException)) {
+      return ofSocket(root, stage);
     }
     return ofTls(error)
         .orElseGet(() -> error instanceof IOException ? ofSocket(error, stage) : detail(error));
@@ -44,14 +54,13 @@ final class FailureReasons {
       case IDENTIFY ->
           "the connection was closed at the first request; if the listener requires SASL, set"
               + " security.protocol to SASL_SSL or SASL_PLAINTEXT";
-      case READY -> "the connection was closed";
+      case READY -> DISCONNECTED;
     };
   }
 
   /** Returns the reason if the error was caused by TLS. */
   static Optional<String> ofTls(Throwable error) {
-    List<Throwable> causes =
-        Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+    List<Throwable> causes = causes(error);
     if (causes.stream().noneMatch(SSLException.class::isInstance)) {
       return Optional.empty();
     }
@@ -91,6 +100,10 @@ final class FailureReasons {
       case LOGIN -> "timed out during authentication";
       case IDENTIFY, READY -> "the request timed out";
     };
+  }
+
+  private static List<Throwable> causes(Throwable error) {
+    return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
   }
 
   private static String detail(Throwable error) {

@@ -2,13 +2,13 @@ package io.dure.mirror.link;
 
 import io.dure.client.SaslLogin;
 import io.dure.wire.WireError;
+import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -17,28 +17,43 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * and verify the cluster ID. Not thread-safe.
  */
 final class Handshake {
-  /** Every broker understands version 0, also before authentication. */
-  static final SourceLink.Call FIRST =
-      call(ApiKeys.API_VERSIONS, 0, 0, new ApiVersionsRequestData());
+  /** The time for which an unused session outlives its renewal time. */
+  private static final int GRACE_MS = 1_000;
 
-  private final Optional<SaslLogin> login;
-  private final Optional<String> clusterId;
-  private ApiVersionsResponseData versions = new ApiVersionsResponseData();
-  private ConnectionStage stage = ConnectionStage.VERSIONS;
+  private final SourceSocket socket;
+  private final ApiVersionsResponseData versions;
+
+  /** The time after which the socket should be replaced, before its session expires. */
   private long renewAtMs = Long.MAX_VALUE;
 
-  Handshake(Optional<SaslLogin> login, Optional<String> clusterId) {
-    this.login = login;
-    this.clusterId = clusterId;
+  private boolean used;
+
+  private Handshake(SourceSocket socket, ApiVersionsResponseData versions) {
+    this.socket = socket;
+    this.versions = versions;
   }
 
-  ConnectionStage stage() {
-    return stage;
+  /** Makes a connected socket ready for requests. Blocks. */
+  static Handshake perform(
+      SourceSocket socket, Optional<SaslLogin> login, Optional<String> clusterId)
+      throws IOException {
+    var handshake = new Handshake(socket, readVersions(socket));
+    if (login.isPresent()) {
+      handshake.authenticate(login.get());
+    }
+    handshake.identify(clusterId);
+    socket.enter(ConnectionStage.READY);
+    return handshake;
   }
 
-  /** Returns the time after which the connection should be replaced, before its session expires. */
-  long renewAtMs() {
-    return renewAtMs;
+  /** Notes that the session has carried a request. */
+  void markUsed() {
+    used = true;
+  }
+
+  /** Returns whether the SASL session ends soon. Every session carries at least one request. */
+  boolean isExpiring(long nowMs) {
+    return nowMs - (used ? 0 : GRACE_MS) >= renewAtMs;
   }
 
   /** Returns the highest version of the request that the source supports. */
@@ -59,49 +74,41 @@ final class Handshake {
     return (short) version;
   }
 
-  /** Returns the next request, or empty if the handshake is complete. */
-  Optional<SourceLink.Call> onResponse(ApiMessage body, long nowMs) throws LinkFailure {
-    return switch (body) {
-      case ApiVersionsResponseData response -> Optional.of(onVersions(response));
-      case SaslHandshakeResponseData _ -> Optional.of(authenticate(body));
-      case SaslAuthenticateResponseData response -> {
-        if (response.sessionLifetimeMs() > 0) {
-          renewAtMs = nowMs + Math.min(response.sessionLifetimeMs(), Integer.MAX_VALUE) * 4 / 5;
-        }
-        yield Optional.of(authenticate(body));
-      }
-      case MetadataResponseData response -> {
-        verify(response);
-        stage = ConnectionStage.READY;
-        yield Optional.empty();
-      }
-      default -> throw new LinkFailure("the source sent an unexpected response");
-    };
-  }
-
-  private SourceLink.Call onVersions(ApiVersionsResponseData response) throws LinkFailure {
+  private static ApiVersionsResponseData readVersions(SourceSocket socket) throws IOException {
+    socket.enter(ConnectionStage.VERSIONS);
+    // Every broker understands version 0, also before authentication.
+    SourceLink.Call call = call(ApiKeys.API_VERSIONS, 0, 0, new ApiVersionsRequestData());
+    var response = (ApiVersionsResponseData) socket.exchange(call, (short) 0);
     if (response.errorCode() != WireError.NONE.code()) {
       throw new LinkFailure(
           "the source rejected the ApiVersions request with " + WireError.of(response.errorCode()));
     }
-    versions = response;
-    if (versions.apiKeys().find(ApiKeys.METADATA.id) == null) {
+    if (response.apiKeys().find(ApiKeys.METADATA.id) == null) {
       throw new LinkFailure("this is not a listener for clients; use the address of a broker");
     }
-    if (login.isEmpty()) {
-      return identify();
+    return response;
+  }
+
+  private void authenticate(SaslLogin sasl) throws IOException {
+    socket.enter(ConnectionStage.LOGIN);
+    Optional<ApiMessage> request =
+        next(sasl, exchange(call(ApiKeys.SASL_HANDSHAKE, 1, 1, sasl.begin())));
+    while (request.isPresent()) {
+      var response =
+          (SaslAuthenticateResponseData)
+              exchange(call(ApiKeys.SASL_AUTHENTICATE, 0, 2, request.get()));
+      if (response.sessionLifetimeMs() > 0) {
+        renewAtMs =
+            NetworkLink.nowMs() + Math.min(response.sessionLifetimeMs(), Integer.MAX_VALUE) * 4 / 5;
+      }
+      request = next(sasl, response);
     }
-    stage = ConnectionStage.LOGIN;
-    return call(ApiKeys.SASL_HANDSHAKE, 1, 1, login.get().begin());
   }
 
   @SuppressWarnings("UnusedException") // the source's message could quote the credentials
-  private SourceLink.Call authenticate(ApiMessage response) throws LinkFailure {
-    SaslLogin sasl = login.orElseThrow();
+  private static Optional<ApiMessage> next(SaslLogin sasl, ApiMessage response) throws LinkFailure {
     try {
-      return sasl.onResponse(response)
-          .map(request -> call(ApiKeys.SASL_AUTHENTICATE, 0, 2, request))
-          .orElseGet(this::identify);
+      return sasl.onResponse(response);
     } catch (SaslLogin.Failure e) {
       throw new LinkFailure(
           switch (e.reason()) {
@@ -119,13 +126,10 @@ final class Handshake {
     }
   }
 
-  private SourceLink.Call identify() {
-    stage = ConnectionStage.IDENTIFY;
-    return call(
-        ApiKeys.METADATA, 4, 12, new MetadataRequestData().setAllowAutoTopicCreation(false));
-  }
-
-  private void verify(MetadataResponseData response) throws LinkFailure {
+  private void identify(Optional<String> clusterId) throws IOException {
+    socket.enter(ConnectionStage.IDENTIFY);
+    var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+    var response = (MetadataResponseData) exchange(call(ApiKeys.METADATA, 4, 12, request));
     if (clusterId.isPresent() && !clusterId.get().equals(response.clusterId())) {
       throw new LinkFailure(
           response.clusterId() == null
@@ -133,6 +137,10 @@ final class Handshake {
               : "the broker belongs to cluster %.64s, but the mirror's source is cluster %s"
                   .formatted(response.clusterId(), clusterId.get()));
     }
+  }
+
+  private ApiMessage exchange(SourceLink.Call call) throws IOException {
+    return socket.exchange(call, version(call));
   }
 
   /** The handshake as a whole has a time limit, so its requests have none. */

@@ -2,50 +2,42 @@ package io.dure.mirror.link;
 
 import io.dure.base.Endpoint;
 import io.dure.model.MirrorSource;
-import io.dure.text.ErrorText;
-import java.io.IOException;
-import java.nio.channels.Selector;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link whose connections are served by one daemon thread. The thread starts with a request and
- * ends when the last connection has been idle for some time. Name lookups and token requests block,
- * so they run on short-lived threads of their own.
+ * A link with one {@link SourceConnection} for each channel of each broker. A connection is created
+ * by a request, and removed when it has been idle for some time. An unused link has no threads.
  */
 final class NetworkLink implements SourceLink {
   private static final String CLOSED = "the connection to the source was closed by this broker";
   private static final int MAX_CONNECTIONS = 2_048;
-  private static final int MAX_SUBMITTED = 65_536;
-  private static final int LOOKUP_THREADS = 8;
   private static final long ORIGIN_NS = System.nanoTime();
 
   private record Route(Endpoint broker, Channel channel) {}
 
   private final Optional<String> rejection;
-  private final SourceSecurity security;
-  private final Optional<String> clusterId;
-  private final ReceiveMemory memory;
+  private final SourceConnection.Shared shared;
 
-  // Guarded by this.
-  private final List<PendingCall> submitted = new ArrayList<>();
-  private @Nullable Selector running;
+  // Guarded by this. No connection's lock is acquired while this one is held.
+  private final Map<Route, SourceConnection> connections = new HashMap<>();
   private boolean closed;
 
   NetworkLink(MirrorSource source, Optional<String> clusterId, ReceiveMemory memory) {
+    var timer =
+        new ScheduledThreadPoolExecutor(1, Thread.ofVirtual().name("mirror-timer").factory());
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(1, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
     this.rejection = SourceSettings.rejection(source);
-    this.security = new SourceSecurity(source);
-    this.clusterId = clusterId;
-    this.memory = memory;
+    this.shared = new SourceConnection.Shared(timer, new SourceSecurity(source), clusterId, memory);
   }
 
   @Override
@@ -55,122 +47,51 @@ final class NetworkLink implements SourceLink {
       Call call,
       Executor caller,
       Consumer<SourceResult<Response>> done) {
-    var pending = new PendingCall(broker, channel, call, nowMs() + call.timeoutMs(), caller, done);
-    rejection
-        .or(() -> submit(pending))
-        .ifPresent(reason -> pending.complete(new SourceResult.Failed<>(reason)));
+    var pending = new PendingCall(broker, call, caller, done);
+    if (rejection.isPresent()) {
+      pending.complete(new SourceResult.Failed<>(rejection.get()));
+      return;
+    }
+    var route = new Route(broker, channel);
+    SourceConnection connection = connectionOrFail(route, pending);
+    while (connection != null && !connection.add(pending)) {
+      remove(route, connection);
+      connection = connectionOrFail(route, pending);
+    }
   }
 
-  /** Passes a request to the thread, or returns the reason for which that is impossible. */
-  private synchronized Optional<String> submit(PendingCall pending) {
+  /** Returns the connection of a route, or fails the request if there can be none. */
+  private synchronized @Nullable SourceConnection connectionOrFail(
+      Route route, PendingCall pending) {
     if (closed) {
-      return Optional.of(CLOSED);
+      pending.complete(new SourceResult.Failed<>(CLOSED));
+      return null;
     }
-    if (submitted.size() >= MAX_SUBMITTED) {
-      return Optional.of("too many requests are waiting for the source");
+    if (connections.size() >= MAX_CONNECTIONS && !connections.containsKey(route)) {
+      pending.fail("this broker has too many connections to the source");
+      return null;
     }
-    if (running == null) {
-      try {
-        Selector selector = Selector.open();
-        Thread.ofPlatform().daemon().name("mirror-source").start(() -> serve(selector));
-        running = selector;
-      } catch (IOException e) {
-        return Optional.of("cannot connect to the source: " + ErrorText.of(e));
-      }
-    }
-    submitted.add(pending);
-    running.wakeup();
-    return Optional.empty();
+    return connections.computeIfAbsent(
+        route, _ -> SourceConnection.start(route.broker(), shared, it -> remove(route, it)));
+  }
+
+  private synchronized void remove(Route route, SourceConnection connection) {
+    connections.remove(route, connection);
   }
 
   @Override
   public int maxResponseBytes() {
-    return memory.maxResponseBytes();
+    return shared.memory().maxResponseBytes();
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (running != null) {
-      running.wakeup();
-    }
-  }
-
-  private void serve(Selector selector) {
-    var lookups =
-        new ThreadPoolExecutor(
-            LOOKUP_THREADS,
-            LOOKUP_THREADS,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_CONNECTIONS),
-            Thread.ofPlatform().daemon().name("mirror-lookup").factory());
-    lookups.allowCoreThreadTimeOut(true);
-    var context = new BrokerConnection.Shared(selector, lookups, security, clusterId, memory);
-    var connections = new LinkedHashMap<Route, BrokerConnection>();
-    String reason = CLOSED;
-    try {
-      while (turn(context, connections)) {}
-    } catch (IOException e) {
-      reason = ErrorText.of(e);
-    } finally {
-      for (PendingCall pending : detach(selector)) {
-        pending.fail(reason);
-      }
-      for (BrokerConnection connection : connections.values()) {
-        connection.close(reason);
-      }
-      lookups.shutdownNow();
-      FramedSocket.closeQuietly(selector);
-    }
-  }
-
-  /** Returns false once the thread is no longer needed. */
-  private boolean turn(BrokerConnection.Shared context, Map<Route, BrokerConnection> connections)
-      throws IOException {
-    List<PendingCall> taken;
+  public void close() {
+    List<SourceConnection> open;
     synchronized (this) {
-      if (closed) {
-        return false;
-      }
-      if (submitted.isEmpty() && connections.isEmpty()) {
-        running = null;
-        return false;
-      }
-      taken = List.copyOf(submitted);
-      submitted.clear();
+      closed = true;
+      open = List.copyOf(connections.values());
     }
-    for (PendingCall pending : taken) {
-      var route = new Route(pending.broker(), pending.channel());
-      if (connections.size() >= MAX_CONNECTIONS && !connections.containsKey(route)) {
-        pending.fail("this broker has too many connections to the source");
-      } else {
-        connections
-            .computeIfAbsent(route, it -> new BrokerConnection(it.broker(), context))
-            .add(pending);
-      }
-    }
-    connections.values().removeIf(connection -> !connection.advance(nowMs()));
-    long dueMs = connections.values().stream().mapToLong(BrokerConnection::dueMs).min().orElse(0);
-    long waitMs = dueMs - nowMs();
-    context.selector().selectedKeys().clear();
-    if (waitMs > 0) {
-      context.selector().select(waitMs);
-    } else {
-      context.selector().selectNow();
-    }
-    return true;
-  }
-
-  /** Ends the thread's responsibility, and returns the requests that it has not taken. */
-  private synchronized List<PendingCall> detach(Selector selector) {
-    if (!selector.equals(running)) {
-      return List.of();
-    }
-    running = null;
-    List<PendingCall> left = List.copyOf(submitted);
-    submitted.clear();
-    return left;
+    open.forEach(it -> it.close(CLOSED));
   }
 
   /** Returns monotonic milliseconds, which are never negative. */

@@ -7,13 +7,18 @@ import io.dure.model.MirrorSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares connections to a source from its settings, which must be valid. Thread-safe. */
@@ -22,12 +27,43 @@ final class SourceSecurity {
    * The requirements of one connection.
    *
    * @param addresses the addresses to try, in order
-   * @param tls creates the TLS engine, if the source uses TLS
+   * @param tls present if the source uses TLS
    */
   record Prepared(
-      List<InetSocketAddress> addresses,
-      Optional<Supplier<SSLEngine>> tls,
-      Optional<SaslLogin> login) {}
+      List<InetSocketAddress> addresses, Optional<Tls> tls, Optional<SaslLogin> login) {}
+
+  /** The TLS settings for one broker. */
+  record Tls(ClientTls settings, Endpoint broker) {
+    /** Performs the TLS handshake on a connected socket. */
+    Socket secure(Socket tcp) throws IOException {
+      var factory = settings.factory();
+      var socket =
+          (SSLSocket)
+              factory
+                  .sslContext()
+                  .getSocketFactory()
+                  .createSocket(tcp, broker.host(), broker.port(), true);
+      // Kafka applies the protocols, the cipher suites and the host name check only to engines.
+      socket.setSSLParameters(
+          factory
+              .createClientSslEngine(broker.host(), broker.port(), settings.identification())
+              .getSSLParameters());
+      socket.startHandshake();
+      return socket;
+    }
+  }
+
+  private static final int LOOKUP_THREADS = 8;
+
+  /** A name lookup would block the carrier of a virtual thread, which the whole broker shares. */
+  private final ThreadPoolExecutor lookups =
+      new ThreadPoolExecutor(
+          LOOKUP_THREADS,
+          LOOKUP_THREADS,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("mirror-lookup").factory());
 
   private final MirrorSource source;
   private final OAuthTokens tokens;
@@ -36,6 +72,7 @@ final class SourceSecurity {
   private @Nullable ClientTls tls;
 
   SourceSecurity(MirrorSource source) {
+    lookups.allowCoreThreadTimeOut(true);
     this.source = source;
     this.tokens =
         new OAuthTokens(
@@ -47,22 +84,27 @@ final class SourceSecurity {
    *
    * @param attempt selects the first address, so that one silent address cannot hide the others
    */
-  Prepared prepare(Endpoint broker, int attempt) throws IOException {
-    Optional<Supplier<SSLEngine>> engine = Optional.empty();
-    if (SourceSettings.usesTls(source)) {
-      ClientTls loaded = tls();
-      engine =
-          Optional.of(() ->
-              loaded
-                  .factory()
-                  .createClientSslEngine(broker.host(), broker.port(), loaded.identification()));
+  @SuppressWarnings("UnusedException") // it may quote a value
+  Prepared prepare(Endpoint broker, int attempt) throws LinkFailure, InterruptedException {
+    Future<Prepared> lookup = lookups.submit(() -> lookUp(broker, attempt));
+    try {
+      return lookup.get();
+    } catch (ExecutionException e) {
+      throw new LinkFailure(FailureReasons.of(lookup.exceptionNow(), ConnectionStage.LOOKUP));
+    } finally {
+      lookup.cancel(true);
     }
+  }
+
+  private Prepared lookUp(Endpoint broker, int attempt) throws IOException {
+    Optional<Tls> secure =
+        SourceSettings.usesTls(source) ? Optional.of(new Tls(tls(), broker)) : Optional.empty();
     var addresses = new ArrayList<InetSocketAddress>();
     for (InetAddress address : InetAddress.getAllByName(broker.host())) {
       addresses.add(new InetSocketAddress(address, broker.port()));
     }
     Collections.rotate(addresses, -attempt);
-    return new Prepared(addresses, engine, login());
+    return new Prepared(addresses, secure, login());
   }
 
   private Optional<SaslLogin> login() throws LinkFailure {

@@ -7,7 +7,9 @@ import static io.dure.mirror.link.LinkCalls.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
+import io.dure.memory.MemoryBudget;
 import io.dure.mirror.link.SourceLink.Channel;
+import io.dure.model.MirrorSource;
 import io.dure.wire.WireRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,8 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -27,6 +31,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SourceLinksTest {
@@ -178,6 +183,91 @@ class SourceLinksTest {
     broker.on(ApiKeys.LIST_GROUPS, _ -> new ListGroupsResponseData().setThrottleTimeMs(100));
     assertThat(outcome(call(LIST))).isEqualTo("ok");
     assertThat(outcome(call(LIST))).isEqualTo("ok");
+  }
+
+  @Test
+  void requestsAreSentBeforeEarlierOnesHaveResponses() {
+    // The first request receives its response only after the second one has arrived.
+    ScriptedBroker.Script respond = broker.scripts.get(ApiKeys.LIST_GROUPS);
+    broker.scripts.put(
+        ApiKeys.LIST_GROUPS,
+        (request, out) -> {
+          if (broker.count(ApiKeys.LIST_GROUPS) == 2) {
+            respond.respond(broker.requests.get(broker.requests.size() - 2), out);
+            respond.respond(request, out);
+          }
+        });
+    var first = send(Channel.METADATA, LIST);
+
+    assertThat(outcome(call(LIST))).isEqualTo("ok");
+    assertThat(outcome(first.join())).isEqualTo("ok");
+  }
+
+  @Test
+  void requestThatCannotBeEncodedFailsAlone() {
+    var invalid =
+        new SourceLink.Call(
+            ApiKeys.LIST_GROUPS,
+            0,
+            5,
+            _ -> {
+              throw new IllegalArgumentException("no such field");
+            },
+            LinkCalls.TIMEOUT_MS);
+
+    assertThat(outcome(call(invalid))).contains("no such field");
+    assertThat(outcome(call(LIST))).isEqualTo("ok");
+    assertThat(broker.connections).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void requestTimesOutWhileTheSourceDoesNotRead() {
+    var resume = new CountDownLatch(1);
+    broker.scripts.put(ApiKeys.FETCH, (_, _) -> resume.await());
+    assertThat(outcome(call(LIST))).isEqualTo("ok");
+    var large = new FetchRequestData();
+    for (int i = 0; i < 500; i++) {
+      large.topics().add(new FetchRequestData.FetchTopic().setTopic("t".repeat(30_000)));
+    }
+    var unanswered = send(Channel.METADATA, FETCH);
+
+    var blocked = call(new SourceLink.Call(ApiKeys.FETCH, 12, 12, _ -> large, 1_000));
+    resume.countDown();
+
+    assertThat(outcome(blocked)).endsWith("the request timed out");
+    assertThat(outcome(unanswered.join())).endsWith("the request timed out");
+    assertThat(outcome(call(LIST))).isEqualTo("ok");
+  }
+
+  @Test
+  void closeEndsAHandshakeWithoutResponse() throws InterruptedException {
+    var received = new CountDownLatch(1);
+    broker.scripts.put(ApiKeys.API_VERSIONS, (_, _) -> received.countDown());
+    var waiting = send(Channel.METADATA, LIST);
+    received.await();
+    assertThat(outcome(call(LinkCalls.list(1)))).contains("waiting for the first response");
+
+    link.close();
+
+    assertThat(outcome(waiting.join())).contains("closed by this broker");
+  }
+
+  @Test
+  void incompleteResponseReleasesItsMemory() {
+    broker.scripts.put(
+        ApiKeys.FETCH,
+        (_, out) -> {
+          out.write(ByteBuffer.allocate(100).putInt(1 << 20).array());
+          out.close();
+        });
+    var budget = new MemoryBudget(4 << 20);
+    var source = new MirrorSource(broker.address().toString(), Map.of());
+    try (SourceLink counted = new SourceLinks(budget, 8 << 20).open(source, Optional.empty())) {
+      assertThat(outcome(LinkCalls.call(counted, broker.address(), FETCH)))
+          .endsWith("the connection was closed");
+      assertThat(budget.usedBytes()).isZero();
+    }
   }
 
   @Test

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.dure.base.Endpoint;
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.wire.WireError;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -118,6 +121,34 @@ class SourceLoginTest {
       assertThat(outcome(secure.address(), damaged))
           .contains("TLS settings are invalid")
           .doesNotContain(SECRET);
+    }
+  }
+
+  @Test
+  void hostNameIsVerifiedUnlessThatIsDisabled() throws Exception {
+    ca.issueForHost("elsewhere");
+    try (var factory = new DefaultSslEngineFactory()) {
+      factory.configure(new ConfigDef().withClientSslSupport().parse(ca.settings("elsewhere")));
+      try (var broker = new ScriptedBroker(factory.sslContext().getServerSocketFactory())) {
+        Map<String, String> settings = tls(ca);
+        assertThat(outcome(broker.address(), settings)).contains("not valid for this host name");
+        settings.put("ssl.endpoint.identification.algorithm", "");
+        assertThat(outcome(broker.address(), settings)).isEqualTo("ok");
+      }
+    }
+  }
+
+  @Test
+  void closeDuringTheTlsHandshakeIsExplained() throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var address = new Endpoint("127.0.0.1", server.getLocalPort());
+      try (SourceLink link = LinkCalls.open(address, tls(ca))) {
+        var result = LinkCalls.send(link, address, SourceLink.Channel.METADATA, LIST);
+        try (Socket accepted = server.accept()) {
+          accepted.shutdownOutput();
+          assertThat(outcome(result.join())).contains("closed during the TLS handshake");
+        }
+      }
     }
   }
 
