@@ -240,7 +240,7 @@ class ArchitectureTest {
     feature.accept(
         "backup.admin",
         backup + "backup broker.operation broker.group broker.txn controller.state");
-    allowedDependencies.put("doctor", Set.of("base", "text", "model"));
+    allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));

@@ -14,10 +14,13 @@ import java.util.Optional;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -158,6 +161,24 @@ public record KafkaExchange(Socket socket, String clientId) implements Closeable
         Objects.requireNonNullElse(response.clusterId(), ""),
         response.brokers().stream().map(it -> new Node(it.nodeId(), it.host(), it.port())).toList(),
         Optional.of(response.controllerId()).filter(id -> id >= 0));
+  }
+
+  /**
+   * Returns the broker's error message if its ID differs. A broker describes only its own settings.
+   * The result is also empty if the client may not describe settings.
+   */
+  public Optional<String> idMismatch(int expectedId) throws IOException {
+    var resource =
+        new DescribeConfigsRequestData.DescribeConfigsResource()
+            .setResourceType(ConfigResource.Type.BROKER.id())
+            .setResourceName(String.valueOf(expectedId))
+            .setConfigurationKeys(List.of("node.id"));
+    var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+    return ((DescribeConfigsResponseData) send(2, request))
+        .results().stream()
+            .map(it -> Objects.requireNonNullElse(it.errorMessage(), ""))
+            .filter(message -> message.contains("broker id"))
+            .findFirst();
   }
 
   /** Returns all registered brokers, including fenced ones. Requires Dure or Kafka 4.0. */

@@ -16,6 +16,7 @@ import io.dure.console.login.Accounts;
 import io.dure.console.metrics.HealthPages;
 import io.dure.console.metrics.MetricsPage;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.History;
@@ -47,6 +48,7 @@ public final class Console implements AutoCloseable {
   private final Events events;
   private final History history;
   private final GroupLag lag;
+  private final Doctor doctor;
   private final RecordEditor editor;
   private final ConsoleRpcHandler consoleRpcHandler;
   private volatile Optional<HttpGateway> gateway = Optional.empty();
@@ -58,6 +60,7 @@ public final class Console implements AutoCloseable {
     this.events = new Events(nodeView::wallMs);
     this.history = new History(nodeView);
     this.lag = new GroupLag(nodeView, clients.clientOf(Optional.empty()));
+    this.doctor = new Doctor(nodeView, this::lagProblems, Thread::startVirtualThread);
     this.editor = new RecordEditor(records.decoder());
     this.consoleRpcHandler = new ConsoleRpcHandler(nodeView, records, history);
   }
@@ -92,6 +95,19 @@ public final class Console implements AutoCloseable {
     return new ListLagProblems.Response(found.problems(), Math.max(0, undecided), found.notReady());
   }
 
+  /** Returns the doctor, which also works while the pages are disabled. */
+  public Doctor doctor() {
+    return doctor;
+  }
+
+  /**
+   * Starts to sample the metrics without serving the pages. The checkup needs the samples to detect
+   * a slow disk.
+   */
+  public void startSampling() {
+    history.start();
+  }
+
   /**
    * Starts serving the pages and returns their address.
    *
@@ -111,6 +127,7 @@ public final class Console implements AutoCloseable {
                 clients.clientOf(Optional.of(user)),
                 events,
                 lag,
+                doctor,
                 editor,
                 new UserPermissions(user, accounts),
                 opened.mayWrite()));
@@ -186,8 +203,8 @@ public final class Console implements AutoCloseable {
     lag.monitor().close();
   }
 
-  /** Returns the p99 flush time of the latest sample, or empty if it is not available. */
+  /** Returns the recent p99 flush time, or empty if it is not available yet. */
   public Optional<Double> flushP99Ms() {
-    return Optional.of(history.newest("flushP99")).filter(ms -> ms >= 0);
+    return history.flushP99Ms();
   }
 }

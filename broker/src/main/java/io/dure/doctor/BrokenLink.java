@@ -27,6 +27,11 @@ public record BrokenLink(int from, int to, boolean bothWays, long silentMs) {
 
   private record Direction(int from, int to) {}
 
+  /** Returns whether this is the link between two brokers, in either direction. */
+  boolean connects(int one, int other) {
+    return (from == one && to == other) || (from == other && to == one);
+  }
+
   /**
    * Returns the broken links, one per pair of brokers, sorted by broker ID.
    *

@@ -4,7 +4,6 @@ import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
 import io.dure.doctor.Observations.Partition;
-import io.dure.doctor.Observations.Reachability;
 import io.dure.model.LinkFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,12 +20,6 @@ import java.util.stream.Collectors;
  * same findings.
  */
 public final class Checkup {
-  /**
-   * The time for which a replica may be out of sync before it is reported. Elections and restarts
-   * cause brief lag.
-   */
-  private static final long OUT_OF_SYNC_GRACE_MS = 10_000;
-
   private static final long DAY_MS = 86_400_000;
 
   /** A certificate that expires within this time is reported. */
@@ -43,6 +36,10 @@ public final class Checkup {
 
   private final Observations observations;
   private final Set<Integer> live;
+
+  /** The live nodes without those that are only voters. */
+  private final Set<Integer> liveBrokers;
+
   private final List<Finding> findings = new ArrayList<>();
 
   private Checkup(Observations observations) {
@@ -52,6 +49,8 @@ public final class Checkup {
             .filter(Broker::live)
             .map(Broker::id)
             .collect(Collectors.toSet());
+    this.liveBrokers = new TreeSet<>(live);
+    liveBrokers.removeAll(observations.nodes().controllerOnly());
   }
 
   /** Returns the findings, most urgent first. */
@@ -59,10 +58,10 @@ public final class Checkup {
     var checkup = new Checkup(observations);
     checkup.quorum();
     checkup.brokers();
-    checkup.links();
+    List<BrokenLink> brokenLinks = checkup.brokenLinks();
+    checkup.links(brokenLinks);
     checkup.addresses();
-    checkup.partitions();
-    checkup.followers();
+    checkup.findings.addAll(PartitionCheck.of(observations, checkup.live, brokenLinks));
     checkup.disks();
     checkup.distribution();
     checkup.findings.addAll(QuotaCheck.of(observations));
@@ -85,17 +84,12 @@ public final class Checkup {
     findings.add(Finding.of(code, severity, facts));
   }
 
-  private boolean isLive(int voter, Observations.Quorum quorum) {
-    boolean listed = observations.brokers().stream().anyMatch(broker -> broker.id() == voter);
-    return listed ? live.contains(voter) : quorum.responsive().contains(voter);
-  }
-
   private void quorum() {
     observations
         .quorum()
         .ifPresent(quorum -> {
           List<Integer> offlineVoters =
-              quorum.voters().stream().filter(voter -> !isLive(voter, quorum)).toList();
+              quorum.voters().stream().filter(voter -> !live.contains(voter)).toList();
           List<Integer> voters =
               quorum.voters().isEmpty()
                   ? observations.brokers().stream().map(Broker::id).toList()
@@ -113,7 +107,7 @@ public final class Checkup {
           } else if (!offlineVoters.isEmpty() && liveCount <= majority) {
             add(Code.MAJORITY_AT_RISK, Severity.MEDIUM, "brokers", numbers(offlineVoters));
           }
-          if (quorum.voters().size() == 1 && live.size() >= 3) {
+          if (quorum.voters().size() == 1 && liveBrokers.size() >= 3) {
             add(Code.ONE_VOTER, Severity.LOW, "voters", numbers(quorum.voters()));
           }
           new TreeMap<>(quorum.behind())
@@ -132,6 +126,10 @@ public final class Checkup {
   }
 
   private void brokers() {
+    List<Integer> unresponsive = List.copyOf(observations.nodes().unresponsive());
+    if (!unresponsive.isEmpty()) {
+      add(Code.BROKER_UNRESPONSIVE, Severity.MEDIUM, "brokers", numbers(unresponsive));
+    }
     for (Broker broker : observations.brokers()) {
       String id = String.valueOf(broker.id());
       if (!broker.live()) {
@@ -162,10 +160,10 @@ public final class Checkup {
     }
   }
 
-  private void links() {
+  private List<BrokenLink> brokenLinks() {
     Map<Integer, Map<Integer, Long>> unheard = new HashMap<>();
     // Without a controller, failed brokers remain listed as live.
-    if (observations.quorum().filter(quorum -> quorum.leader().isEmpty()).isEmpty()) {
+    if (!observations.lacksController()) {
       observations
           .brokers()
           .forEach(
@@ -173,7 +171,11 @@ public final class Checkup {
     }
     List<LinkFailure> failures =
         observations.brokers().stream().flatMap(broker -> broker.brokenLinks().stream()).toList();
-    for (BrokenLink link : BrokenLink.among(live, unheard, failures)) {
+    return BrokenLink.among(live, unheard, failures);
+  }
+
+  private void links(List<BrokenLink> brokenLinks) {
+    for (BrokenLink link : brokenLinks) {
       String seconds = String.valueOf(Math.round(link.silentMs() / 1e3));
       String from = String.valueOf(link.from());
       String to = String.valueOf(link.to());
@@ -191,7 +193,8 @@ public final class Checkup {
     for (Broker broker : observations.brokers()) {
       byAddress.computeIfAbsent(broker.address(), _ -> new ArrayList<>()).add(broker.id());
       if (broker.live()) {
-        address(broker);
+        AddressCheck.of(broker.id(), broker.address(), broker.reach(), observations.fromOutside())
+            .ifPresent(findings::add);
       }
     }
     byAddress.forEach((address, ids) -> {
@@ -199,90 +202,6 @@ public final class Checkup {
         add(Code.ADDRESS_TWICE, Severity.HIGH, "brokers", numbers(ids), "address", address);
       }
     });
-  }
-
-  private void address(Broker broker) {
-    String id = String.valueOf(broker.id());
-    switch (broker.reach()) {
-      case Reachability.NotTried _, Reachability.Reachable _ -> {}
-      case Reachability.Unresolved _ ->
-          add(Code.ADDRESS_UNRESOLVED, Severity.HIGH, "broker", id, "address", broker.address());
-      case Reachability.Unreachable silent ->
-          add(
-              observations.fromOutside() && isLoopback(broker.address())
-                  ? Code.ADDRESS_LOOPBACK
-                  : Code.ADDRESS_SILENT,
-              Severity.HIGH,
-              "broker",
-              id,
-              "address",
-              broker.address(),
-              "why",
-              silent.reason());
-      case Reachability.WrongServer other ->
-          add(
-              Code.ADDRESS_OF_ANOTHER,
-              Severity.HIGH,
-              "broker",
-              id,
-              "address",
-              broker.address(),
-              "who",
-              other.description());
-    }
-  }
-
-  private static boolean isLoopback(String address) {
-    return address.startsWith("127.")
-        || address.startsWith("localhost:")
-        || address.startsWith("[::1]");
-  }
-
-  private void partitions() {
-    List<Partition> offline = new ArrayList<>();
-    List<Partition> rejecting = new ArrayList<>();
-    List<Partition> behind = new ArrayList<>();
-    for (Partition partition : observations.partitions()) {
-      long liveCount = partition.replicas().stream().filter(live::contains).count();
-      boolean withinGrace =
-          partition.unhealthyForMs().filter(forMs -> forMs < OUT_OF_SYNC_GRACE_MS).isPresent();
-      if (partition.leader().isEmpty()) {
-        offline.add(partition);
-      } else if (liveCount < partition.quorum()) {
-        rejecting.add(partition);
-      } else if (!withinGrace
-          && !partition.moving()
-          && !partition.inSync().containsAll(partition.replicas())) {
-        behind.add(partition);
-      }
-    }
-    if (!offline.isEmpty()) {
-      add(Code.PARTITION_OFFLINE, Severity.HIGH, partitionFacts(offline));
-    }
-    if (!rejecting.isEmpty()) {
-      add(Code.WRITES_REFUSED, Severity.HIGH, partitionFacts(rejecting));
-    }
-    if (!behind.isEmpty()) {
-      add(Code.UNDER_REPLICATED, Severity.MEDIUM, partitionFacts(behind));
-    }
-  }
-
-  /**
-   * Returns the facts of a finding about partitions: their count, some of their names (user topics
-   * first), and the brokers with out-of-sync replicas.
-   */
-  private static String[] partitionFacts(List<Partition> partitions) {
-    Set<Integer> missing = new TreeSet<>();
-    for (Partition partition : partitions) {
-      partition.replicas().stream()
-          .filter(replica -> !partition.inSync().contains(replica))
-          .forEach(missing::add);
-    }
-    return new String[] {
-      "count", String.valueOf(partitions.size()),
-      "partitions", names(partitions),
-      "brokers", numbers(List.copyOf(missing))
-    };
   }
 
   /** Returns some of the partitions' names, those of user topics first. */
@@ -293,38 +212,6 @@ public final class Checkup {
             .limit(MAX_NAMES)
             .collect(Collectors.joining(", "))
         + (partitions.size() > MAX_NAMES ? ", …" : "");
-  }
-
-  /**
-   * Finds live brokers on which at least half of the follower replicas are out of sync, which
-   * indicates a slow disk or network.
-   */
-  private void followers() {
-    Map<Integer, int[]> replicaCounts = new TreeMap<>();
-    for (Partition partition : observations.partitions()) {
-      boolean withinGrace =
-          partition.unhealthyForMs().orElse(OUT_OF_SYNC_GRACE_MS) < OUT_OF_SYNC_GRACE_MS;
-      for (int replica : partition.replicas()) {
-        if (partition.leader().isPresent() && partition.leader().get() != replica) {
-          int[] counts = replicaCounts.computeIfAbsent(replica, _ -> new int[2]);
-          counts[0]++;
-          counts[1] += partition.inSync().contains(replica) || withinGrace ? 0 : 1;
-        }
-      }
-    }
-    replicaCounts.forEach((broker, counts) -> {
-      if (live.contains(broker) && counts[1] > 0 && counts[1] * 2 >= counts[0]) {
-        add(
-            Code.SLOW_FOLLOWER,
-            Severity.MEDIUM,
-            "broker",
-            String.valueOf(broker),
-            "behind",
-            String.valueOf(counts[1]),
-            "copies",
-            String.valueOf(counts[0]));
-      }
-    });
   }
 
   private void failedReplicas(Broker broker) {
@@ -418,13 +305,13 @@ public final class Checkup {
     if (nonPreferredLeaders > 0 && nonPreferredLeaders * 10 >= observations.partitions().size()) {
       add(Code.LEADERS_UNEVEN, Severity.LOW, "count", String.valueOf(nonPreferredLeaders));
     }
-    for (int broker : new TreeSet<>(live)) {
-      if (observations.partitions().size() >= 2 * live.size()
+    for (int broker : liveBrokers) {
+      if (observations.partitions().size() >= 2 * liveBrokers.size()
           && !replicaCounts.containsKey(broker)) {
         add(Code.BROKER_EMPTY, Severity.LOW, "broker", String.valueOf(broker));
       }
     }
-    if (live.size() >= 2 && !single.isEmpty()) {
+    if (liveBrokers.size() >= 2 && !single.isEmpty()) {
       add(Code.SINGLE_COPY, Severity.LOW, topicFacts(single));
     }
   }
@@ -461,7 +348,7 @@ public final class Checkup {
     };
   }
 
-  private static String numbers(List<Integer> ids) {
+  static String numbers(List<Integer> ids) {
     return ids.stream().sorted().map(String::valueOf).collect(Collectors.joining(", "));
   }
 }

@@ -58,6 +58,22 @@ final class EnglishFindings {
               "Only connectivity was checked, because this user is not authorized to"
                   + " describe the cluster.",
               "Pass an administrator's client file with --command-config FILE.");
+      case CHECKUP_UNSUPPORTED ->
+          new FindingText(
+              "Only connectivity was checked, because the brokers run Apache Kafka or an earlier"
+                  + " release of Dure. The controller, partitions, disks, clocks, links, groups,"
+                  + " mirrors, and backup were not checked.",
+              "For Dure, use the command of the brokers' release, or the Health view of their"
+                  + " console. "
+                  + DURE
+                  + " status shows the brokers and partitions.");
+      case CHECKUP_FAILED ->
+          new FindingText(
+              "Only connectivity was checked, because the broker at {address} did not complete the"
+                  + " checkup: {why}.",
+              "Check the broker's log, or try again with a longer --timeout. "
+                  + DURE
+                  + " status shows the brokers and partitions.");
       case NO_CONTROLLER ->
           new FindingText(
               "The cluster has no controller, so topics, settings, and partition assignments"
@@ -75,6 +91,13 @@ final class EnglishFindings {
                   + " is permanently lost, "
                   + DURE
                   + " broker decommission {broker} moves its replicas to other brokers.");
+      case BROKER_UNRESPONSIVE ->
+          new FindingText(
+              "{brokers:Broker|Brokers} {brokers} did not respond, so {brokers:its|their} disks,"
+                  + " clocks, memory, and share groups were not checked.",
+              "{brokers:The broker|These brokers} may be stopped, frozen, overloaded, or cut off"
+                  + " from the broker that ran the checkup. Check the processes, their logs, and"
+                  + " the network.");
       case PARTITION_OFFLINE ->
           new FindingText(
               "{count} {count:partition has|partitions have} no leader: {partitions}.",
@@ -192,8 +215,8 @@ final class EnglishFindings {
                   + " fastest majority, so they are affected only if most disks are slow.");
       case CLOCK_SKEW ->
           new FindingText(
-              "The clock of broker {broker} differs from this broker's by {seconds} s"
-                  + " (positive is ahead, negative is behind).",
+              "The clock of broker {broker} differs by {seconds} s from that of the broker that"
+                  + " ran the checkup (positive is ahead, negative is behind).",
               "Synchronize all machines with a time server (chrony, systemd-timesyncd)."
                   + " Retention, timestamp lookups, and time lag depend on these clocks. No data"
                   + " is at risk.");
@@ -320,6 +343,10 @@ final class EnglishFindings {
               "Resume it before the source deletes records that have not been copied: "
                   + DURE
                   + " mirror resume {mirror}");
+      case MIRRORS_UNKNOWN ->
+          new FindingText(
+              "The mirrors were not checked, because their status could not be read.",
+              "For details, run: " + DURE + " mirror list");
       case RESTORE_STUCK ->
           new FindingText(
               "A restore is failing.",
@@ -334,6 +361,22 @@ final class EnglishFindings {
           new FindingText("Expired or purged data remains in the backup.", "{detail}");
       case BACKUP_WITHOUT_USERS ->
           new FindingText("The backup omits the users.", "Set backup.secret on all brokers.");
+      case BACKUP_UNKNOWN ->
+          new FindingText(
+              "The backup was not checked, because its status could not be read.", SEE_BACKUP);
+      case TIERS_UNKNOWN ->
+          new FindingText(
+              "The tiered storage of {count} {count:partition|partitions} was not checked.",
+              "The leaders are missing or did not respond. Resolve the other findings, and check"
+                  + " again.");
+      case FINDING_UNKNOWN ->
+          new FindingText(
+              "The broker reports {code}, which this release of the command does not know.",
+              "Use the command of the brokers' release, or the Health view of their console.");
+      case FINDINGS_OMITTED ->
+          new FindingText(
+              "{count} more {count:finding|findings} of the kinds above {count:is|are} not shown.",
+              "The Health view of the console lists all findings.");
       case GROUP_STUCK ->
           new FindingText(
               "Group {group} has been stuck on partition {partition} for {time}.",

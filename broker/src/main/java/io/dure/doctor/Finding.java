@@ -30,8 +30,11 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     LOGIN_REFUSED,
     METADATA_SILENT,
     RIGHTS_MISSING,
+    CHECKUP_UNSUPPORTED,
+    CHECKUP_FAILED,
     NO_CONTROLLER,
     BROKER_AWAY,
+    BROKER_UNRESPONSIVE,
     PARTITION_OFFLINE,
     WRITES_REFUSED,
     ADDRESS_UNRESOLVED,
@@ -80,6 +83,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     MIRROR_PROMOTION_BLOCKED,
     MIRROR_NOT_COPIED,
     MIRROR_PAUSED,
+    MIRRORS_UNKNOWN,
     RESTORE_STUCK,
     RESTORE_RUNNING,
     BACKUP_FAILING,
@@ -87,7 +91,11 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_OLD,
     BACKUP_EXPIRY_FAILING,
     BACKUP_WITHOUT_USERS,
-    TIERS_FAILING
+    BACKUP_UNKNOWN,
+    TIERS_FAILING,
+    TIERS_UNKNOWN,
+    FINDING_UNKNOWN,
+    FINDINGS_OMITTED
   }
 
   public Finding {

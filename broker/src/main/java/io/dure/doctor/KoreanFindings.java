@@ -51,6 +51,19 @@ final class KoreanFindings {
       case RIGHTS_MISSING ->
           new FindingText(
               "이 사용자에게 클러스터 조회 권한이 없어 연결만 확인했습니다.", "--command-config FILE로 관리자의 클라이언트 파일을 지정하세요.");
+      case CHECKUP_UNSUPPORTED ->
+          new FindingText(
+              "브로커가 Apache Kafka이거나 이전 릴리스의 Dure여서 연결만 확인했습니다."
+                  + " 컨트롤러, 파티션, 디스크, 시계, 링크, 그룹, 미러, 백업은 검사하지 않았습니다.",
+              "Dure라면 브로커와 같은 릴리스의 명령이나 브로커의 콘솔을 사용하세요. "
+                  + DURE
+                  + " status 명령으로 브로커와 파티션을 볼 수 있습니다.");
+      case CHECKUP_FAILED ->
+          new FindingText(
+              "{address}의 브로커가 검사를 끝내지 못해 연결만 확인했습니다: {why}.",
+              "브로커의 로그를 확인하거나 --timeout 값을 늘려 다시 시도하세요. "
+                  + DURE
+                  + " status 명령으로 브로커와 파티션을 볼 수 있습니다.");
       case NO_CONTROLLER ->
           new FindingText(
               "클러스터에 컨트롤러가 없어 토픽, 설정, 파티션 할당을 변경할 수 없습니다.",
@@ -67,6 +80,11 @@ final class KoreanFindings {
                   + DURE
                   + " broker decommission {broker} 명령으로 복제본을 다른 브로커로"
                   + " 옮기세요.");
+      case BROKER_UNRESPONSIVE ->
+          new FindingText(
+              "{brokers}번 브로커가 응답하지 않아 디스크, 시계, 메모리, 공유 그룹을 검사하지 못했습니다.",
+              "브로커가 종료되었거나, 멈췄거나, 과부하 상태이거나, 검사를 실행한 브로커와 연결이 끊겼을 수 있습니다."
+                  + " 프로세스와 로그, 네트워크를 확인하세요.");
       case PARTITION_OFFLINE ->
           new FindingText(
               "파티션 {count}개에 리더가 없습니다: {partitions}.",
@@ -165,7 +183,7 @@ final class KoreanFindings {
                   + " 커밋되므로 대부분의 디스크가 느릴 때만 영향을 받습니다.");
       case CLOCK_SKEW ->
           new FindingText(
-              "브로커 {broker}의 시계가 이 브로커와 {seconds}초 차이 납니다(양수면 빠름," + " 음수면 느림).",
+              "브로커 {broker}의 시계가 검사를 실행한 브로커와 {seconds}초 차이 납니다(양수면 빠름," + " 음수면 느림).",
               "모든 컴퓨터를 시간 서버와 동기화하세요(chrony, systemd-timesyncd)."
                   + " 보존 기간, 타임스탬프 검색, 시간 지연은 이 시계를 기준으로 합니다. 데이터는"
                   + " 안전합니다.");
@@ -278,6 +296,8 @@ final class KoreanFindings {
           new FindingText(
               "{mirror} 미러가 일시 중지되어 있습니다.",
               "복사되지 않은 레코드를 소스가 삭제하기 전에 재개하세요: " + DURE + " mirror resume {mirror}");
+      case MIRRORS_UNKNOWN ->
+          new FindingText("상태를 읽을 수 없어 미러를 검사하지 못했습니다.", "자세한 내용을 확인하세요: " + DURE + " mirror list");
       case RESTORE_STUCK ->
           new FindingText(
               "복원이 실패하고 있습니다.", "{detail} 취소하려면 실행하세요: " + DURE + " backup restore --cancel");
@@ -289,6 +309,15 @@ final class KoreanFindings {
       case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");
       case BACKUP_WITHOUT_USERS ->
           new FindingText("백업에 사용자가 포함되지 않습니다.", "모든 브로커에 backup.secret을 설정하세요.");
+      case BACKUP_UNKNOWN -> new FindingText("상태를 읽을 수 없어 백업을 검사하지 못했습니다.", SEE_BACKUP);
+      case TIERS_UNKNOWN ->
+          new FindingText(
+              "파티션 {count}개의 계층형 스토리지를 검사하지 못했습니다.", "리더가 없거나 응답하지 않았습니다. 다른 문제를 해결한 뒤 다시 검사하세요.");
+      case FINDING_UNKNOWN ->
+          new FindingText(
+              "이 릴리스의 명령이 알지 못하는 문제를 브로커가 보고했습니다: {code}.", "브로커와 같은 릴리스의 명령이나 브로커의 콘솔을 사용하세요.");
+      case FINDINGS_OMITTED ->
+          new FindingText("위와 같은 종류의 문제 {count}개는 표시하지 않았습니다.", "콘솔에서 모든 문제를 볼 수 있습니다.");
       case GROUP_STUCK ->
           new FindingText(
               "{group} 그룹이 {partition} 파티션에서 {time} 동안 멈춰 있습니다.",

@@ -32,7 +32,8 @@ public record Observations(
     boolean fromOutside,
     List<QueueProblem> queues,
     List<MirrorProblem> mirrors,
-    Racks racks) {
+    Racks racks,
+    Nodes nodes) {
   public Observations {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
@@ -42,7 +43,7 @@ public record Observations(
     mirrors = List.copyOf(mirrors);
   }
 
-  /** Creates observations without share groups, mirrors and racks. */
+  /** Creates observations without share groups, mirrors, racks and special nodes. */
   public Observations(
       List<Broker> brokers,
       List<Partition> partitions,
@@ -50,7 +51,37 @@ public record Observations(
       Map<Integer, List<QuotaWait>> waits,
       Map<Integer, List<MemoryUse>> memory,
       boolean fromOutside) {
-    this(brokers, partitions, quorum, waits, memory, fromOutside, List.of(), List.of(), Racks.NONE);
+    this(
+        brokers,
+        partitions,
+        quorum,
+        waits,
+        memory,
+        fromOutside,
+        List.of(),
+        List.of(),
+        Racks.NONE,
+        Nodes.NONE);
+  }
+
+  /** Returns whether the cluster is known to have no controller. */
+  boolean lacksController() {
+    return quorum.filter(it -> it.leader().isEmpty()).isPresent();
+  }
+
+  /**
+   * The special nodes among the {@code brokers}.
+   *
+   * @param controllerOnly the nodes that have no replicas because they are only voters
+   * @param unresponsive the live nodes that did not report their status
+   */
+  public record Nodes(Set<Integer> controllerOnly, Set<Integer> unresponsive) {
+    public static final Nodes NONE = new Nodes(Set.of(), Set.of());
+
+    public Nodes {
+      controllerOnly = Set.copyOf(controllerOnly);
+      unresponsive = Set.copyOf(unresponsive);
+    }
   }
 
   /**
@@ -193,20 +224,9 @@ public record Observations(
    * The metadata quorum.
    *
    * @param behind the lag of each voter in records, if known
-   * @param responsive the voters that have caught up recently. This reveals the state of
-   *     controller-only nodes, which are not listed to clients.
    */
-  public record Quorum(
-      Optional<Integer> leader,
-      List<Integer> voters,
-      Map<Integer, Long> behind,
-      Set<Integer> responsive) {
-    public Quorum(Optional<Integer> leader, List<Integer> voters, Map<Integer, Long> behind) {
-      this(leader, voters, behind, Set.of());
-    }
-
+  public record Quorum(Optional<Integer> leader, List<Integer> voters, Map<Integer, Long> behind) {
     public Quorum {
-      responsive = Set.copyOf(responsive);
       voters = List.copyOf(voters);
       behind = Map.copyOf(behind);
     }

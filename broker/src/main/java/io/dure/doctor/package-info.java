@@ -1,7 +1,8 @@
 /**
  * Diagnoses cluster problems and suggests remedies. The checks are pure functions of the
- * observations at one point in time. The console observes from inside a broker, and {@code ./dure
- * doctor} observes as a client. Start reading at {@link io.dure.doctor.Checkup}.
+ * observations at one point in time. A broker observes the cluster for both the console and {@code
+ * ./dure doctor}, and each of them adds its own view of the addresses. Start reading at {@link
+ * io.dure.doctor.Checkup}.
  */
 @NullMarked
 package io.dure.doctor;

@@ -21,6 +21,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
         AdminRequest.NodeRequest,
         AdminRequest.DescribeLagHistory,
         AdminRequest.ListLagProblems,
+        AdminRequest.RunCheckup,
         AdminRequest.ReadAuditLog,
         AdminRequest.DescribeQueue,
         AdminRequest.RedriveRecords,
@@ -137,6 +138,23 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
             notReady.stream().filter(groups).toList());
       }
     }
+  }
+
+  /**
+   * Requests the problems of the cluster, as the receiving broker sees them. Only the topics and
+   * groups that the client may describe are checked.
+   */
+  @Id(134)
+  record RunCheckup() implements AdminRequest<RunCheckup.Response> {
+    /**
+     * @param findings most urgent first
+     * @param brokers the number of registered brokers, without controller-only nodes
+     * @param partitions the number of partitions that were checked
+     */
+    public record Response(List<Finding> findings, int brokers, int partitions) {}
+
+    /** The code and the severity are names, because a later release may add to them. */
+    public record Finding(String code, String severity, Map<String, String> facts) {}
   }
 
   /**

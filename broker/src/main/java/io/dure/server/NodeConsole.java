@@ -5,6 +5,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
+import io.dure.broker.operation.Operations;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.config.SecurityKeys;
@@ -19,6 +20,7 @@ import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.config.Config;
+import io.dure.server.console.CheckupRequests;
 import io.dure.server.console.ConsoleRpcClient;
 import io.dure.server.console.InProcessClient;
 import io.dure.server.console.InProcessNodeView;
@@ -113,6 +115,7 @@ final class NodeConsole {
   void open(String advertisedHost) throws ConfigException {
     Optional<Endpoint> wanted = config.get(NodeKeys.CONSOLE);
     if (wanted.isEmpty()) {
+      console.startSampling();
       return;
     }
     boolean given = config.isGiven(NodeKeys.CONSOLE);
@@ -157,6 +160,11 @@ final class NodeConsole {
   /** Returns the address of the console, or {@code off} if it is not running. */
   String address() {
     return address;
+  }
+
+  /** Adds the admin request for the checkup, which is served even if the console is disabled. */
+  void addTo(Operations table) {
+    new CheckupRequests(console.doctor(), Thread::startVirtualThread).addTo(table);
   }
 
   /** Connects this console to the consoles of the other brokers. */

@@ -372,6 +372,7 @@ final class Server {
     ApiHandlers apis = ApiHandlers.of(services);
     Features added = Features.of(services, apis, config);
     added.forEach(feature -> feature.register(apis.operations(), fresh.brokerHandlers()));
+    console.addTo(apis.operations());
     features = Optional.of(added);
     handlers = Optional.of(apis);
     apis.registerWith(fresh.brokerHandlers());

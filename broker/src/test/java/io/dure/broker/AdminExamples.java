@@ -21,6 +21,8 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.console.FakeNode;
+import io.dure.console.node.Doctor;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.backup.BackupChange;
@@ -87,6 +89,10 @@ final class AdminExamples {
   private static final SwitchMirror PROMOTE =
       new SwitchMirror("old", List.of(), false, false, List.of());
 
+  private static final AdminRequest.ListLagProblems.Response STUCK =
+      new AdminRequest.ListLagProblems.Response(
+          List.of(new LagProblem(GROUP, LagProblem.Kind.STUCK, TOPIC, 0, 60_000)), 0, List.of());
+
   /**
    * A request and exactly the permissions that it requires.
    *
@@ -129,6 +135,8 @@ final class AdminExamples {
             AdminExamples::lagProblems,
             Set.of(describe, group(DESCRIBE), topic(DESCRIBE)),
             Optional.of("STUCK")),
+        of(_ -> new AdminRequest.RunCheckup(), describe, group(DESCRIBE), topic(DESCRIBE))
+            .hiding("GROUP_STUCK"),
         of(_ -> new AdminRequest.ReadAuditLog(0, 1, Optional.empty(), Optional.empty(), 1), alter),
         of(_ -> new AdminRequest.DescribeBalance(), describe),
         of(_ -> new AdminRequest.CreateJoinToken(45, Optional.of(2)), alter),
@@ -202,6 +210,11 @@ final class AdminExamples {
             alter),
         of(withPoint(RESTORE), alter),
         of(AdminExamples::cancelRestore, alter));
+  }
+
+  /** Returns a doctor that finds a stuck group. */
+  static Doctor doctor() {
+    return new Doctor(new FakeNode(), () -> STUCK, Runnable::run);
   }
 
   private static AdminRequest<?> describeBackup(AuthorizationFixture fixture) {
@@ -394,13 +407,10 @@ final class AdminExamples {
   }
 
   private static AdminRequest<?> lagProblems(AuthorizationFixture fixture) {
-    var stuck = new LagProblem(GROUP, LagProblem.Kind.STUCK, TOPIC, 0, 60_000);
-    var problems = new AdminRequest.ListLagProblems.Response(List.of(stuck), 0, List.of());
     fixture
         .cluster
         .handlersOf(SELF)
-        .register(
-            AdminRequest.ListLagProblems.class, (_, done) -> done.accept(Optional.of(problems)));
+        .register(AdminRequest.ListLagProblems.class, (_, done) -> done.accept(Optional.of(STUCK)));
     return new AdminRequest.ListLagProblems();
   }
 }

@@ -31,6 +31,7 @@ import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.server.Features;
+import io.dure.server.console.CheckupRequests;
 import io.dure.share.ShareFeature;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Request;
@@ -130,6 +131,7 @@ final class AuthorizationFixture {
             new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),
             new BackupFeature(services, handlers, backup, buckets, inline))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
+    new CheckupRequests(AdminExamples.doctor(), Runnable::run).addTo(handlers.operations());
     handlers.registerWith(cluster.handlersOf(cluster.self()));
     dispatcher = handlers.dispatcher();
     table = handlers.operations();

@@ -35,6 +35,7 @@ import io.dure.metadata.TopicSettings;
 import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
+import io.dure.model.QueueProblem;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
@@ -67,6 +68,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A fake node for console tests, with a manually built image and fixed responses. */
 public final class FakeNode
@@ -112,6 +114,17 @@ public final class FakeNode
 
   /** The other nodes that respond to requests. */
   public volatile Set<NodeId> responsiveNodes = Set.of();
+
+  /** Selects the requests that receive no response. */
+  public volatile Predicate<TypedRequest<?>> isLost = _ -> false;
+
+  public volatile Optional<NodeId> controller = Optional.of(SELF);
+  public volatile List<NodeId> voters = List.of(SELF);
+  public volatile List<QueueProblem> queueProblems = List.of();
+  public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
+
+  /** The time that passes after a node has determined its status. */
+  public volatile long statusDelayMs;
 
   /** The console of the other nodes, or empty if they share this node's state. */
   public volatile Optional<Console> otherConsole = Optional.empty();
@@ -240,7 +253,7 @@ public final class FakeNode
   @Override
   public Optional<Quorum> quorum() {
     return Optional.of(
-        new Quorum(Optional.of(SELF), 4, true, image.endOffset(), List.of(SELF), List.of()));
+        new Quorum(controller, 4, controller.isPresent(), image.endOffset(), voters, List.of()));
   }
 
   @Override
@@ -336,7 +349,7 @@ public final class FakeNode
   @Override
   @SuppressWarnings("unchecked") // Decoding returns the type that was encoded.
   public <R> Optional<R> request(NodeId node, TypedRequest<R> request) {
-    if (!node.equals(SELF) && !responsiveNodes.contains(node)) {
+    if ((!node.equals(SELF) && !responsiveNodes.contains(node)) || isLost.test(request)) {
       return Optional.empty();
     }
     if (request instanceof AdminRequest.ListTopicProducers) {
@@ -351,7 +364,9 @@ public final class FakeNode
       return Optional.of((R) new BackupAdminRequest.DescribeTiers.Response(Map.of()));
     }
     if (request instanceof DescribeNode) {
-      return Optional.of((R) status());
+      NodeStatus status = status(node);
+      advance(statusDelayMs);
+      return Optional.of((R) status);
     }
     if (request instanceof MirrorAdminRequest.DescribeMirrors(Optional<String> name)) {
       boolean matches = name.stream().allMatch(mirror.name()::equals);
@@ -368,18 +383,18 @@ public final class FakeNode
         .map(it -> RequestCodec.decodeResponse(request, RequestCodec.encodeResponse(request, it)));
   }
 
-  private NodeStatus status() {
+  private NodeStatus status(NodeId node) {
     return new NodeStatus(
         silentPeersMs,
         List.of(),
         List.of(),
         memory().stream().map(NodeStatus.Share::of).toList(),
-        Optional.of(wallMs),
+        Optional.of(wallMs + clocksAheadMs.getOrDefault(node, 0L)),
         Optional.of(new NodeStatus.Disk("/data", 1_000, 600, false)),
         List.of(),
         Optional.empty(),
         certificateEndsMs.map(endsMs -> endsMs - wallMs),
-        List.of(),
+        queueProblems,
         Optional.of("0.2.0"),
         List.of());
   }

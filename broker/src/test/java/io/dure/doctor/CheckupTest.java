@@ -212,6 +212,29 @@ class CheckupTest {
   }
 
   @Test
+  void lagBehindABrokenLinkIsNotAttributedToASlowBroker() {
+    partitions.replaceAll(it -> {
+      int leader = it.leader().orElseThrow();
+      List<Integer> inSync = leader == 1 ? it.replicas() : List.of(leader, 1);
+      return partition(it.index(), it.leader(), it.replicas(), inSync, 60_000);
+    });
+    reportLinks(2, Map.of(3, 12_000L));
+
+    assertThat(findings())
+        .extracting(Finding::code)
+        .containsExactly(Code.LINK_ONE_WAY, Code.UNDER_REPLICATED);
+
+    partitions.replaceAll(it ->
+        it.leader().equals(Optional.of(1))
+            ? partition(it.index(), it.leader(), it.replicas(), List.of(1, 2), 60_000)
+            : it);
+    assertThat(findings())
+        .filteredOn(finding -> finding.code() == Code.SLOW_FOLLOWER)
+        .map(Finding::facts)
+        .containsExactly(Map.of("broker", "3", "behind", "2", "copies", "2"));
+  }
+
+  @Test
   void addressProblemsHaveDistinctCodes() {
     brokers.set(0, broker(1, true, new Reachability.Unresolved()));
     brokers.set(1, broker(2, true, new Reachability.Unreachable("Connection refused")));

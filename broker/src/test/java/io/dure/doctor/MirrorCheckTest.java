@@ -41,7 +41,8 @@ class MirrorCheckTest {
             false,
             List.of(),
             MirrorProblems.of(mirror),
-            Observations.Racks.NONE);
+            Observations.Racks.NONE,
+            Observations.Nodes.NONE);
     List<Finding> findings = Checkup.of(observations);
     assertThat(findings)
         .allSatisfy(it ->

@@ -23,7 +23,8 @@ class QueueCheckTest {
             false,
             List.of(first, second, first),
             List.of(),
-            Observations.Racks.NONE);
+            Observations.Racks.NONE,
+            Observations.Nodes.NONE);
 
     List<Finding> findings = Checkup.of(observations);
 

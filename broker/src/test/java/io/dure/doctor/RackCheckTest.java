@@ -70,7 +70,8 @@ class RackCheckTest {
             true,
             List.of(),
             List.of(),
-            new Racks(racks, new LeaderRacks(leaderRacks))));
+            new Racks(racks, new LeaderRacks(leaderRacks)),
+            Observations.Nodes.NONE));
   }
 
   @Test

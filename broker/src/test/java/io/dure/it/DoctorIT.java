@@ -3,6 +3,7 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.test.BrokerLinks;
 import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -147,6 +148,57 @@ class DoctorIT {
 
       assertThat(result.hasFinding("ADDRESS_OF_ANOTHER")).as(result.out()).isTrue();
       assertThat(result.out()).contains("a different cluster");
+    }
+  }
+
+  @Test
+  void isolatedBootstrapBrokerIsDiagnosedByTheMajority() throws Exception {
+    List<Integer> ports = FreePorts.next(3);
+    List<BrokerFork> brokers = new ArrayList<>();
+    try (var links = new BrokerLinks(ports)) {
+      String founders =
+          "1@%s,2@%s,3@%s".formatted(links.address(1), links.address(2), links.address(3));
+      for (int node = 1; node <= 3; node++) {
+        List<String> own = List.of("--cluster", founders, "--advertise", links.address(node));
+        brokers.add(BrokerFork.start(node, ports.get(node - 1), directory, own));
+      }
+      brokers.forEach(BrokerFork::awaitReady);
+
+      for (int other : List.of(2, 3)) {
+        links.hold(1, other);
+        links.hold(other, 1);
+      }
+
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(() -> {
+            DoctorResult result = doctor(links.address(1));
+            assertThat(result.out())
+                .contains("Broker 1 (" + links.address(1) + ") is offline")
+                .doesNotContain("NO_CONTROLLER", "checked by " + links.address(1));
+            assertThat(result.status()).isOne();
+          });
+    } finally {
+      brokers.forEach(BrokerFork::kill);
+    }
+  }
+
+  @Test
+  void clientAddressThatLeadsToAnotherBrokerIsReported() throws Exception {
+    int outside = FreePorts.next();
+    try (ClusterFork _ =
+        ClusterFork.start(
+            2,
+            directory,
+            "listeners=INSIDE://127.0.0.1:{port},OUTSIDE://127.0.0.{node}:" + outside,
+            "advertised.listeners=INSIDE://127.0.0.1:{port},OUTSIDE://127.0.0.1:" + outside,
+            "listener.security.protocol.map=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT",
+            "inter.broker.listener.name=INSIDE")) {
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() ->
+              assertThat(doctor("127.0.0.1:" + outside).out())
+                  .contains("ADDRESS_OF_ANOTHER", "Unexpected broker id", "ADDRESS_TWICE"));
     }
   }
 

@@ -164,7 +164,7 @@ public record ClusterView(
    * Returns the ongoing reassignments. Only the controller tracks them, and without a controller no
    * reassignment makes progress.
    */
-  public static Map<TopicPartition, PartitionReassignment> moving(Admin admin)
+  private static Map<TopicPartition, PartitionReassignment> moving(Admin admin)
       throws ExecutionException, InterruptedException {
     if (controller(admin.describeCluster()).isEmpty()) {
       return Map.of();
@@ -183,7 +183,7 @@ public record ClusterView(
     }
   }
 
-  public static Optional<Integer> controller(DescribeClusterResult cluster)
+  private static Optional<Integer> controller(DescribeClusterResult cluster)
       throws ExecutionException, InterruptedException {
     Node controller = cluster.controller().get();
     return controller == null || controller.isEmpty()

@@ -89,6 +89,11 @@ public final class DureAdmin {
     }
   }
 
+  /** Sends a request once to the broker at this address, for a response that depends on it. */
+  public <R> R callAt(String address, AdminRequest<R> request) throws IOException {
+    return send(address, request, timeoutMs);
+  }
+
   private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
     InetSocketAddress target = ConnectionProbe.resolve(address);
     String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));

@@ -42,17 +42,6 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
           .flatMap(BrokerDisks::reserve)
           .ifPresent(bytes -> reserves.put(each.getKey(), bytes));
     }
-    return read(admin, brokers, reserves, timeoutMs);
-  }
-
-  /**
-   * Reads the disk state.
-   *
-   * @param reserves the {@code disk.reserve.bytes} of each broker
-   */
-  static BrokerDisks read(
-      Admin admin, Collection<Integer> brokers, Map<Integer, Long> reserves, long timeoutMs)
-      throws InterruptedException {
     var disks = new BrokerDisks(new HashMap<>(), new HashMap<>());
     for (Map.Entry<Integer, KafkaFuture<Map<String, LogDirDescription>>> each :
         admin.describeLogDirs(brokers).descriptions().entrySet()) {
@@ -65,7 +54,7 @@ record BrokerDisks(Map<Integer, Observations.Disk> volumes, Map<Integer, List<St
     return disks;
   }
 
-  static Optional<Long> reserve(Config broker) {
+  private static Optional<Long> reserve(Config broker) {
     return Optional.ofNullable(broker.get("disk.reserve.bytes"))
         .map(ConfigEntry::value)
         .map(Long::valueOf);

@@ -5,48 +5,45 @@ import static io.dure.text.Json.object;
 import io.dure.cli.client.BootstrapBrokers;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ConnectionProbe;
-import io.dure.cli.client.FailureText;
+import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
+import io.dure.cli.cluster.RemoteCheckup.Candidate;
+import io.dure.cli.cluster.RemoteCheckup.Standing;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.doctor.BackupCheck;
+import io.dure.client.KafkaExchange;
 import io.dure.doctor.Checkup;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.FindingTexts;
-import io.dure.doctor.LagCheck;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
-import io.dure.rpc.AdminRequest.ListLagProblems;
-import io.dure.rpc.BackupAdminRequest.DescribeBackup;
-import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.text.Json;
 import java.io.IOException;
-import java.time.Duration;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import javax.security.sasl.SaslException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code dure doctor}: connects to the cluster in the same steps as a client, checks its health,
- * and prints each problem with its remedy. The exit status is 1 if any finding is more severe than
- * a note.
+ * {@code dure doctor}: connects to the cluster in the same steps as a client, requests the checkup
+ * from a broker, and prints each problem with its remedy. The exit status is 1 if any finding is
+ * more severe than a note.
  */
 @Command(
     name = "doctor",
@@ -54,6 +51,7 @@ import picocli.CommandLine.Option;
     description = "Diagnose cluster problems and suggest fixes.")
 public final class DoctorCommand implements Callable<Integer> {
   private static final long RECHECK_DELAY_MS = 2_000;
+  private static final int RESPONSE_TIMEOUT_MS = 3_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -71,7 +69,9 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private boolean fromOutside;
   private final List<Step> steps = new ArrayList<>();
-  private final List<Finding> findings = new ArrayList<>();
+
+  /** A set, because this client and the broker can find the same problem. */
+  private final Set<Finding> findings = new LinkedHashSet<>();
 
   /** A step with its result. */
   private record Step(String what, boolean ok, String result) {
@@ -80,25 +80,35 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
+  /**
+   * The result of a connection to a broker's advertised address.
+   *
+   * @param standing present if the broker is reachable
+   * @param certificateExpiryMs in wall clock time; empty without TLS
+   */
+  private record Visit(
+      Reachability reach, Optional<Standing> standing, Optional<Long> certificateExpiryMs) {
+    Visit(Reachability failure) {
+      this(failure, Optional.empty(), Optional.empty());
+    }
+  }
+
   @Override
   public Integer call() throws Exception {
     fromOutside = !cluster.bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
     List<String> reached = probeBootstrap();
     if (!reached.isEmpty()) {
-      List<String> reachable = probeBrokers(BootstrapBrokers.select(reached, cluster.sockets()));
-      if (!reachable.isEmpty()) {
+      List<Candidate> candidates =
+          probeBrokers(BootstrapBrokers.select(reached, cluster.sockets()));
+      if (!candidates.isEmpty()) {
         // Use only reachable addresses. Otherwise the client would time out on each of the others.
-        cluster.bootstrap = String.join(",", reachable);
-        Admin admin = cluster.admin();
-        try {
-          checkCluster(admin, reachable);
-        } finally {
-          // Do not wait for pending requests, which never complete without a controller.
-          admin.close(Duration.ZERO);
-        }
+        cluster.bootstrap =
+            candidates.stream().map(Candidate::address).collect(Collectors.joining(","));
+        checkCluster(candidates);
+        probe.ifPresent(this::probe);
       }
     }
-    print(Checkup.sorted(findings));
+    print(Checkup.sorted(List.copyOf(findings)));
     return findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
   }
 
@@ -122,150 +132,137 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   /**
-   * Probes each broker address in the metadata of the first broker that responds, and returns the
-   * reachable addresses.
+   * Probes each broker address in the metadata of the first broker that responds. Returns the
+   * reachable brokers, or that first broker if no advertised address is reachable.
    */
-  private List<String> probeBrokers(List<String> reached) {
-    Optional<RawMetadata> metadata = Optional.empty();
+  private List<Candidate> probeBrokers(List<String> reached) {
     Code code = Code.METADATA_SILENT;
     String why = "";
     for (String address : reached) {
       try {
-        metadata =
-            Optional.of(RawMetadata.from(ConnectionProbe.resolve(address), cluster.sockets()));
-        break;
+        RawMetadata metadata =
+            RawMetadata.from(ConnectionProbe.resolve(address), cluster.sockets());
+        if (!metadata.brokers().isEmpty()) {
+          steps.add(new Step("metadata", true, Plural.count(metadata.brokers().size(), "broker")));
+          List<Candidate> reachable = probeAdvertised(metadata);
+          return reachable.isEmpty()
+              ? List.of(new Candidate(address, standing(metadata)))
+              : reachable;
+        }
+        code = Code.METADATA_SILENT;
+        why = "the metadata lists no brokers yet";
       } catch (IOException e) {
         code = e instanceof SaslException ? Code.LOGIN_REFUSED : Code.METADATA_SILENT;
         why = String.valueOf(e.getMessage());
       }
     }
-    if (metadata.isEmpty() || metadata.get().brokers().isEmpty()) {
-      String reason = metadata.isEmpty() ? why : "the metadata lists no brokers yet";
-      steps.add(new Step("metadata", false, reason));
-      addConnectionFinding(code, reached, reason);
-      return List.of();
-    }
-    steps.add(new Step("metadata", true, Plural.count(metadata.get().brokers().size(), "broker")));
-    var reachable = new ArrayList<String>();
-    var unreached = new ArrayList<Observations.Broker>();
-    List<RawMetadata.Member> brokers = metadata.get().brokers();
-    RawMetadata known = metadata.get();
-    List<Reachability> reaches = Parallel.map(brokers, broker -> reach(broker, known));
+    steps.add(new Step("metadata", false, why));
+    findings.add(
+        Finding.of(code, Severity.HIGH, "address", String.join(", ", reached), "why", why));
+    return List.of();
+  }
+
+  private List<Candidate> probeAdvertised(RawMetadata metadata) {
+    var reachable = new ArrayList<Candidate>();
+    var observed = new ArrayList<Observations.Broker>();
+    List<RawMetadata.Member> brokers = metadata.brokers();
+    List<Visit> visits = Parallel.map(brokers, broker -> visit(broker, metadata.cluster()));
     for (int i = 0; i < brokers.size(); i++) {
       RawMetadata.Member broker = brokers.get(i);
-      Reachability reach = reaches.get(i);
-      boolean responses = reach instanceof Reachability.Reachable;
+      Visit visit = visits.get(i);
       steps.add(
           new Step(
               "broker " + broker.id() + " at " + broker.address(),
-              responses,
-              switch (reach) {
+              visit.standing().isPresent(),
+              switch (visit.reach()) {
                 case Reachability.Reachable _, Reachability.NotTried _ -> "reachable";
                 case Reachability.Unresolved _ -> "cannot resolve the host name";
                 case Reachability.Unreachable silence -> silence.reason();
                 case Reachability.WrongServer other -> other.description();
               }));
-      if (responses) {
-        reachable.add(broker.address());
-      } else {
-        unreached.add(
-            new Observations.Broker(
-                broker.id(),
-                broker.address(),
-                true,
-                reach,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
-      }
+      visit.standing().ifPresent(it -> reachable.add(new Candidate(broker.address(), it)));
+      observed.add(observation(broker, visit));
     }
     findings.addAll(
         Checkup.of(
             new Observations(
-                unreached, List.of(), Optional.empty(), Map.of(), Map.of(), fromOutside)));
+                observed, List.of(), Optional.empty(), Map.of(), Map.of(), fromOutside)));
     return reachable;
   }
 
-  /** Checks whether a broker of this cluster responds at the broker's address. */
-  private Reachability reach(RawMetadata.Member broker, RawMetadata metadata) {
+  private static Observations.Broker observation(RawMetadata.Member broker, Visit visit) {
+    return new Observations.Broker(
+        broker.id(),
+        broker.address(),
+        true,
+        visit.reach(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        visit.certificateExpiryMs().map(ms -> ms - System.currentTimeMillis()),
+        false);
+  }
+
+  /** Checks whether the expected broker of this cluster responds at the broker's address. */
+  private Visit visit(RawMetadata.Member broker, String clusterId) {
     ConnectionProbe.Result end = cluster.probe().probe(broker.address());
-    if (!(end instanceof ConnectionProbe.Result.Kafka)) {
-      return ConnectionProbe.reach(end);
+    if (!(end instanceof ConnectionProbe.Result.Kafka(Optional<Long> certificateExpiryMs))) {
+      return new Visit(ConnectionProbe.reach(end));
     }
     try {
-      RawMetadata there =
-          RawMetadata.from(ConnectionProbe.resolve(broker.address()), cluster.sockets());
-      if (!there.cluster().equals(metadata.cluster())) {
-        return new Reachability.WrongServer("a broker of a different cluster, " + there.cluster());
+      InetSocketAddress target = ConnectionProbe.resolve(broker.address());
+      RawMetadata there = RawMetadata.from(target, cluster.sockets());
+      if (!there.cluster().equals(clusterId)) {
+        return new Visit(
+            new Reachability.WrongServer("a broker of a different cluster, " + there.cluster()));
       }
-      return new Reachability.Reachable();
-    } catch (IOException e) {
-      return new Reachability.Unreachable(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private void addConnectionFinding(Code code, List<String> addresses, String why) {
-    findings.add(
-        Finding.of(code, Severity.HIGH, "address", String.join(", ", addresses), "why", why));
-  }
-
-  private void checkCluster(Admin admin, List<String> reached) throws Exception {
-    var reports = new NodeReports(cluster.dureAdmin(), cluster.timeoutMs);
-    var health = new ClusterHealth(admin, reports, cluster.probe(), cluster.timeoutMs, fromOutside);
-    try {
-      Observations seen = health.observe();
-      boolean controlled = seen.quorum().flatMap(Observations.Quorum::leader).isPresent();
-      if (controlled
-          && Checkup.of(seen).stream().anyMatch(each -> each.code() == Code.UNDER_REPLICATED)) {
-        // Replicas are briefly out of sync after an election or topic creation, so check again.
-        Thread.sleep(RECHECK_DELAY_MS);
-        seen = health.observe();
-      }
-      for (Finding finding : Checkup.of(seen)) {
-        if (!findings.contains(finding)) {
-          findings.add(finding);
+      try (KafkaExchange exchange = cluster.sockets().open(target, RESPONSE_TIMEOUT_MS, "")) {
+        Optional<String> mismatch = exchange.idMismatch(broker.id());
+        if (mismatch.isPresent()) {
+          return new Visit(new Reachability.WrongServer(mismatch.get()));
         }
       }
-      steps.add(
-          new Step(
-              "cluster",
-              true,
-              Plural.count(seen.brokers().size(), "broker")
-                  + ", "
-                  + Plural.count(seen.partitions().size(), "partition")));
-      if (controlled) {
-        checkGroups();
-        var backup = reports.call(new DescribeBackup());
-        backup.map(BackupCheck::of).ifPresent(findings::addAll);
-        List<String> topics =
-            seen.partitions().stream().map(Observations.Partition::topic).distinct().toList();
-        backup
-            .flatMap(_ -> reports.call(new DescribeTiers(topics)))
-            .ifPresent(it -> findings.addAll(BackupCheck.ofTiers(it.topics())));
-      }
-      probe.ifPresent(this::probe);
-    } catch (TimeoutException | ExecutionException e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      if (cause instanceof AuthorizationException) {
-        findings.add(Finding.of(Code.RIGHTS_MISSING, Severity.LOW));
-        probe.ifPresent(this::probe);
-        return;
-      }
-      String why =
-          cause instanceof TimeoutException
-              ? "no response within " + cluster.timeoutMs + " ms"
-              : String.valueOf(cause.getMessage());
-      steps.add(new Step("cluster", false, why));
-      addConnectionFinding(Code.METADATA_SILENT, reached, why);
+      boolean isController = there.controller().equals(Optional.of(broker.id()));
+      return new Visit(
+          new Reachability.Reachable(),
+          Optional.of(isController ? Standing.CONTROLLER : standing(there)),
+          certificateExpiryMs);
+    } catch (IOException e) {
+      return new Visit(new Reachability.Unreachable(String.valueOf(e.getMessage())));
     }
   }
 
-  private void checkGroups() throws ExecutionException, InterruptedException {
-    try {
-      var groups = cluster.dureAdmin().call(new ListLagProblems());
-      findings.addAll(LagCheck.of(groups.problems(), groups.unexamined(), groups.notReady()));
-    } catch (KafkaException e) {
-      findings.add(Finding.of(Code.LAG_UNKNOWN, Severity.LOW, "why", FailureText.message(e)));
+  private static Standing standing(RawMetadata metadata) {
+    return metadata.controller().isPresent() ? Standing.KNOWS_CONTROLLER : Standing.NO_CONTROLLER;
+  }
+
+  private void checkCluster(List<Candidate> candidates) throws InterruptedException {
+    DureAdmin admin = cluster.dureAdmin();
+    var checkup = new RemoteCheckup(address -> admin.callAt(address, new RunCheckup()));
+    RemoteCheckup.Result result = checkup.run(candidates);
+    List<Code> codes = result.findings().stream().map(Finding::code).toList();
+    if (codes.contains(Code.UNDER_REPLICATED) && !codes.contains(Code.NO_CONTROLLER)) {
+      // Replicas are briefly out of sync after an election or topic creation, so check again.
+      Thread.sleep(RECHECK_DELAY_MS);
+      result = checkup.run(candidates);
+    }
+    findings.addAll(result.findings());
+    switch (result) {
+      case RemoteCheckup.Result.Checked(String address, RunCheckup.Response response) -> {
+        String brokers = Plural.count(response.brokers(), "broker");
+        String partitions = Plural.count(response.partitions(), "partition");
+        steps.add(
+            new Step(
+                "cluster", true, "%s, %s, checked by %s".formatted(brokers, partitions, address)));
+      }
+      case RemoteCheckup.Result.Unsupported _ ->
+          steps.add(new Step("cluster", false, "the brokers do not support the checkup"));
+      case RemoteCheckup.Result.Failed failed ->
+          steps.add(new Step("cluster", false, failed.why()));
+      case RemoteCheckup.Result.Denied _ -> {}
     }
   }
 

@@ -4,13 +4,9 @@ import io.dure.base.NodeId;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.terminal.CommandException;
-import io.dure.model.MirrorProblem;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
-import io.dure.rpc.AdminRequest.ListUnflushedTopics;
-import io.dure.rpc.MirrorAdminRequest;
-import io.dure.rpc.MirrorProblems;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.ReplicaReport;
 import java.util.Collection;
@@ -18,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -44,18 +39,6 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
     return values;
   }
 
-  /**
-   * Returns the topics that acknowledge records before the fsync, according to the first node that
-   * responds.
-   */
-  Set<String> unflushedTopics(Collection<Integer> nodes) {
-    return nodes.stream()
-        .flatMap(id -> call(new ListUnflushedTopics(NodeId.of(id))).stream())
-        .findFirst()
-        .map(response -> Set.copyOf(response.topics()))
-        .orElse(Set.of());
-  }
-
   /** Returns a node's open replicas of the given partitions. */
   Map<DescribeReplicas.Partition, ReplicaReport> replicas(
       int node, List<DescribeReplicas.Partition> partitions) {
@@ -66,14 +49,6 @@ record NodeReports(DureAdmin admin, int timeoutMs) {
         .takeWhile(Optional::isPresent)
         .forEach(response -> replicas.putAll(response.orElseThrow().replicas()));
     return replicas;
-  }
-
-  /** Returns the problems of all mirrors. */
-  List<MirrorProblem> mirrorProblems() {
-    return call(new MirrorAdminRequest.DescribeMirrors(Optional.empty())).stream()
-        .flatMap(response -> response.mirrors().stream())
-        .flatMap(mirror -> MirrorProblems.of(mirror).stream())
-        .toList();
   }
 
   <R> Optional<R> call(AdminRequest<R> request) {

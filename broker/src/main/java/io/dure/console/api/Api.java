@@ -7,6 +7,7 @@ import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
+import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
@@ -30,6 +31,7 @@ public final class Api implements Page {
       ClusterClient client,
       Events events,
       GroupLag lag,
+      Doctor doctor,
       RecordEditor editor,
       UserPermissions permissions,
       boolean mayWrite) {
@@ -41,6 +43,7 @@ public final class Api implements Page {
             new ClusterReader(visible, client),
             events,
             lag,
+            doctor,
             editor,
             permissions,
             mayWrite);

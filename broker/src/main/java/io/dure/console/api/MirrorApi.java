@@ -63,7 +63,8 @@ record MirrorApi(NodeView nodeView) {
     json.put("sourceClusterId", mirror.sourceClusterId())
         .put("rateLimit", mirror.options().bytesPerSecond());
     mirror.sync().ifPresent(sync -> json.object("sync", into -> writeSync(into, sync)));
-    json.put("findings", Doctor.texts(Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror)))));
+    json.put(
+        "findings", FindingsApi.texts(Checkup.sorted(MirrorCheck.of(MirrorProblems.of(mirror)))));
     json.put("remaining", mirror.remaining().stream().map(MirrorFinding::message).toList());
     writeAborted(json, rows);
     json.put("total", matching.size()).put("from", from).put("page", PARTITIONS_PER_PAGE);

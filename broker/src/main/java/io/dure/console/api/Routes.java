@@ -12,6 +12,7 @@ import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.ClusterReader;
+import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.GroupReader.Group;
@@ -53,6 +54,7 @@ final class Routes {
       ClusterReader reader,
       Events events,
       GroupLag lag,
+      Doctor doctor,
       RecordEditor editor,
       UserPermissions permissions,
       boolean mayWrite) {
@@ -66,7 +68,7 @@ final class Routes {
     get("consoles", new ConsoleLinks(node)::list);
     get("moves", DESCRIBE, cluster::moves);
     get("numbers", DESCRIBE, cluster::numbers);
-    get("findings", DESCRIBE, new Doctor(node, events, lag, permissions)::list);
+    get("findings", DESCRIBE, new FindingsApi(node, events, doctor, permissions)::list);
     get("audit", new AuditApi(reader)::list);
     get("denials", DESCRIBE, new DenialApi(node, permissions)::list);
     get("clients", DESCRIBE, new ClientApi(node)::list);

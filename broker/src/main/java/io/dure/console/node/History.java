@@ -13,6 +13,8 @@ import java.util.Optional;
 public final class History implements AutoCloseable {
   public static final long INTERVAL_MS = 2_000;
 
+  private static final int FLUSH_SAMPLES = 5;
+
   private final LocalNode nodeView;
   private final SampleSeries recent =
       new SampleSeries(INTERVAL_MS, Duration.ofMinutes(15).toMillis());
@@ -63,9 +65,12 @@ public final class History implements AutoCloseable {
     return json.end().toString();
   }
 
-  /** Returns the latest value of a column, or -1 if there is no sample. */
-  public synchronized double newest(String column) {
-    return recent.newest(column);
+  /**
+   * Returns the median of the p99 flush times of the latest samples, so that a single slow flush
+   * does not count as a slow disk. Returns empty until there are enough samples.
+   */
+  public synchronized Optional<Double> flushP99Ms() {
+    return recent.median("flushP99", FLUSH_SAMPLES);
   }
 
   @Override

@@ -108,9 +108,11 @@ final class SampleSeries {
     return json.put("everyMs", everyMs).put("spanMs", spanMs);
   }
 
-  /** Returns the latest value of a column, or -1 if there is no sample. */
-  double newest(String column) {
+  /** Returns the median of a column in the latest samples, or empty if there are fewer of them. */
+  Optional<Double> median(String column, int count) {
     int index = COLUMNS.indexOf(column);
-    return index < 0 || samples.isEmpty() ? -1 : samples.getLast()[index];
+    List<Double> values =
+        samples.reversed().stream().limit(count).map(sample -> sample[index]).sorted().toList();
+    return values.size() < count ? Optional.empty() : Optional.of(values.get(count / 2));
   }
 }

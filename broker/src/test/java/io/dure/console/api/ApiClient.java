@@ -6,6 +6,7 @@ import io.dure.console.http.Query;
 import io.dure.console.http.Response;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
+import io.dure.console.node.Doctor;
 import io.dure.console.node.Events;
 import io.dure.console.node.GroupLag;
 import io.dure.console.node.NodeView;
@@ -44,6 +45,7 @@ public final class ApiClient {
             client,
             new Events(node::wallMs),
             lag,
+            new Doctor(node, lag::problems, Runnable::run),
             new RecordEditor(SchemaDecoder.NONE),
             permissions,
             mayWrite);

@@ -17,10 +17,10 @@ class HistoryTest {
 
   private final History history = new History(new FakeNode());
   private final Latencies commits = new Latencies();
+  private final Latencies flushes = new Latencies();
   private long records;
 
   private void sample(long afterMs) {
-    var none = new Latencies();
     var scrub = new NodeMetrics.Scrub(0, 0, 0);
     history.sample(
         new NodeMetrics(
@@ -37,7 +37,7 @@ class HistoryTest {
             0,
             scrub,
             commits.copy(),
-            none,
+            flushes.copy(),
             0,
             0,
             0,
@@ -61,6 +61,23 @@ class HistoryTest {
                 .map(row -> Double.valueOf(row.group(1).split(",", -1)[index]))
                 .toList())
         .toList();
+  }
+
+  @Test
+  void flushTimeIsHighOnlyIfMostRecentSamplesAreSlow() {
+    for (int i = 0; i < 5; i++) {
+      sample(i * History.INTERVAL_MS);
+    }
+    assertThat(history.flushP99Ms()).isEmpty();
+
+    for (int i = 5; i < 7; i++) {
+      flushes.record(400_000_000);
+      sample(i * History.INTERVAL_MS);
+      assertThat(history.flushP99Ms()).contains(0.0);
+    }
+    flushes.record(400_000_000);
+    sample(7 * History.INTERVAL_MS);
+    assertThat(history.flushP99Ms().orElseThrow()).isBetween(250.0, 500.0);
   }
 
   @Test

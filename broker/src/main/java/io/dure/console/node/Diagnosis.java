@@ -1,0 +1,207 @@
+package io.dure.console.node;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.doctor.BackupCheck;
+import io.dure.doctor.Checkup;
+import io.dure.doctor.Finding;
+import io.dure.doctor.Finding.Code;
+import io.dure.doctor.Finding.Severity;
+import io.dure.doctor.LagCheck;
+import io.dure.doctor.Observations;
+import io.dure.doctor.Observations.Reachability;
+import io.dure.memory.MemoryUse;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.model.QueueProblem;
+import io.dure.model.TierUsage;
+import io.dure.rpc.MirrorProblems;
+import io.dure.rpc.NodeStatus;
+import io.dure.text.QuotaWait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Derives the findings for one user from a {@link Survey}. It sends no requests. A part that the
+ * survey lacks is a finding too.
+ */
+final class Diagnosis {
+  private final Survey survey;
+  private final NodeView node;
+  private final Doctor.Visibility visibility;
+  private final List<TopicImage> topics;
+
+  Diagnosis(Survey survey, NodeView node, Doctor.Visibility visibility) {
+    this.survey = survey;
+    this.node = node;
+    this.visibility = visibility;
+    this.topics =
+        survey.image().topics().stream().filter(it -> visibility.topics().test(it.name())).toList();
+  }
+
+  /**
+   * @param unhealthySinceMs see {@link Doctor#examine}
+   */
+  Doctor.Report report(Map<PartitionId, Long> unhealthySinceMs) {
+    Observations observations = observations(unhealthySinceMs);
+    List<Finding> findings = new ArrayList<>(Checkup.of(observations));
+    findings.addAll(lag());
+    findings.addAll(backup());
+    findings.addAll(tiers());
+    if (survey.mirrors().isEmpty()) {
+      findings.add(Finding.of(Code.MIRRORS_UNKNOWN, Severity.MEDIUM));
+    }
+    return new Doctor.Report(
+        Checkup.sorted(findings),
+        observations.brokers().size() - observations.nodes().controllerOnly().size(),
+        observations.partitions().size(),
+        survey.backup());
+  }
+
+  private List<Finding> lag() {
+    String why =
+        survey.hasController() ? "Timed out measuring the lag." : "There is no controller.";
+    return survey
+        .lag()
+        .map(it -> it.filter(visibility.groups(), visibility.topics()))
+        .map(it -> LagCheck.of(it.problems(), it.unexamined(), it.notReady()))
+        .orElse(List.of(Finding.of(Code.LAG_UNKNOWN, Severity.LOW, "why", why)));
+  }
+
+  private List<Finding> backup() {
+    var known = survey.image().backup();
+    boolean isInUse = known.claim().isPresent() || known.runningRestore().isPresent();
+    return survey
+        .backup()
+        .map(BackupCheck::of)
+        .orElse(isInUse ? List.of(Finding.of(Code.BACKUP_UNKNOWN, Severity.MEDIUM)) : List.of());
+  }
+
+  private List<Finding> tiers() {
+    Map<String, Map<Integer, TierUsage>> usages = new HashMap<>();
+    int unknown = 0;
+    for (TopicImage topic : topics) {
+      if (topic.isTiered()) {
+        Map<Integer, TierUsage> usage =
+            survey.tiers().map(it -> it.of(topic.name())).orElse(Map.of());
+        usages.put(topic.name(), usage);
+        unknown += Math.max(0, topic.partitions().size() - usage.size());
+      }
+    }
+    List<Finding> findings = new ArrayList<>(BackupCheck.ofTiers(usages));
+    if (unknown > 0) {
+      findings.add(
+          Finding.of(Code.TIERS_UNKNOWN, Severity.MEDIUM, "count", String.valueOf(unknown)));
+    }
+    return findings;
+  }
+
+  private Observations observations(Map<PartitionId, Long> unhealthySinceMs) {
+    Map<Integer, String> racks = new HashMap<>();
+    for (BrokerImage broker : survey.image().brokers()) {
+      broker
+          .rack()
+          .filter(_ -> !broker.controllerOnly())
+          .ifPresent(rack -> racks.put(broker.node().value(), rack));
+    }
+    Map<Integer, List<QuotaWait>> waits = new HashMap<>();
+    Map<Integer, List<MemoryUse>> memory = new HashMap<>();
+    List<QueueProblem> queues = new ArrayList<>();
+    survey
+        .nodes()
+        .forEach((id, report) -> {
+          waits.put(id.value(), report.status().waits());
+          memory.put(id.value(), report.status().memory());
+          report.status().queues().stream().filter(this::isVisible).forEach(queues::add);
+        });
+    return new Observations(
+        survey.image().brokers().stream().map(this::broker).toList(),
+        partitions(unhealthySinceMs),
+        survey.quorum().map(Diagnosis::quorum),
+        waits,
+        memory,
+        false,
+        queues,
+        survey.mirrors().orElse(List.of()).stream()
+            .flatMap(it -> MirrorProblems.of(it).stream())
+            .toList(),
+        new Observations.Racks(racks, survey.image().configs().leaderRacks()),
+        new Observations.Nodes(
+            nodesThat(BrokerImage::controllerOnly),
+            nodesThat(it -> it.live() && !survey.nodes().containsKey(it.node()))));
+  }
+
+  private boolean isVisible(QueueProblem problem) {
+    String topic = problem.partition().replaceFirst("-\\d+$", "");
+    return visibility.groups().test(problem.group()) && visibility.topics().test(topic);
+  }
+
+  private Set<Integer> nodesThat(Predicate<BrokerImage> condition) {
+    return survey.image().brokers().stream()
+        .filter(condition)
+        .map(it -> it.node().value())
+        .collect(Collectors.toSet());
+  }
+
+  private Observations.Broker broker(BrokerImage broker) {
+    Optional<Survey.NodeReport> report = Optional.ofNullable(survey.nodes().get(broker.node()));
+    Optional<NodeStatus> status = report.map(Survey.NodeReport::status);
+    return new Observations.Broker(
+        broker.node().value(),
+        broker.endpoint().toString(),
+        broker.live(),
+        new Reachability.NotTried(),
+        status
+            .flatMap(NodeStatus::disk)
+            .map(it ->
+                new Observations.Disk(it.path(), it.totalBytes(), it.usableBytes(), it.low())),
+        report.flatMap(Survey.NodeReport::clockAheadMs),
+        status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
+        status.map(NodeStatus::failedReplicas).orElse(List.of()),
+        status.map(NodeStatus::unheard),
+        status.map(NodeStatus::brokenLinks).orElse(List.of()),
+        status.flatMap(NodeStatus::certificateLeftMs),
+        status.filter(NodeStatus::isOpenToAll).isPresent());
+  }
+
+  private List<Observations.Partition> partitions(Map<PartitionId, Long> unhealthySinceMs) {
+    long nowMs = node.wallMs();
+    List<Observations.Partition> partitions = new ArrayList<>();
+    for (TopicImage topic : topics) {
+      boolean unflushed = node.acknowledgesUnflushed(topic);
+      for (PartitionImage partition : topic.partitions()) {
+        partitions.add(
+            new Observations.Partition(
+                topic.name(),
+                partition.id().index(),
+                partition.leader().map(NodeId::value),
+                ids(partition.replicas()),
+                ids(partition.inSync().stream().filter(survey.image()::isLive).toList()),
+                partition.commitQuorum(),
+                partition.isChanging(),
+                Optional.ofNullable(unhealthySinceMs.get(partition.id())).map(ms -> nowMs - ms),
+                unflushed));
+      }
+    }
+    return partitions;
+  }
+
+  private static Observations.Quorum quorum(NodeView.Quorum quorum) {
+    Map<Integer, Long> behind = new HashMap<>();
+    quorum.behind().forEach(each -> behind.put(each.node().value(), each.records()));
+    return new Observations.Quorum(
+        quorum.leader().map(NodeId::value), ids(quorum.voters()), behind);
+  }
+
+  private static List<Integer> ids(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).toList();
+  }
+}

@@ -1,0 +1,224 @@
+package io.dure.console.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.Endpoint;
+import io.dure.base.Incarnation;
+import io.dure.base.NodeId;
+import io.dure.console.FakeNode;
+import io.dure.doctor.Finding;
+import io.dure.doctor.Finding.Code;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.InSyncChanged;
+import io.dure.model.LagProblem;
+import io.dure.model.MirrorPhase;
+import io.dure.model.QueueProblem;
+import io.dure.rpc.AdminRequest.ListLagProblems;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
+import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+class DoctorTest {
+  private static final Doctor.Visibility ALL = new Doctor.Visibility(_ -> true, _ -> true);
+  private static final ListLagProblems.Response NO_LAG =
+      new ListLagProblems.Response(List.of(), 0, List.of());
+  private static final List<NodeId> THREE = List.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+
+  private final FakeNode node = new FakeNode();
+  private Supplier<ListLagProblems.Response> lag = () -> NO_LAG;
+  private final Doctor doctor = new Doctor(node, () -> lag.get(), Runnable::run);
+
+  DoctorTest() {
+    node.brokers(3);
+    node.topic("orders", 1, 3);
+    node.voters = THREE;
+    node.responsiveNodes = Set.copyOf(THREE);
+  }
+
+  private List<Finding> findings() {
+    return doctor.examine(ALL, Map.of()).findings();
+  }
+
+  private List<Code> codes() {
+    return findings().stream().map(Finding::code).toList();
+  }
+
+  private Map<String, String> facts(Code code) {
+    return findings().stream().filter(it -> it.code() == code).findFirst().orElseThrow().facts();
+  }
+
+  @Test
+  void healthyClusterHasNoFindings() {
+    assertThat(doctor.examine(ALL, Map.of()))
+        .isEqualTo(new Doctor.Report(List.of(), 3, 1, Optional.empty()));
+  }
+
+  @Test
+  void writesAreRefusedIfTheCommitQuorumExceedsTheLiveReplicas() {
+    node.topic("strict", 1, 3);
+    var strict = FakeNode.partition("strict", 0);
+    node.apply(
+        new MetadataRecord.LeaderAppointed(strict, 1, NodeId.of(1), new Incarnation(1), THREE, 3),
+        new InSyncChanged(strict, 1, Set.copyOf(THREE)));
+    node.fence(3);
+
+    assertThat(facts(Code.WRITES_REFUSED))
+        .isEqualTo(Map.of("count", "1", "partitions", "strict-0", "brokers", "3"));
+    assertThat(facts(Code.UNDER_REPLICATED)).containsEntry("partitions", "orders-0");
+  }
+
+  @Test
+  void gracePeriodAppliesOnlyIfTheCallerProvidesTheTimes() {
+    var orders = FakeNode.partition("orders", 0);
+    node.apply(new InSyncChanged(orders, 0, Set.of(NodeId.of(1), NodeId.of(2))));
+
+    assertThat(codes()).contains(Code.UNDER_REPLICATED);
+    assertThat(doctor.examine(ALL, Map.of(orders, node.wallMs - 9_000)).findings()).isEmpty();
+  }
+
+  @Test
+  void liveBrokerThatDoesNotRespondIsReported() {
+    node.responsiveNodes = Set.of(NodeId.of(2));
+
+    assertThat(codes()).containsExactly(Code.BROKER_UNRESPONSIVE);
+    assertThat(facts(Code.BROKER_UNRESPONSIVE)).containsEntry("brokers", "3");
+  }
+
+  @Test
+  void onlySurvivorReportsTheOutageAndWhatItDidNotCheck() {
+    node.topic("spread", 2, 3);
+    node.controller = Optional.empty();
+    node.responsiveNodes = Set.of();
+
+    assertThat(codes())
+        .containsExactly(
+            Code.NO_CONTROLLER,
+            Code.PARTITION_OFFLINE,
+            Code.WRITES_REFUSED,
+            Code.BROKER_UNRESPONSIVE,
+            Code.LAG_UNKNOWN);
+    assertThat(facts(Code.PARTITION_OFFLINE)).containsEntry("partitions", "spread-1");
+    assertThat(facts(Code.WRITES_REFUSED))
+        .containsEntry("count", "2")
+        .containsEntry("brokers", "2, 3");
+  }
+
+  @Test
+  void partsThatCannotBeReadAreReported() {
+    node.mirror("orders", MirrorPhase.FOLLOWING);
+    node.apply(
+        new MetadataRecord.TopicConfigured(
+            FakeNode.topicId("orders"), "remote.storage.enable", Optional.of("true")));
+    node.isLost = it -> it instanceof DescribeMirrors || it instanceof DescribeTiers;
+    lag =
+        () -> {
+          throw new ClusterClient.Rejected("this broker is still starting");
+        };
+
+    assertThat(codes()).containsExactly(Code.MIRRORS_UNKNOWN, Code.TIERS_UNKNOWN, Code.LAG_UNKNOWN);
+  }
+
+  @Test
+  void skewedClockIsReportedButASlowResponseIsNot() {
+    node.statusDelayMs = 5_000;
+    assertThat(codes()).isEmpty();
+
+    node.statusDelayMs = 0;
+    node.clocksAheadMs = Map.of(NodeId.of(2), -3_000L);
+    assertThat(facts(Code.CLOCK_SKEW)).isEqualTo(Map.of("broker", "2", "seconds", "-3.0"));
+  }
+
+  @Test
+  void controllerOnlyNodeIsNotAnEmptyBroker() {
+    node.topic("wide", 9, 3);
+    node.broker(4);
+    node.apply(
+        new MetadataRecord.BrokerRegistered(
+            NodeId.of(5),
+            new UUID(0, 5),
+            new Incarnation(5),
+            new Endpoint("127.0.0.1", 9095),
+            Optional.empty(),
+            List.of(),
+            true,
+            false));
+    node.responsiveNodes = Set.of(NodeId.of(2), NodeId.of(3), NodeId.of(4), NodeId.of(5));
+
+    Doctor.Report report = doctor.examine(ALL, Map.of());
+
+    assertThat(report.findings())
+        .containsExactly(Finding.of(Code.BROKER_EMPTY, Finding.Severity.LOW, "broker", "4"));
+    assertThat(report.brokers()).isEqualTo(4);
+  }
+
+  @Test
+  void findingsOmitTheTopicsAndGroupsThatTheUserMayNotDescribe() {
+    node.topic("hidden", 1, 3);
+    node.fence(3);
+    List<LagProblem> stuck = new ArrayList<>();
+    List<QueueProblem> queues = new ArrayList<>();
+    for (String names : List.of("shown orders", "hidden orders", "other hidden")) {
+      String[] name = names.split(" ", -1);
+      stuck.add(new LagProblem(name[0], LagProblem.Kind.STUCK, name[1], 0, 60_000));
+      queues.add(new QueueProblem(name[0], name[1] + "-0", Optional.of("It is blocked."), 0));
+    }
+    lag = () -> new ListLagProblems.Response(stuck, 0, List.of("hidden"));
+    node.queueProblems = queues;
+    var restricted = new Doctor.Visibility(it -> !it.equals("hidden"), it -> !it.equals("hidden"));
+
+    Doctor.Report report = doctor.examine(restricted, Map.of());
+
+    assertThat(report.partitions()).isOne();
+    assertThat(report.findings())
+        .map(Finding::code)
+        .containsOnlyOnce(Code.UNDER_REPLICATED, Code.GROUP_STUCK, Code.QUEUE_PROBLEM);
+    assertThat(report.toString()).doesNotContain("hidden");
+    assertThat(findings().toString()).contains("hidden-0", "group=hidden");
+  }
+
+  @Test
+  void callersThatWaitShareOneSurveyThatStartsAfterTheirCalls() throws InterruptedException {
+    var surveys = new AtomicInteger();
+    var started = new Semaphore(0);
+    var mayFinish = new Semaphore(0);
+    lag =
+        () -> {
+          if (surveys.incrementAndGet() == 1) {
+            started.release();
+            mayFinish.acquireUninterruptibly();
+          }
+          return NO_LAG;
+        };
+    Thread first = Thread.ofPlatform().start(this::codes);
+    started.acquire();
+    node.fence(3);
+    var results = new ConcurrentLinkedQueue<List<Code>>();
+    List<Thread> waiting = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      Thread thread = Thread.ofPlatform().start(() -> results.add(codes()));
+      waiting.add(thread);
+      while (thread.isAlive() && thread.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+    }
+
+    mayFinish.release();
+    first.join();
+    for (Thread thread : waiting) {
+      thread.join();
+    }
+
+    assertThat(surveys).hasValue(2);
+    assertThat(results).hasSize(5).allMatch(it -> it.contains(Code.BROKER_AWAY));
+  }
+}
