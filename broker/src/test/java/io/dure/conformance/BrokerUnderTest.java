@@ -22,8 +22,7 @@ final class BrokerUnderTest implements AutoCloseable {
     if (!target.isEmpty()) {
       return new BrokerUnderTest(Optional.empty(), target);
     }
-    // The initial rebalance delay would only slow the tests down.
-    ClusterFork fork = ClusterFork.start(1, directory, "group.initial.rebalance.delay.ms=0");
+    ClusterFork fork = ClusterFork.start(1, directory);
     return new BrokerUnderTest(Optional.of(fork), fork.address(1));
   }
 

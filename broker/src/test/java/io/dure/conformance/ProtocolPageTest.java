@@ -26,8 +26,8 @@ class ProtocolPageTest {
       """
       # Protocol support
 
-      `./dev docs` generates this page from `wire.Apis` and the table of operations. `EveryVersionTest` sends requests in every
-      listed version, and `OperationsTest` tests the permissions and the effect of each row.
+      `./dev docs` generates this page from `wire.Apis` and the table of operations. Tests compare the responses in every
+      listed version with Apache Kafka's, and `OperationsTest` tests the permissions and the effect of each row.
 
       ## Permissions
 

@@ -37,28 +37,11 @@ final class RawConnection implements AutoCloseable {
     port = Integer.parseInt(address.substring(colon + 1));
   }
 
-  String host() {
-    return host;
-  }
-
-  int port() {
-    return port;
-  }
-
-  /** A response, both as a message and as the fields that were sent. */
-  record Response(ApiMessage message, Fields fields) {}
-
-  /**
-   * Sends a request and reads its response. Returns empty if the broker closes the connection
-   * instead.
-   */
-  Optional<Response> sendAndReceive(ApiKeys api, int version, ApiMessage body) {
-    send(api, version, body);
-    return receive().map(bytes -> read(api, (short) version, bytes));
-  }
-
-  void send(ApiKeys api, int version, ApiMessage body) {
+  /** Sends a request and reads its response, which must have the given type. */
+  <R extends ApiMessage> R sendAndReceive(
+      ApiKeys api, int version, ApiMessage body, Class<R> type) {
     sendFrame(frame(api, (short) version, ++correlationId, body));
+    return type.cast(read(api, (short) version, receive().orElseThrow()));
   }
 
   /** Sends a length-prefixed frame, which need not be a valid request. */
@@ -92,8 +75,7 @@ final class RawConnection implements AutoCloseable {
     }
   }
 
-  /** Parses a response with the generated class and, independently, with the schema. */
-  Response read(ApiKeys api, short version, ByteBuffer bytes) {
+  private ApiMessage read(ApiKeys api, short version, ByteBuffer bytes) {
     var in = new ByteBufferAccessor(bytes);
     var header = new ResponseHeaderData(in, api.responseHeaderVersion(version));
     if (header.correlationId() != correlationId) {
@@ -101,7 +83,6 @@ final class RawConnection implements AutoCloseable {
           "response has correlation ID %d, expected %d"
               .formatted(header.correlationId(), correlationId));
     }
-    ByteBuffer again = bytes.duplicate();
     ApiMessage message = api.messageType.newResponse();
     message.read(in, version);
     if (bytes.hasRemaining()) {
@@ -109,10 +90,10 @@ final class RawConnection implements AutoCloseable {
           "%d trailing bytes after the response to %s version %d"
               .formatted(bytes.remaining(), api.name, version));
     }
-    return new Response(message, Fields.of(api.messageType.responseSchemas()[version], again));
+    return message;
   }
 
-  static ByteBuffer frame(ApiKeys api, short version, int correlationId, ApiMessage body) {
+  private static ByteBuffer frame(ApiKeys api, short version, int correlationId, ApiMessage body) {
     RequestHeaderData header = new RequestHeader(api, version, "conformance", correlationId).data();
     short headerVersion = api.requestHeaderVersion(version);
     var headerCache = new ObjectSerializationCache();

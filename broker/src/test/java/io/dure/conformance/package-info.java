@@ -1,9 +1,8 @@
 /**
- * Verifies that the Kafka protocol is implemented as advertised. The tests cover every version of
- * every API ({@code EveryVersionTest}, with test requests from {@link
- * io.dure.conformance.Specimens}), agreement with Apache Kafka's responses (package {@code
- * io.dure.exchanges}), and the documentation page ({@code ProtocolPageTest}). They use only
- * sockets, so they can also run against Apache Kafka to validate the tests themselves.
+ * Verifies that the Kafka protocol is advertised and documented as it is implemented: {@code
+ * AdvertisedVersionsTest} checks the broker, and {@code ProtocolPageTest} the documentation. The
+ * former uses only sockets, so it can also run against Apache Kafka to validate the test itself.
+ * The package {@code io.dure.exchanges} compares the responses with Apache Kafka's.
  */
 @NullMarked
 package io.dure.conformance;

@@ -31,8 +31,8 @@ public record Comparison(
   }
 
   /** Sends all requests of a family to the broker on the given port. */
-  public static Comparison of(AuthorizationFamily family, int port) throws Exception {
-    return of(family.recorded().responses(), family.run(port), AuthorizationFamily.onPurpose());
+  public static Comparison of(FileFamily family, int port) throws Exception {
+    return of(family.recorded().responses(), family.run(port), family.onPurpose());
   }
 
   static Comparison of(
@@ -76,13 +76,16 @@ public record Comparison(
     for (Family family : Family.values()) {
       unasked.removeAll(family.recorded().responses().keySet());
     }
-    var titles = new LinkedHashSet<String>();
-    for (AuthorizationFamily family : AuthorizationFamily.all()) {
-      family.recorded().responses().keySet().forEach(request -> titles.add(request.title()));
+    for (List<FileFamily> directory :
+        List.of(List.of(FileFamily.EVERY_VERSION), FileFamily.authorization())) {
+      var titles = new LinkedHashSet<String>();
+      for (FileFamily family : directory) {
+        family.recorded().responses().keySet().forEach(request -> titles.add(request.title()));
+      }
+      directory.getFirst().onPurpose().responses().keySet().stream()
+          .filter(request -> !titles.contains(request.title()))
+          .forEach(unasked::add);
     }
-    AuthorizationFamily.onPurpose().responses().keySet().stream()
-        .filter(request -> !titles.contains(request.title()))
-        .forEach(unasked::add);
     return unasked.stream().map(RequestKey::toString).toList();
   }
 

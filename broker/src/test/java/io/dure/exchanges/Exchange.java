@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -97,12 +96,7 @@ final class Exchange implements AutoCloseable {
     }
     try {
       ApiMessage response = connection(user).sendAndReceive(api, version, request);
-      if (response instanceof CreateTopicsResponseData made) {
-        made.topics().forEach(Topics::removeDefaults);
-      } else if (response instanceof GetTelemetrySubscriptionsResponseData told) {
-        told.setSubscriptionId(Integer.signum(Math.abs(told.subscriptionId()))); // a hash
-      }
-      recordResponse(what, api, version, response);
+      recordResponse(what, api, version, BrokerSpecificValues.remove(request, response));
       return Optional.of(response);
     } catch (SocketTimeoutException e) {
       store(question, NO_RESPONSE);

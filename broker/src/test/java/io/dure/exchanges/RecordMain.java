@@ -15,13 +15,13 @@ public final class RecordMain {
 
   /**
    * @param args the directory of Kafka's jars, optionally followed by the names of the {@link
-   *     AuthorizationFamily} families to record instead of all families
+   *     FileFamily} families to record instead of all families
    */
   public static void main(String[] args) throws Exception {
     Path libraries = Path.of(args[0]);
     String version = KafkaProcess.version(libraries);
     String head = "Responses of Apache Kafka " + version + "." + BY;
-    List<AuthorizationFamily> families = new ArrayList<>(AuthorizationFamily.all());
+    List<FileFamily> families = new ArrayList<>(FileFamily.all());
     if (args.length > 1) {
       List<String> wanted = Arrays.asList(args).subList(1, args.length);
       families.removeIf(each -> !wanted.contains(each.name()));
@@ -30,7 +30,7 @@ public final class RecordMain {
           libraries, "Settings of Apache Kafka " + version + " and their defaults." + BY);
       recordFamilies(libraries, head);
     }
-    for (AuthorizationFamily family : families) {
+    for (FileFamily family : families) {
       long began = System.nanoTime();
       RequestFile requests = family.requests();
       try (KafkaProcess kafka =

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.wire.Apis;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +116,7 @@ class RecordingTest {
   @Test
   void everySupportedApiIsRecordedForUnauthorizedUser() throws Exception {
     var asked = EnumSet.noneOf(ApiKeys.class);
-    for (AuthorizationFamily family : AuthorizationFamily.all()) {
+    for (FileFamily family : FileFamily.authorization()) {
       family.recorded().responses().keySet().stream()
           .filter(request -> request.user().equals("nobody"))
           .forEach(request -> asked.add(request.api()));
@@ -122,12 +126,30 @@ class RecordingTest {
   }
 
   @Test
-  void everySupportedApiHasRecordedKafkaResponse() throws Exception {
-    var asked = EnumSet.noneOf(ApiKeys.class);
+  void everySupportedVersionHasRecordedKafkaResponse() throws Exception {
+    var recordings = new ArrayList<>(List.of(FileFamily.EVERY_VERSION.recorded()));
     for (Family family : Family.values()) {
-      family.recorded().responses().keySet().forEach(request -> asked.add(request.api()));
+      recordings.add(family.recorded());
+    }
+    var missing = new TreeSet<String>();
+    Apis.table()
+        .forEach((api, range) ->
+            IntStream.rangeClosed(range.min(), range.max())
+                .forEach(version -> missing.add(api + " v" + version)));
+
+    for (Recording recording : recordings) {
+      recording
+          .responses()
+          .forEach((request, response) -> {
+            // Other entries state that the request was not sent or received no response.
+            if (response.startsWith("{")) {
+              missing.remove(request.api() + " v" + request.version());
+            }
+          });
     }
 
-    assertThat(asked).containsAll(Apis.table().keySet());
+    assertThat(missing)
+        .as("versions without a recorded response; add requests to every-version.txt")
+        .isEmpty();
   }
 }

@@ -21,8 +21,10 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.protocol.types.TaggedFields;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
@@ -57,7 +59,8 @@ final class RequestBody {
           "unknown version v%d; valid versions are v%d to v%d"
               .formatted(version, empty.lowestSupportedVersion(), empty.highestSupportedVersion()));
     }
-    var body = new RequestBody(version, request.versions().size() > 1, earlier);
+    var body =
+        new RequestBody(version, request.isInLoop() || request.versions().size() > 1, earlier);
     return MessageJson.read(empty.getClass(), body.complete(empty, request.body()), version);
   }
 
@@ -120,7 +123,7 @@ final class RequestBody {
     if (EarlierResponses.isReference(given)) {
       return earlier.get(given);
     }
-    if (given.isArray() && type == BaseRecords.class) {
+    if (given.isContainerNode() && type == BaseRecords.class) {
       return records(given);
     }
     if (given.isArray()) {
@@ -154,15 +157,36 @@ final class RequestBody {
     }
   }
 
-  /** Returns one uncompressed batch of records without keys. */
-  private static JsonNode records(JsonNode values) {
+  /**
+   * Returns one batch of records without keys. It is given as an array of values, or as an object
+   * with the fields "values", "producerId", "producerEpoch", "transactional" and "compression". The
+   * batch of a producer starts at sequence number 0.
+   */
+  private JsonNode records(JsonNode given) {
     var records = new ArrayList<SimpleRecord>();
-    values.forEach(value ->
-        records.add(new SimpleRecord(WRITTEN_AT, value.asText().getBytes(StandardCharsets.UTF_8))));
+    for (JsonNode value : given.isArray() ? given : given.path("values")) {
+      records.add(new SimpleRecord(WRITTEN_AT, value.asText().getBytes(StandardCharsets.UTF_8)));
+    }
     ByteBuffer batch =
-        MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new)).buffer();
+        MemoryRecords.withRecords(
+                RecordBatch.CURRENT_MAGIC_VALUE,
+                0,
+                Compression.of(given.path("compression").asText("none")).build(),
+                TimestampType.CREATE_TIME,
+                producerField(given, "producerId"),
+                (short) producerField(given, "producerEpoch"),
+                given.has("producerId") ? 0 : RecordBatch.NO_SEQUENCE,
+                RecordBatch.NO_PARTITION_LEADER_EPOCH,
+                given.path("transactional").asBoolean(),
+                records.toArray(SimpleRecord[]::new))
+            .buffer();
     byte[] bytes = new byte[batch.remaining()];
     batch.duplicate().get(bytes);
     return BinaryNode.valueOf(bytes);
+  }
+
+  /** Returns -1 if the field is absent. A reference resolves to 0 while the file is validated. */
+  private long producerField(JsonNode batch, String name) {
+    return batch.has(name) ? value(long.class, batch.get(name)).asLong() : -1;
   }
 }

@@ -34,6 +34,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * specifies a broker setting, and "include FILE" includes another file from the same directory.
  * "await TOPIC…" waits until the topics exist.
  *
+ * <p>The lines between "for v0-4" and "end" are repeated for each of these versions, with its
+ * number in place of "%v". Each version of a request can thereby have its own topic, group or
+ * producer.
+ *
  * @param settings the broker settings
  */
 record RequestFile(List<Step> steps, List<String> settings) {
@@ -55,6 +59,8 @@ record RequestFile(List<Step> steps, List<String> settings) {
 
   private static final Pattern DIRECTIVE = Pattern.compile("(as|set|include|await)\\s+(.+)");
 
+  private static final Pattern LOOP = Pattern.compile("for\\s+v([0-9][0-9,-]*)");
+
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -74,6 +80,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
    * @param users the users that send it in turn; if empty, only the super user sends it
    * @param versions the versions to send in turn; if empty, the latest version is sent
    * @param what its description, which defaults to the body
+   * @param isInLoop whether it is repeated by a "for" directive
    */
   record Written(
       int line,
@@ -81,7 +88,8 @@ record RequestFile(List<Step> steps, List<String> settings) {
       ApiKeys api,
       List<Integer> versions,
       String what,
-      ObjectNode body)
+      ObjectNode body,
+      boolean isInLoop)
       implements Step {}
 
   /**
@@ -128,9 +136,14 @@ record RequestFile(List<Step> steps, List<String> settings) {
   }
 
   private void add(Path file) throws IOException {
-    List<String> lines = Files.readAllLines(file);
-    List<String> users = List.of();
-    int next = 0;
+    add(file, Files.readAllLines(file), 0, List.of(), false);
+  }
+
+  /** Adds the steps of the lines from the index {@code start}, at first sent by {@code senders}. */
+  private void add(Path file, List<String> lines, int start, List<String> senders, boolean isInLoop)
+      throws IOException {
+    List<String> users = senders;
+    int next = start;
     while (next < lines.size()) {
       int first = next++;
       if (lines.get(first).isBlank() || lines.get(first).startsWith("#")) {
@@ -140,10 +153,27 @@ record RequestFile(List<Step> steps, List<String> settings) {
         next++;
       }
       String text = String.join("\n", lines.subList(first, next)).strip();
+      Matcher loop = LOOP.matcher(text);
+      if (loop.matches()) {
+        int end = next + lines.subList(next, lines.size()).indexOf("end");
+        if (end < next) {
+          throw new IllegalArgumentException(file + ":" + (first + 1) + ": \"for\" has no \"end\"");
+        }
+        for (int version : Recording.versions(loop.group(1))) {
+          List<String> repeated =
+              lines.stream().limit(end).map(line -> line.replace("%v", "" + version)).toList();
+          add(file, repeated, next, users, true);
+        }
+        next = end + 1;
+        continue;
+      }
       Matcher directive = DIRECTIVE.matcher(text);
       try {
         if (!directive.matches()) {
-          add(AccessRules.isRule(text) ? AccessRules.parse(text) : written(first + 1, users, text));
+          add(
+              AccessRules.isRule(text)
+                  ? AccessRules.parse(text)
+                  : written(first + 1, users, text, isInLoop));
         } else if (directive.group(1).equals("as")) {
           users = named(directive.group(2));
         } else if (directive.group(1).equals("set")) {
@@ -181,7 +211,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
         .toList();
   }
 
-  private static Written written(int line, List<String> users, String text) {
+  private static Written written(int line, List<String> users, String text, boolean isInLoop) {
     Matcher start = START.matcher(text);
     if (!start.matches()) {
       throw new IllegalArgumentException("a request must start with an API name: " + text);
@@ -192,7 +222,7 @@ record RequestFile(List<Step> steps, List<String> settings) {
     ObjectNode body = body(Optional.ofNullable(start.group(4)).orElse("{}"));
     String words = Optional.ofNullable(start.group(3)).map(String::strip).orElse("");
     String what = words.isEmpty() ? body.toString() : words;
-    var written = new Written(line, users, api, versions, what, body);
+    var written = new Written(line, users, api, versions, what, body, isInLoop);
     check(written);
     return written;
   }

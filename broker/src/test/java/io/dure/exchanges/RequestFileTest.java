@@ -55,6 +55,32 @@ class RequestFileTest {
   }
 
   @Test
+  void loopRepeatsItsRequestsForEachVersion() throws Exception {
+    List<Written> requests =
+        read(
+            """
+            for v2-3
+            DELETE_GROUPS v0 setup %v
+            HEARTBEAT v%v static {"groupId": "g%v", "groupInstanceId": "i"}
+            end
+            LIST_GROUPS v1 after
+            """);
+
+    assertThat(requests)
+        .extracting(Written::line, Written::versions, Written::what)
+        .containsExactly(
+            tuple(2, List.of(0), "setup 2"),
+            tuple(3, List.of(2), "static"),
+            tuple(2, List.of(0), "setup 3"),
+            tuple(3, List.of(3), "static"),
+            tuple(5, List.of(1), "after"));
+    assertThat(RequestBody.of(requests.get(1), 2, EarlierResponses.none()))
+        .isEqualTo(new HeartbeatRequestData().setGroupId("g2"));
+    assertThatThrownBy(() -> read("LIST_GROUPS\nfor v0-1\nLIST_GROUPS"))
+        .hasMessageContaining(":2: \"for\" has no \"end\"");
+  }
+
+  @Test
   void omittedFieldsHaveDefaultsAtEveryDepth() throws Exception {
     Written request = read("CREATE_TOPICS {\"topics\": [{\"name\": \"t\"}]}").getFirst();
 

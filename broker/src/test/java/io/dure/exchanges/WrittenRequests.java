@@ -112,12 +112,14 @@ final class WrittenRequests {
     }
   }
 
-  /** Returns a unique description: the same request may be sent more than once. */
+  /**
+   * Returns a unique description: the same request may be sent more than once. A loop that sends it
+   * in different versions keeps the description, so that the recording groups them.
+   */
   private String uniqueDescription(Written request) {
+    String key = request.isInLoop() ? request.what() + request.versions() : request.what();
     int times =
-        sendCounts
-            .computeIfAbsent(request.api(), _ -> new HashMap<>())
-            .merge(request.what(), 1, Integer::sum);
+        sendCounts.computeIfAbsent(request.api(), _ -> new HashMap<>()).merge(key, 1, Integer::sum);
     return times == 1 ? request.what() : request.what() + " (" + times + ")";
   }
 }

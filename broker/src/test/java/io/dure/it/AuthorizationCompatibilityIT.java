@@ -2,8 +2,8 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.exchanges.AuthorizationFamily;
 import io.dure.exchanges.Comparison;
+import io.dure.exchanges.FileFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +23,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AuthorizationCompatibilityIT {
   @TempDir private Path directory;
 
-  static List<AuthorizationFamily> families() throws IOException {
+  static List<FileFamily> families() throws IOException {
     String only = System.getProperty("family", ".*");
-    return AuthorizationFamily.all().stream().filter(it -> it.name().matches(only)).toList();
+    return FileFamily.authorization().stream().filter(it -> it.name().matches(only)).toList();
   }
 
   @ParameterizedTest
   @MethodSource("families")
-  void responsesMatchKafkaForEveryUser(AuthorizationFamily family) throws Exception {
+  void responsesMatchKafkaForEveryUser(FileFamily family) throws Exception {
     Comparison compared;
     try (ClusterFork cluster = ClusterFork.start(1, directory, family.settings())) {
       compared = Comparison.of(family, cluster.port(1));

@@ -28,6 +28,7 @@ public final class RawConnection implements AutoCloseable {
   private final DataInputStream in;
   private final DataOutputStream out;
   private int correlationId;
+  private int receivedCorrelationId;
 
   public RawConnection(int port) throws IOException {
     this(new Socket("127.0.0.1", port));
@@ -66,7 +67,13 @@ public final class RawConnection implements AutoCloseable {
   public <R extends ApiMessage> R sendAndReceive(ApiKeys api, int version, ApiMessage body)
       throws IOException {
     send(api, version, body);
-    return receive(api, version);
+    R response = receive(api, version);
+    if (receivedCorrelationId != correlationId) {
+      throw new AssertionError(
+          "response has correlation ID %d, expected %d"
+              .formatted(receivedCorrelationId, correlationId));
+    }
+    return response;
   }
 
   /** Reads the next response, which must be for a request with this API key and version. */
@@ -75,9 +82,15 @@ public final class RawConnection implements AutoCloseable {
     byte[] bytes = new byte[in.readInt()];
     in.readFully(bytes);
     var receive = new ByteBufferAccessor(ByteBuffer.wrap(bytes));
-    new ResponseHeaderData(receive, api.responseHeaderVersion((short) version));
+    receivedCorrelationId =
+        new ResponseHeaderData(receive, api.responseHeaderVersion((short) version)).correlationId();
     ApiMessage response = api.messageType.newResponse();
     response.read(receive, (short) version);
+    if (receive.remaining() > 0) {
+      throw new AssertionError(
+          "%d trailing bytes after the response to %s version %d"
+              .formatted(receive.remaining(), api.name, version));
+    }
     return (R) response;
   }
 
