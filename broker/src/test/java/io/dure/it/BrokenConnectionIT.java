@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.test.BrokerLinks;
 import io.dure.test.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * example by a proxy restart.
  */
 class BrokenConnectionIT {
-  private static final String VICTIM = "victim";
-
   /** Records the partitions that a consumer lost. */
   private static final class LostPartitions implements ConsumerRebalanceListener {
     final List<String> all = new ArrayList<>();
@@ -77,10 +76,18 @@ class BrokenConnectionIT {
 
   @Test
   void consumerKeepsPartitionsAfterBriefDisconnect(@TempDir Path directory) throws Exception {
+    int behindProxy = FreePorts.next();
     int proxyPort = FreePorts.next();
-    try (var cluster =
-            ClusterFork.start(1, directory, "advertised.listeners=127.0.0.1:" + proxyPort);
-        var proxy = new DisconnectingProxy(proxyPort, cluster.port(1), VICTIM)) {
+    // Only the clients of the second listener use the proxy.
+    try (var proxy = new BrokerLinks(List.of(behindProxy), List.of(proxyPort));
+        var cluster =
+            ClusterFork.start(
+                1,
+                directory,
+                "listeners=DIRECT://127.0.0.1:{port},PROXIED://127.0.0.1:" + behindProxy,
+                "advertised.listeners=DIRECT://127.0.0.1:{port},PROXIED://" + proxy.address(1),
+                "listener.security.protocol.map=DIRECT:PLAINTEXT,PROXIED:PLAINTEXT",
+                "inter.broker.listener.name=DIRECT")) {
       try (var admin = cluster.admin()) {
         admin
             .createTopics(List.of(new NewTopic("t", 4, (short) 1)))
@@ -88,16 +95,16 @@ class BrokenConnectionIT {
             .get(20, TimeUnit.SECONDS);
       }
       var losses = new LostPartitions();
-      try (var victim = consumer(proxyPort, VICTIM, losses);
-          var other = consumer(proxyPort, "other", new LostPartitions())) {
+      try (var victim = consumer(proxyPort, "victim", losses);
+          var other = consumer(cluster.port(1), "other", new LostPartitions())) {
         var both = List.of(victim, other);
         poll(30_000, both, () -> victim.assignment().size() == 2 && other.assignment().size() == 2);
         assertThat(victim.assignment()).hasSize(2);
         losses.all.clear();
 
-        proxy.block();
+        proxy.block(BrokerLinks.CLIENT, 1);
         poll(1_500, both, () -> false);
-        proxy.unblock();
+        proxy.mend();
         poll(8_000, both, () -> false);
 
         assertThat(losses.all).isEmpty();

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,17 +58,29 @@ public final class BrokerLinks implements AutoCloseable {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+  private final Set<Direction> blocked = ConcurrentHashMap.newKeySet();
   private final HeldLinks held = new HeldLinks();
   private final RequestFaults faults = new RequestFaults();
   private final AtomicInteger changes = new AtomicInteger();
 
   /**
+   * Starts the proxies on free ports.
+   *
    * @param ports the ports on which brokers 1 to n listen
    */
   public BrokerLinks(List<Integer> ports) {
+    this(ports, Collections.nCopies(ports.size(), 0));
+  }
+
+  /**
+   * @param ports the ports on which brokers 1 to n listen
+   * @param advertisedPorts the ports on which their proxies listen; 0 selects a free port
+   */
+  public BrokerLinks(List<Integer> ports, List<Integer> advertisedPorts) {
     try {
       for (int port : ports) {
-        var listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        int advertised = advertisedPorts.get(listeners.size());
+        var listener = new ServerSocket(advertised, 100, InetAddress.getLoopbackAddress());
         listeners.add(listener);
         int broker = listeners.size();
         run("accept-" + broker, () -> accept(listener, broker, port));
@@ -111,6 +124,15 @@ public final class BrokerLinks implements AutoCloseable {
     connections.stream().filter(each -> each.opened().equals(opened)).forEach(Connection::close);
   }
 
+  /**
+   * Closes the connections that {@code from} has opened to {@code to}, and all that it opens until
+   * {@link #mend}.
+   */
+  public void block(int from, int to) {
+    blocked.add(new Direction(from, to));
+    disconnect(from, to);
+  }
+
   Set<Link> cutLinks() {
     return Set.copyOf(cut);
   }
@@ -125,6 +147,7 @@ public final class BrokerLinks implements AutoCloseable {
     held.releaseAll();
     changes.addAndGet(cut.size());
     cut.clear();
+    blocked.clear();
     faults.clear();
   }
 
@@ -163,9 +186,8 @@ public final class BrokerLinks implements AutoCloseable {
       outbound.setTcpNoDelay(true);
       var connection = new Connection(new Direction(from, to), inbound, outbound);
       connections.add(connection);
-      if (cut.contains(
-          connection.link())) { // checked after registering, or a concurrent cut could miss the
-        // connection
+      // Checked after registering, or a concurrent fault could miss the connection.
+      if (cut.contains(connection.link()) || blocked.contains(connection.opened())) {
         connections.remove(connection);
         connection.close();
         return;

@@ -5,7 +5,7 @@ import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
 import io.dure.acceptance.RandomOptions;
 import io.dure.acceptance.ScenarioContext;
-import io.dure.acceptance.damage.Proxies.Link;
+import io.dure.test.BrokerLinks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ final class Rounds {
   private final long seed;
   private final List<Damage> damages;
   private final boolean cutsLinks;
-  private final Proxies proxies;
+  private final BrokerLinks proxies;
   private final Brokers brokers;
   private final Disks disks;
   private final Health health;
@@ -99,7 +99,7 @@ final class Rounds {
     this.cutsLinks = only.contains(LINKS);
     this.damages = Arrays.stream(Damage.values()).filter(it -> only.contains(it.option())).toList();
     this.proxies =
-        context.register(new Proxies(BROKERS, context.port(PROXY_PORT_OFFSET), context.port(0)));
+        context.register(new BrokerLinks(ports(context, 0), ports(context, PROXY_PORT_OFFSET)));
     this.brokers =
         context.brokersAdvertisedAt(
             context.port(PROXY_PORT_OFFSET),
@@ -160,6 +160,14 @@ final class Rounds {
     }
   }
 
+  /** Returns the ports of brokers 1 to n that follow an offset in the scenario's port range. */
+  private static List<Integer> ports(ScenarioContext context, int offset) {
+    return IntStream.rangeClosed(1, BROKERS).mapToObj(node -> context.port(offset) + node).toList();
+  }
+
+  /** The traffic from one broker to another. */
+  private record Link(int from, int to) {}
+
   private void cutLinks(int round, RandomGenerator random) throws Exception {
     int from = 1 + random.nextInt(BROKERS);
     int to = other(from, random);
@@ -169,14 +177,16 @@ final class Rounds {
             : Set.of(new Link(from, to), new Link(to, from));
     int forMs = SHORTEST_CUT_MS + random.nextInt(LONGEST_CUT_MS - SHORTEST_CUT_MS);
     boolean silently = random.nextBoolean();
-    if (silently) {
-      proxies.stall(links);
-    } else {
-      proxies.reject(links);
+    for (Link link : links) {
+      if (silently) {
+        proxies.hold(link.from(), link.to());
+      } else {
+        proxies.block(link.from(), link.to());
+      }
     }
     roundDescription = "%s %s for %d ms".formatted(links, silently ? "stalled" : "refused", forMs);
     Thread.sleep(forMs);
-    proxies.heal();
+    proxies.mend();
     long tookMs = health.await();
     tally.add(LINKS, false, false, tookMs);
     checks.progress("round %d: %s; recovered after %d ms", round, roundDescription, tookMs);
