@@ -220,12 +220,7 @@ class BackupStoreIT {
 
   /** The launcher's flags disable the JVM's log, which would also list them. */
   private String loadedClasses() throws Exception {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    String pid = Long.toString(brokers.getLast().pid());
-    var list = new ProcessBuilder(jcmd, pid, "VM.class_hierarchy");
-    try (var lines = list.start().inputReader()) {
-      return lines.readAllAsString();
-    }
+    return Jcmd.run(brokers.getLast().pid(), "VM.class_hierarchy");
   }
 
   private static String[] with(String[] settings, String... more) {

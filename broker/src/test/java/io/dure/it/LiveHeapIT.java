@@ -219,18 +219,13 @@ class LiveHeapIT {
 
   /** Returns the size of all objects after a full collection, except the collector's fillers. */
   private long liveBytes() throws IOException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process process =
-        new ProcessBuilder(jcmd, Long.toString(broker.pid()), "GC.class_histogram").start();
-    try (var histogram = process.inputReader(StandardCharsets.UTF_8)) {
-      long bytes =
-          histogram
-              .lines()
-              .filter(it -> it.matches(" *\\d+: +\\d+ .*") && !it.contains("internal.vm.Filler"))
-              .mapToLong(it -> Long.parseLong(it.trim().split(" +", -1)[2]))
-              .sum();
-      assertThat(bytes).as("the live heap according to jcmd").isPositive();
-      return bytes;
-    }
+    long bytes =
+        Jcmd.run(broker.pid(), "GC.class_histogram")
+            .lines()
+            .filter(it -> it.matches(" *\\d+: +\\d+ .*") && !it.contains("internal.vm.Filler"))
+            .mapToLong(it -> Long.parseLong(it.trim().split(" +", -1)[2]))
+            .sum();
+    assertThat(bytes).as("the live heap according to jcmd").isPositive();
+    return bytes;
   }
 }
