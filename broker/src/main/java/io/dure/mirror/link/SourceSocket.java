@@ -124,7 +124,7 @@ final class SourceSocket {
     }
     ByteBuffer frame = allocate(size);
     try {
-      in.readFully(frame.array());
+      in.readFully(frame.array(), frame.arrayOffset(), size);
       return frame;
     } finally {
       memory.release(frame);

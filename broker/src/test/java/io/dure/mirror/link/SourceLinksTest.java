@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -188,7 +189,7 @@ class SourceLinksTest {
   @Test
   void requestsAreSentBeforeEarlierOnesHaveResponses() {
     // The first request receives its response only after the second one has arrived.
-    ScriptedBroker.Script respond = broker.scripts.get(ApiKeys.LIST_GROUPS);
+    ScriptedBroker.Script respond = Objects.requireNonNull(broker.scripts.get(ApiKeys.LIST_GROUPS));
     broker.scripts.put(
         ApiKeys.LIST_GROUPS,
         (request, out) -> {
