@@ -198,7 +198,7 @@ class ArchitectureTest {
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     allowedDependencies.put("runtime", union(DATA, PROTOCOL));
-    allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime", "doctor", "pki")));
+    allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime", "client", "pki")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
     BiConsumer<String, String> feature =
         (name, uses) ->
@@ -244,7 +244,7 @@ class ArchitectureTest {
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("search", Set.of("text", "schema"));
     allowedDependencies.put("admin", Set.of("base", "text", "model", "security", "rpc"));
-    allowedDependencies.put("client", Set.of("base", "text", "wire"));
+    allowedDependencies.put("client", Set.of("base", "text", "wire", "security"));
     allowedDependencies.put("pki", Set.of("client"));
     allowedDependencies.put("config", Set.of("base", "text"));
     // The console builds Kafka requests, but reaches its node only through interfaces that it
@@ -254,7 +254,7 @@ class ArchitectureTest {
         union(
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
             Set.of("search"),
-            Set.of("schema", "config", "wire", "log.format", "broker.request", "broker.security")));
+            Set.of("schema", "config", "wire", "log.format", "client")));
     allowedDependencies.put(
         "server",
         union(

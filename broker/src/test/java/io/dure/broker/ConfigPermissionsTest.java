@@ -4,11 +4,11 @@ import static io.dure.broker.AuthorizationFixture.GROUP;
 import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

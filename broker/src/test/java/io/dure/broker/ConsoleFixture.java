@@ -1,6 +1,5 @@
 package io.dure.broker;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.access.UserPermissions;
@@ -9,6 +8,7 @@ import io.dure.console.login.Accounts;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.login.FakeAccounts;
 import io.dure.console.node.NodeView;
+import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.loop.Loop;
 import io.dure.security.Acl;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.dure.broker.operation.Operation;
 import io.dure.broker.operation.Permission.Grant;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.AdminRequest;
 import io.dure.wire.Apis;

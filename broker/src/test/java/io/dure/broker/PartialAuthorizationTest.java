@@ -6,12 +6,12 @@ import static io.dure.broker.AuthorizationFixture.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.group.FindCoordinatorHandler;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

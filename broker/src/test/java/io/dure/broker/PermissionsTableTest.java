@@ -2,13 +2,13 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
 import io.dure.conformance.Fields;
+import io.dure.metadata.Access;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;
 import io.dure.security.Authorizer;

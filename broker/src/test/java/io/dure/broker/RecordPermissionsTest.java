@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

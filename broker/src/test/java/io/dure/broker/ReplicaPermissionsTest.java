@@ -3,10 +3,10 @@ package io.dure.broker;
 import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.List;

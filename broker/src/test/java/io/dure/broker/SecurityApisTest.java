@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
-import io.dure.broker.request.Access;
+import io.dure.metadata.Access;
 import io.dure.metadata.CredentialsImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.ScramCredential;

@@ -11,9 +11,9 @@ import static io.dure.security.ResourceType.GROUP;
 import static io.dure.security.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
+import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;

@@ -5,9 +5,9 @@ import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.quota.QuotaKind;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.Access;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

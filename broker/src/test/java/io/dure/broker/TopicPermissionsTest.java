@@ -4,13 +4,13 @@ import static io.dure.broker.AuthorizationFixture.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.api.CommandResult.Result;
+import io.dure.metadata.Access;
 import io.dure.metadata.TopicSettings;
 import io.dure.security.AclOperation;
 import io.dure.security.Author;

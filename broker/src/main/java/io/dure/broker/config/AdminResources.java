@@ -2,12 +2,12 @@ package io.dure.broker.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.doctor.MoveTexts;
 import io.dure.rpc.AdminRequest.Authorities;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
 import io.dure.rpc.NodeStatus;
 import io.dure.rpc.ReplicaReport;
+import io.dure.text.MoveTexts;
 import io.dure.text.QuotaWait;
 import java.net.URLEncoder;
 import java.util.List;

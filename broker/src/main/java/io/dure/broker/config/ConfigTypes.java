@@ -1,11 +1,11 @@
 package io.dure.broker.config;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.Denial;
 import io.dure.config.ShareGroupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;

@@ -1,6 +1,5 @@
 package io.dure.broker.config;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerConfig;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
@@ -13,6 +12,7 @@ import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.controller.state.TopicNames;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;

@@ -1,7 +1,6 @@
 package io.dure.broker.config;
 
 import io.dure.broker.forward.ForwardingHandler;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
@@ -10,6 +9,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;

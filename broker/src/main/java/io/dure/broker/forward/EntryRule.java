@@ -1,6 +1,6 @@
 package io.dure.broker.forward;
 
-import io.dure.broker.request.Access;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,7 +1,6 @@
 package io.dure.broker.group;
 
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
@@ -14,6 +13,7 @@ import io.dure.group.GroupResponse;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.MemberSubscription;
 import io.dure.group.member.PartitionSet;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

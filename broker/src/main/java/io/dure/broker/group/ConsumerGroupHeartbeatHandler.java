@@ -2,7 +2,6 @@ package io.dure.broker.group;
 
 import io.dure.base.Rng;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -15,6 +14,7 @@ import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.TopicPermissions;
 import io.dure.group.member.PartitionSet;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

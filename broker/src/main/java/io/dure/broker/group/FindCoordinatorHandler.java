@@ -2,7 +2,6 @@ package io.dure.broker.group;
 
 import io.dure.base.Endpoint;
 import io.dure.broker.coordinator.Coordinators;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
@@ -10,6 +9,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.security.AclOperation;

@@ -1,13 +1,13 @@
 package io.dure.broker.group;
 
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupResponse;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

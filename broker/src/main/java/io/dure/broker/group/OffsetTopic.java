@@ -1,6 +1,6 @@
 package io.dure.broker.group;
 
-import io.dure.broker.request.Access;
+import io.dure.metadata.Access;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

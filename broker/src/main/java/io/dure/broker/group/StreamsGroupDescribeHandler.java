@@ -1,6 +1,5 @@
 package io.dure.broker.group;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
@@ -20,6 +19,7 @@ import io.dure.group.streams.TaskKey;
 import io.dure.group.streams.TaskKey.Role;
 import io.dure.group.streams.Topology;
 import io.dure.group.streams.TopologyLayout;
+import io.dure.metadata.Access;
 import io.dure.metadata.FeatureLevel;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

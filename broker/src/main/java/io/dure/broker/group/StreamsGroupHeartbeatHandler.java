@@ -2,7 +2,6 @@ package io.dure.broker.group;
 
 import io.dure.base.Endpoint;
 import io.dure.base.Rng;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
@@ -19,6 +18,7 @@ import io.dure.group.streams.StreamsResponse.Rejected;
 import io.dure.group.streams.TaskKey;
 import io.dure.group.streams.TaskKey.Role;
 import io.dure.group.streams.Topology;
+import io.dure.metadata.Access;
 import io.dure.metadata.FeatureLevel;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

@@ -1,9 +1,9 @@
 package io.dure.broker.operation;
 
 import io.dure.base.Check;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.List;

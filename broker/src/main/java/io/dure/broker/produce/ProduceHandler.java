@@ -2,7 +2,6 @@ package io.dure.broker.produce;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.TransactionVerifier;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
@@ -10,6 +9,7 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.log.format.BatchFormat;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.host.ProducerActivity;

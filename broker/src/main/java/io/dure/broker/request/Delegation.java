@@ -1,5 +1,6 @@
 package io.dure.broker.request;
 
+import io.dure.metadata.Access;
 import io.dure.security.Author;
 import java.util.List;
 import java.util.Optional;

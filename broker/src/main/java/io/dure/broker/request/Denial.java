@@ -1,5 +1,6 @@
 package io.dure.broker.request;
 
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.Request;

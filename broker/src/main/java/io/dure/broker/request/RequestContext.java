@@ -1,6 +1,7 @@
 package io.dure.broker.request;
 
 import io.dure.base.Endpoint;
+import io.dure.metadata.Access;
 import io.dure.runtime.loop.Loop;
 import io.dure.security.Author;
 import io.dure.wire.ClientSoftware;

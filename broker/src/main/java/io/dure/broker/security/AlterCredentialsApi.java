@@ -4,6 +4,7 @@ import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
+import io.dure.client.ScramKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;

@@ -1,7 +1,7 @@
 package io.dure.broker.security;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
+import io.dure.metadata.Access;
 import io.dure.security.Authorizer;
 import io.dure.wire.AdminFrame;
 import java.util.Optional;

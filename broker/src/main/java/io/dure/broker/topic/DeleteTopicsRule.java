@@ -1,9 +1,9 @@
 package io.dure.broker.topic;
 
 import io.dure.broker.forward.AccessRule;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Ids;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;

@@ -1,13 +1,13 @@
 package io.dure.broker.topic;
 
 import io.dure.base.Endpoint;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.Access;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;

@@ -1,6 +1,5 @@
 package io.dure.broker.topic;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -8,6 +7,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
 import io.dure.controller.state.TopicNames;
+import io.dure.metadata.Access;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.Leadership;

@@ -1,6 +1,5 @@
 package io.dure.broker.topic;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.BlockingHandler;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
@@ -12,6 +11,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicCatalog;
 import io.dure.controller.state.TopicNames;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.security.AclOperation;

@@ -1,7 +1,6 @@
 package io.dure.broker.txn;
 
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
@@ -9,6 +8,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.controller.state.TopicNames;
 import io.dure.coordinator.ProducerRef;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;

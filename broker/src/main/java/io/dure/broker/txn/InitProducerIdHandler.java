@@ -1,10 +1,10 @@
 package io.dure.broker.txn;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.coordinator.ProducerRef;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.TxnCommand;

@@ -4,10 +4,10 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
-import io.dure.doctor.MoveTexts;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.BalanceReport.Move;
+import io.dure.text.MoveTexts;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

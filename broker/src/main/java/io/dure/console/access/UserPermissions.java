@@ -1,9 +1,9 @@
 package io.dure.console.access;
 
-import io.dure.broker.request.Access;
 import io.dure.console.login.Accounts;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient.Rejected;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Optional;

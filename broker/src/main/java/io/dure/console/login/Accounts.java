@@ -1,6 +1,6 @@
 package io.dure.console.login;
 
-import io.dure.broker.request.Access;
+import io.dure.metadata.Access;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;

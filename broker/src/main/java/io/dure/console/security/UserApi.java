@@ -4,7 +4,7 @@ import static io.dure.console.node.ClusterClient.RESPONSE_TIMEOUT_MS;
 import static io.dure.console.node.ClusterClient.check;
 
 import io.dure.admin.Grant;
-import io.dure.broker.security.ScramKeys;
+import io.dure.client.ScramKeys;
 import io.dure.console.http.Query;
 import io.dure.console.http.Query.InvalidQueryException;
 import io.dure.console.http.Response;

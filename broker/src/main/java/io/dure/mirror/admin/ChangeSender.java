@@ -1,10 +1,10 @@
 package io.dure.mirror.admin;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.ManualPermission;
 import io.dure.broker.request.MetadataLag;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirrorChange;
 import io.dure.rpc.MirrorAdminRequest.Changed;

@@ -6,10 +6,10 @@ import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.broker.operation.Operations;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.console.node.Doctor;
 import io.dure.doctor.CheckupResponses;
+import io.dure.metadata.Access;
 import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

@@ -1,8 +1,8 @@
 package io.dure.server.console;
 
 import io.dure.broker.ApiHandlers;
-import io.dure.broker.request.Access;
 import io.dure.console.login.Accounts;
+import io.dure.metadata.Access;
 import io.dure.net.login.UserPasswords;
 import io.dure.net.tls.Tls;
 import java.security.cert.X509Certificate;

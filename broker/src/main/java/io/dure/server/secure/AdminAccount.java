@@ -3,7 +3,7 @@ package io.dure.server.secure;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.security.ScramKeys;
+import io.dure.client.ScramKeys;
 import io.dure.pki.AdminFiles;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;

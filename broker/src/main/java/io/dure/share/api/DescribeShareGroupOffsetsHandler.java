@@ -2,13 +2,13 @@ package io.dure.share.api;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.Access;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.QueueReport.Partition;
 import io.dure.security.AclOperation;

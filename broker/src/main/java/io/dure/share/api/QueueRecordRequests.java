@@ -11,10 +11,10 @@ import static io.dure.share.api.DeniedException.throwIfPresent;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.Operations;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.Access;
 import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.AdminRequest.ListQueuedRecords;
 import io.dure.rpc.AdminRequest.RemedyRecord;

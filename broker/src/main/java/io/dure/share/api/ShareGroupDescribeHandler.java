@@ -1,6 +1,5 @@
 package io.dure.share.api;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
@@ -11,6 +10,7 @@ import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareMember;
 import io.dure.group.share.ShareRejection;
 import io.dure.group.share.ShareResponse;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

@@ -1,6 +1,5 @@
 package io.dure.share.api;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
@@ -9,6 +8,7 @@ import io.dure.group.share.AssignedTopic;
 import io.dure.group.share.ShareCommand;
 import io.dure.group.share.ShareRejection;
 import io.dure.group.share.ShareResponse;
+import io.dure.metadata.Access;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

@@ -2,9 +2,9 @@ package io.dure.share.api;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Ids;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.security.AclOperation;

@@ -2,11 +2,11 @@ package io.dure.share.host;
 
 import static io.dure.broker.request.ManualPermission.onTopic;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.ManualPermission;
 import io.dure.config.ShareGroupKeys;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.security.AclOperation;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.DiskException;
 import io.dure.broker.FakeCluster;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.RequestContext;
+import io.dure.metadata.Access;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Arrays;

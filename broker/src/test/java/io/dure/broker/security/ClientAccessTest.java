@@ -2,7 +2,7 @@ package io.dure.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
+import io.dure.metadata.Access;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.Acl;

@@ -1,7 +1,7 @@
 package io.dure.console.login;
 
-import io.dure.broker.request.Access;
 import io.dure.console.access.UserPermissions;
+import io.dure.metadata.Access;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.AclSet;

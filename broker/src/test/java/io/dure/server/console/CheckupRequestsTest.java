@@ -2,10 +2,10 @@ package io.dure.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Denial;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Doctor;
+import io.dure.metadata.Access;
 import io.dure.rpc.AdminRequest.ListLagProblems;
 import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.wire.WireError;

@@ -3,11 +3,11 @@ package io.dure.share.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.broker.FakeCluster;
-import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.security.AclOperation;

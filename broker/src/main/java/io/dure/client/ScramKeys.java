@@ -1,4 +1,4 @@
-package io.dure.broker.security;
+package io.dure.client;
 
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;

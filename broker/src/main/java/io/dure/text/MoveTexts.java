@@ -1,4 +1,4 @@
-package io.dure.doctor;
+package io.dure.text;
 
 import java.util.HashMap;
 import java.util.List;

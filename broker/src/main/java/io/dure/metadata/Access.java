@@ -1,6 +1,5 @@
-package io.dure.broker.request;
+package io.dure.metadata;
 
-import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 
