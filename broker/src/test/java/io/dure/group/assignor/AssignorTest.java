@@ -2,12 +2,17 @@ package io.dure.group.assignor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.dure.base.TopicId;
 import io.dure.group.member.PartitionSet;
 import io.dure.sim.SimRng;
+import java.lang.management.ManagementFactory;
+import java.util.AbstractList;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the uniform and range assignors. */
@@ -25,6 +28,7 @@ class AssignorTest {
   private final Assignor uniform = new UniformAssignor();
   private final Assignor range = new RangeAssignor();
   private final Map<TopicId, Assignor.Topic> topics = new LinkedHashMap<>();
+  private long reads;
 
   private TopicId topic(String name, int partitions) {
     return topic(name, Collections.nCopies(partitions, Set.of()));
@@ -190,43 +194,84 @@ class AssignorTest {
     }
   }
 
-  /** Assignment runs on the event loop, so it must be fast. The limits allow for a busy machine. */
+  /**
+   * Assignment runs on the event loop, so its work must not grow with the product of members and
+   * partitions, which is ten million here.
+   */
   @Test
   void assigningTenThousandPartitionsToThousandMembersIsFast() {
-    var all = new LinkedHashSet<TopicId>();
+    List<TopicId> ids = new ArrayList<>();
     for (int t = 0; t < 10; t++) {
-      all.add(topic("t" + t, 1_000));
+      ids.add(topic("t" + t, new CountedRacks(1_000)));
     }
+    Set<TopicId> all = new CountedSubscription(ids);
     List<Assignor.MemberSpec> members = new ArrayList<>();
+    List<Assignor.MemberSpec> mixed = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       members.add(member("m" + i, all));
+      List<TopicId> two = List.of(ids.get(i % 10), ids.get((i + 1 + i % 7) % 10));
+      mixed.add(member("m" + i, new CountedSubscription(two)));
     }
-    var mixed = new ArrayList<Assignor.MemberSpec>();
-    List<TopicId> ids = List.copyOf(all);
-    for (int i = 0; i < 1_000; i++) {
-      mixed.add(
-          member(
-              "m" + i,
-              Stream.of(i % 10, (i + 1 + i % 7) % 10).map(ids::get).collect(Collectors.toSet())));
+
+    for (List<Assignor.MemberSpec> group : List.of(members, mixed)) {
+      Map<String, PartitionSet<TopicId>> assignment = assignWithLinearWork(group);
+      for (int left = 0; left < 3; left++) {
+        assignment = assignWithLinearWork(withAssignment(group, assignment).subList(left, 1_000));
+      }
     }
+  }
+
+  /** Counts the reads of the input and the allocated bytes, neither of which depends on time. */
+  private Map<String, PartitionSet<TopicId>> assignWithLinearWork(
+      List<Assignor.MemberSpec> members) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    reads = 0;
+    long bytesBefore = threads.getCurrentThreadAllocatedBytes();
     Map<String, PartitionSet<TopicId>> assignment = uniform.assign(members, topics);
-    long best = Long.MAX_VALUE;
-    long bestMixed = Long.MAX_VALUE;
-    for (int round = 0; round < 10; round++) {
-      long startNs = System.nanoTime();
-      uniform.assign(withAssignment(members, assignment).subList(round, 1_000), topics);
-      best = Math.min(best, System.nanoTime() - startNs);
+    long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
+
+    assertThat(assignment).hasSameSizeAs(members);
+    assertThat(reads).as("reads of subscriptions and racks").isBetween(1_000L, 100_000L);
+    assertThat(bytes).as("allocated bytes").isLessThan(10_000_000);
+    return assignment;
+  }
+
+  private final class CountedRacks extends AbstractList<Set<String>> {
+    private final int partitions;
+
+    CountedRacks(int partitions) {
+      this.partitions = partitions;
     }
-    Map<String, PartitionSet<TopicId>> mixedAssignment = uniform.assign(mixed, topics);
-    for (int round = 0; round < 3; round++) {
-      long startNs = System.nanoTime();
-      mixedAssignment =
-          uniform.assign(withAssignment(mixed, mixedAssignment).subList(round, 1_000), topics);
-      bestMixed = Math.min(bestMixed, System.nanoTime() - startNs);
+
+    @Override
+    public Set<String> get(int partition) {
+      reads++;
+      return Set.of();
     }
-    System.out.println(
-        "homogeneous " + best / 1000 + " us, heterogeneous " + bestMixed / 1000 + " us");
-    assertThat(best / 1_000_000).isLessThan(200);
-    assertThat(bestMixed / 1_000_000).isLessThan(1_000);
+
+    @Override
+    public int size() {
+      return partitions;
+    }
+  }
+
+  private final class CountedSubscription extends AbstractSet<TopicId> {
+    private final List<TopicId> subscribed;
+
+    CountedSubscription(List<TopicId> subscribed) {
+      this.subscribed = subscribed;
+    }
+
+    @Override
+    public Iterator<TopicId> iterator() {
+      reads++;
+      return subscribed.iterator();
+    }
+
+    @Override
+    public int size() {
+      reads++;
+      return subscribed.size();
+    }
   }
 }
