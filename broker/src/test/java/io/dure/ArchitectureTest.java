@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.dure.base.Repository;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -160,12 +160,16 @@ class ArchitectureTest {
               "replica",
               "telemetry"));
 
-  private static final Pattern TEST_CLASSES =
-      Pattern.compile(".*/(test|test-classes|dure-test)/.*");
+  /** The product's classes, as paths such as {@code io/dure/log/PartitionLog}. */
+  private static final Set<String> PRODUCT =
+      Repository.productFiles().stream()
+          .map(file -> topLevelClass(file.toString()))
+          .collect(Collectors.toSet());
 
   private static final JavaClasses DURE =
       new ClassFileImporter()
-          .withImportOption(location -> !location.matches(TEST_CLASSES))
+          .withImportOption(
+              location -> PRODUCT.contains(topLevelClass(location.asURI().toString())))
           .importPackages("io.dure");
 
   /** The protocol packages and the settings registry that they read. */
@@ -366,6 +370,11 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("io.dure.config.file..")
         .check(DURE);
+  }
+
+  /** Returns the top-level class of a source file or a class file. */
+  private static String topLevelClass(String file) {
+    return file.replaceFirst(".*/(io/dure/[^$.]*).*", "$1");
   }
 
   private static String inner(String outer, String layer) {

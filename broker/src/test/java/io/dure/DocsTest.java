@@ -2,6 +2,7 @@ package io.dure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,12 +87,17 @@ class DocsTest {
           "(?m)^(?! *(?:\\*|//))[^\"\\n]*?\\b(?:class|interface|enum|record) ([A-Z]\\w*)");
 
   /** The root of the repository. Paths in this test are relative to it. */
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Repository.ROOT;
+
+  private static final List<Path> PRODUCT =
+      Repository.productFiles().stream().filter(file -> file.toString().endsWith(".java")).toList();
+
+  private static final List<Path> TESTS = Repository.testSources();
 
   /**
    * The product sources, which contain settings, metrics, and broker options as string literals.
    */
-  private static final String MAIN = text(files("broker/src/main/java", ".java"));
+  private static final String MAIN = text(PRODUCT);
 
   private static final String DEV = text(List.of(Path.of("dev")));
 
@@ -100,7 +106,7 @@ class DocsTest {
       DEV
           + text(files("scripts", ""))
           + text(files("checks", ""))
-          + text(files("broker/src/test/java/io/dure/sim", ".java"));
+          + text(TESTS.stream().filter(file -> file.toString().contains("/io/dure/sim/")).toList());
 
   private static final String MAIN_AND_TOOLS = MAIN + TOOLS;
 
@@ -446,8 +452,8 @@ class DocsTest {
 
   private static Map<String, String> classes() {
     Map<String, String> classes = new LinkedHashMap<>();
-    for (String root : List.of("broker/src", "checks")) {
-      for (Path file : files(root, ".java")) {
+    for (List<Path> files : List.of(PRODUCT, TESTS)) {
+      for (Path file : files) {
         String text = text(List.of(file));
         String top = file.getFileName().toString().replace(".java", "");
         String in = PACKAGE.matcher(text).results().findFirst().map(m -> m.group(1)).orElse("");
@@ -503,17 +509,10 @@ class DocsTest {
   // ---- files as text ----
 
   private static List<Path> files(String root, String ending) {
-    try (Stream<Path> files = Files.walk(ROOT.resolve(root))) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(ROOT::relativize)
-          .filter(file -> file.toString().endsWith(ending))
-          .filter(file -> !file.toString().matches(".*/(target|node_modules)/.*"))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Repository.filesBelow(root).stream()
+        .map(ROOT::relativize)
+        .filter(file -> file.toString().endsWith(ending))
+        .toList();
   }
 
   private static String text(List<Path> files) {

@@ -2,13 +2,13 @@ package io.dure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,15 +30,13 @@ class SizeLimitsTest {
           "java/io/dure/log/segment/Segment.java", 560,
           "java/io/dure/durability/Durability.java", 505);
 
-  private static final Path PRODUCT = Path.of("src/main");
-
   @Test
   void onlyListedFilesExceedTheLineLimit() throws IOException {
     Map<String, Integer> tooLong = new TreeMap<>();
     for (Path file : sources()) {
       int lines = Files.readAllLines(file).size();
       if (lines > MAX_LINES) {
-        tooLong.put(PRODUCT.relativize(file).toString(), lines);
+        tooLong.put(file.toString().replaceFirst(".*/src/main/", ""), lines);
       }
     }
     assertThat(tooLong).containsOnlyKeys(LONG_FILES.keySet());
@@ -47,7 +45,7 @@ class SizeLimitsTest {
   }
 
   @Test
-  void noPackageExceedsTheFileLimit() throws IOException {
+  void noPackageExceedsTheFileLimit() {
     Map<Path, Integer> packages = new TreeMap<>();
     sources().stream()
         .filter(file -> file.toString().endsWith(".java"))
@@ -57,9 +55,9 @@ class SizeLimitsTest {
     assertThat(packages).isEmpty();
   }
 
-  private static List<Path> sources() throws IOException {
-    try (Stream<Path> files = Files.walk(PRODUCT)) {
-      return files.filter(file -> file.toString().matches(".*\\.(java|js|css)")).toList();
-    }
+  private static List<Path> sources() {
+    return Repository.productFiles().stream()
+        .filter(file -> file.toString().matches(".*\\.(java|js|css)"))
+        .toList();
   }
 }

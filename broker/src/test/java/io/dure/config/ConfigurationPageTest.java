@@ -2,6 +2,7 @@ package io.dure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.config.Setting.Trait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that {@code docs/configuration.md} matches the setting declarations. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Path.of("../docs/configuration.md");
+  private static final Path PAGE = Repository.file("docs/configuration.md");
 
   private static final String INTRODUCTION =
       """

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.broker.PermissionsTable;
 import io.dure.wire.Apis;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * the page.
  */
 class ProtocolPageTest {
-  private static final Path PAGE = Path.of("../docs", "protocol.md");
+  private static final Path PAGE = Repository.file("docs/protocol.md");
 
   private static final String TEMPLATE =
       """

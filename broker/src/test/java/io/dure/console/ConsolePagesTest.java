@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.base.Repository;
 import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.http.OriginCheck;
@@ -31,7 +32,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,7 +317,7 @@ class ConsolePagesTest {
     for (String file : List.of("grafana.json", "alerts.yml")) {
       List<String> asked =
           Pattern.compile("dure_\\w+")
-              .matcher(Files.readString(Path.of("../docs/monitoring", file)))
+              .matcher(Files.readString(Repository.file("docs/monitoring/" + file)))
               .results()
               .map(MatchResult::group)
               .distinct()

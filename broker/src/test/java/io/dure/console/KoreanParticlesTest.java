@@ -2,13 +2,13 @@ package io.dure.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,13 +22,14 @@ class KoreanParticlesTest {
   @Test
   void noParticleDependsOnPlaceholder() throws IOException {
     List<String> found = new ArrayList<>();
-    for (String directory : List.of("src/main/resources/console", "src/main/java/io/dure/doctor")) {
-      try (Stream<Path> files = Files.walk(Path.of(directory))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          Files.readAllLines(file).stream().filter(UNDECIDED.asPredicate()).forEach(found::add);
-        }
-      }
+    List<Path> texts =
+        Repository.productFiles().stream()
+            .filter(file -> file.toString().matches(".*/(resources/console|io/dure/doctor)/.*"))
+            .toList();
+    for (Path file : texts) {
+      Files.readAllLines(file).stream().filter(UNDECIDED.asPredicate()).forEach(found::add);
     }
+    assertThat(texts).isNotEmpty();
     assertThat(found).isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package io.dure.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.durability.Evidence.Unflushed;
 import io.dure.replication.ReplicaState;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Compares the decision table with the one in the design page, for every combination of evidence.
  */
 class CompletenessTest {
-  private static final Path PAGE = Path.of("../docs/design/durability.md");
+  private static final Path PAGE = Repository.file("docs/design/durability.md");
   private static final ReplicaState JOINED = new ReplicaState(3, 2);
 
   /** A combination of evidence and its table cells in the design page. */

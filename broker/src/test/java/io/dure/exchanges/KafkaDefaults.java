@@ -1,5 +1,6 @@
 package io.dure.exchanges;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 final class KafkaDefaults {
   /** The file in which Dure looks up settings that it does not define. */
   static final Path FILE =
-      Path.of("src/main/resources/io/dure/server/config/kafka-settings.properties");
+      Repository.file("broker/src/main/resources/io/dure/server/config/kafka-settings.properties");
 
   private KafkaDefaults() {}
 

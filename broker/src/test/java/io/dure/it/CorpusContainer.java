@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import org.awaitility.Awaitility;
  */
 final class CorpusContainer {
   static final Duration TIMEOUT = Duration.ofSeconds(90);
-  private static final Path IMAGE = Path.of("../packaging/image");
+  private static final Path IMAGE = Repository.file("packaging/image");
 
   private final CorpusCase corpusCase;
   private final CorpusCase.Service service;

@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.it.DureProcess.Result;
 import io.dure.text.ShellWord;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ class QueueCommandsIT {
 
   @Test
   void everyCommandOfTheManualSucceeds() throws Exception {
-    String page = Files.readString(Path.of("../docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/queues.md"));
     var output = new StringBuilder();
     for (String line :
         SHELL_BLOCK.matcher(page).results().flatMap(block -> block.group(1).lines()).toList()) {

@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.it.DureProcess.Result;
 import io.dure.text.ShellWord;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ class QueueRemediesIT {
   }
 
   private void runTheManual() throws Exception {
-    String page = Files.readString(Path.of("../docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/queues.md"));
     String block =
         page.split("## Retry, skip or reject one record", 2)[1].split("```(sh)?\n", 3)[1];
     var output = new StringBuilder();

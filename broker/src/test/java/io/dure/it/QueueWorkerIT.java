@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.client.ShareFetchRounds;
 import io.dure.it.DureProcess.Result;
 import io.dure.text.ShellWord;
@@ -63,7 +64,7 @@ class QueueWorkerIT {
 
   @Test
   void quickStartEndsWithAnEmptyPartition() throws Exception {
-    String page = Files.readString(Path.of("../docs/queues.md"));
+    String page = Files.readString(Repository.file("docs/queues.md"));
     String quickStart = SHELL_BLOCK.matcher(page).results().findFirst().orElseThrow().group(1);
     assertThat(quickStart).contains("-p 3", "--to-end");
 

@@ -7,6 +7,7 @@ import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Content;
 import io.dure.backup.store.Stores;
 import io.dure.backup.store.TestSettings;
+import io.dure.base.Repository;
 import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +59,9 @@ public final class S3Server implements AutoCloseable {
 
   private S3Server(Path directory) throws IOException {
     Files.createDirectories(directory);
-    List<String> command = new ArrayList<>(List.of("../scripts/seaweedfs", directory.toString()));
+    List<String> command =
+        new ArrayList<>(
+            List.of(Repository.file("scripts/seaweedfs").toString(), directory.toString()));
     ports.forEach(it -> command.add(it.toString()));
     process =
         new ProcessBuilder(command)

@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.test.FreePorts;
 import io.dure.text.ShellWord;
 import java.io.IOException;
@@ -118,7 +119,7 @@ class TourIT {
   }
 
   private static List<Step> steps(String page) throws IOException {
-    return STEP.matcher(Files.readString(Path.of("..", "docs", page)))
+    return STEP.matcher(Files.readString(Repository.file("docs/" + page)))
         .results()
         .map(found -> new Step(found.group(1), found.group(2) == null ? "" : found.group(2)))
         .toList();

@@ -2,10 +2,10 @@ package io.dure.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.memory.MemoryBudget.Growth;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ class MemoryBudgetTest {
   @ParameterizedTest
   @EnumSource(Budget.class)
   void budgetIsDocumentedWithItsPercentage(Budget budget) throws IOException {
-    assertThat(Files.readString(Path.of("../docs/sizing.md")))
+    assertThat(Files.readString(Repository.file("docs/sizing.md")))
         .contains("| `%s` | %d %% |".formatted(budget.label(), budget.percent));
   }
 

@@ -3,6 +3,7 @@ package io.dure.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,12 +47,13 @@ class CollectorScriptTest {
     String script =
         """
         nproc() { echo %d; }
-        . ../scripts/collector.sh
+        . scripts/collector.sh
         select_collector "$0" "$1"
         echo "$COLLECTOR"
         """
             .formatted(processors);
     var shell = new ProcessBuilder("/bin/sh", "-euc", script, program, cgroup.toString());
+    shell.directory(Repository.ROOT.toFile());
     shell.environment().clear();
     Files.writeString(cgroup.resolve("zgc"), "-Xmx1g\n-XX:+UseZGC\n");
     shell.environment().put("DURE_JVM_OPTS", options.replace("DIRECTORY", cgroup.toString()));

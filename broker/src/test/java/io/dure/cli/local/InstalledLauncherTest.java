@@ -3,6 +3,7 @@ package io.dure.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ class InstalledLauncherTest {
     Path launcher = Files.createDirectories(home.resolve("bin")).resolve("dure");
     Files.writeString(
         launcher,
-        Files.readString(Path.of("../packaging/dure.sh"))
-            .replace("# @COLLECTOR@", Files.readString(Path.of("../scripts/collector.sh"))));
+        Files.readString(Repository.file("packaging/dure.sh"))
+            .replace("# @COLLECTOR@", Files.readString(Repository.file("scripts/collector.sh"))));
     var builder = new ProcessBuilder("/bin/sh", launcher.toString(), "status");
     builder.environment().keySet().retainAll(Set.of("PATH"));
     builder.environment().putAll(variables);

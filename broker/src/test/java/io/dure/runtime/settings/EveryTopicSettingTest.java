@@ -2,6 +2,7 @@ package io.dure.runtime.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Repository;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
 import io.dure.config.Settings;
@@ -12,6 +13,7 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A new setting fails this test until it is classified.
  */
 class EveryTopicSettingTest {
+  private static final List<Path> TEST_SOURCES = Repository.testSources();
+
   /** How a setting is handled. */
   private sealed interface Handling {
     /** The value changes the log settings, and the named log test verifies the effect. */
@@ -214,9 +218,12 @@ class EveryTopicSettingTest {
   }
 
   private static String sourceOf(String test) {
-    try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+    try {
       return Files.readString(
-          files.filter(file -> file.endsWith(test + ".java")).findFirst().orElseThrow());
+          TEST_SOURCES.stream()
+              .filter(file -> file.endsWith(test + ".java"))
+              .findFirst()
+              .orElseThrow());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
