@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Test;
 
 /** Properties that every plan must have, checked on many random clusters. */
 class PlannerPropertiesTest {
-  private static final int SEEDS = Integer.getInteger("balance.seeds", Seeds.scaled(300));
+  /** Some tests assert an average, which requires a sample of this size. */
+  private static final int MIN_SEEDS = 18;
+
+  private static final int SEEDS =
+      Integer.getInteger("balance.seeds", Math.max(MIN_SEEDS, Seeds.scaled(300)));
   private static final int ALL = Integer.MAX_VALUE;
 
   /** Returns a balanced cluster to which one random change has been applied. */
@@ -69,6 +73,7 @@ class PlannerPropertiesTest {
   }
 
   @Test
+  @Tag("seeds")
   void planIsDeterministicAndLeavesClusterBalanced() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Layout layout = changed(new Random(seed), seed % 2 == 0);
@@ -79,6 +84,7 @@ class PlannerPropertiesTest {
   }
 
   @Test
+  @Tag("seeds")
   void individualTopicsAreAlmostAlwaysBalanced() {
     int uneven = 0;
     int unevenLeaders = 0;
@@ -105,6 +111,7 @@ class PlannerPropertiesTest {
    * replicas.
    */
   @Test
+  @Tag("seeds")
   void movedBytesAreWithinTwentyPercentOfLowerBound() {
     long moved = 0;
     long least = 0;
@@ -134,6 +141,7 @@ class PlannerPropertiesTest {
 
   /** Leader changes are almost the only part of a move that clients notice. */
   @Test
+  @Tag("seeds")
   void leaderChangesStayCloseToLowerBound() {
     long changed = 0;
     long least = 0;
@@ -285,6 +293,7 @@ class PlannerPropertiesTest {
   }
 
   @Test
+  @Tag("seeds")
   void largePartitionsAreSpreadAndCountsStayBalanced() {
     double before = 0;
     double after = 0;
@@ -314,6 +323,7 @@ class PlannerPropertiesTest {
 
   /** Brokers start only some of the moves. The rest is replanned from the resulting layout. */
   @Test
+  @Tag("seeds")
   void incrementalLoadBalancingMovesSimilarVolume() {
     long once = 0;
     long incremental = 0;
@@ -351,6 +361,7 @@ class PlannerPropertiesTest {
    * bytes as they gain.
    */
   @Test
+  @Tag("seeds")
   void loadNoiseRarelyTriggersMoves() {
     int checks = 0;
     int found = 0;
@@ -384,6 +395,7 @@ class PlannerPropertiesTest {
 
   /** A new broker receives small replicas, as long as its disk usage stays close to the mean. */
   @Test
+  @Tag("seeds")
   void newBrokerReceivesSmallReplicas() {
     long moved = 0;
     long share = 0;

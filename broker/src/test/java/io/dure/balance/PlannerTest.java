@@ -16,6 +16,7 @@ import io.dure.base.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the planner's moves and their reasons in common scenarios. */
@@ -319,6 +320,7 @@ class PlannerTest {
   }
 
   @Test
+  @Tag("slow")
   void skewedLeadersOf100000PartitionsAreBalancedInOnePlan() {
     // Each broker shares partitions only with its neighbors, and every second broker leads no
     // partitions.

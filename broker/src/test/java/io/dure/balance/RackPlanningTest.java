@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class RackPlanningTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"34, 33, 33, 1000", "34, 33, 33, 100", "48, 48, 4, 100", "4, 3, 3, 100"})
   void workIsLinearInReplicasIfRacksAreUnequal(int a, int b, int c, int partitionsPerTopic) {
     Layout layout = onePerRack(20_000 / partitionsPerTopic, partitionsPerTopic, a, b, c);
@@ -136,6 +138,7 @@ class RackPlanningTest {
   }
 
   @Test
+  @Tag("seeds")
   void randomClustersConvergeWithAllLeadersInFirstRack() {
     for (long seed = 0; seed < Seeds.scaled(300); seed++) {
       Random random = new Random(seed);

@@ -11,11 +11,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link SortedTree} with the JDK's sorted map. */
 class SortedTreeTest {
   @Test
+  @Tag("seeds")
   void behavesLikeSortedMapAndPreservesOldVersions() {
     for (long seed = 0; seed < Seeds.scaled(50); seed++) {
       Random random = new Random(seed);

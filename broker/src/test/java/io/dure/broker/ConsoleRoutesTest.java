@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -320,6 +321,7 @@ class ConsoleRoutesTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @MethodSource("samples")
   void listedPermissionsAreSufficientAndOnlyPostChangesAnything(Sample sample) {
     var scene = Scene.of(sample, sample.needs());
@@ -337,6 +339,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
+  @Tag("slow")
   void eachListedPermissionIsRequired() {
     assertThat(samples()).allSatisfy(ConsoleRoutesTest::assertEachIsRequired);
   }
@@ -364,6 +367,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
+  @Tag("slow")
   void getAndHeadChangeNothingWithTheParametersOfAnyRoute() {
     assertThat(samples()).allSatisfy(ConsoleRoutesTest::assertGetAndHeadChangeNothing);
   }

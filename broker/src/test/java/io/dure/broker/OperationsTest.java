@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -210,6 +211,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("slow")
   void authorizedRequestHasTheDeclaredEffect() {
     forEveryOperation(operation -> {
       List<Outcome> outcomes = new ArrayList<>();

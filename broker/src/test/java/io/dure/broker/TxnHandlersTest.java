@@ -45,6 +45,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -297,6 +298,7 @@ class TxnHandlersTest {
 
   /** Kafka's collections take seconds to add this many partitions in ascending order. */
   @Test
+  @Tag("slow")
   @Timeout(10)
   void addPartitionsHandlesTensOfThousandsOfPartitions() {
     int count = 40_000;

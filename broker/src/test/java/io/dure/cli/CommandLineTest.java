@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -34,6 +35,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("slow")
   void httpPortIsReportedAsNotKafka() throws Exception {
     HttpServer console = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     console.createContext("/", exchange -> exchange.sendResponseHeaders(200, -1));
@@ -73,6 +75,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("slow")
   void subcommandHelpIsIdenticalWhenLoadedAlone() {
     CommandLine all = DureCommand.line();
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the controller spreads work over steps, with a budget of a few dozen records. */
@@ -44,6 +45,7 @@ class BoundedStepsTest {
   }
 
   @Test
+  @Tag("slow")
   void noStepOfAnyScenarioExceedsTheBudget() {
     var costs = LargeClusterScenarios.run(SETTINGS, 7, 1_400, 10, 300);
     // A topic is one atomic batch.

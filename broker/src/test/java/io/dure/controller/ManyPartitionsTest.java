@@ -9,6 +9,7 @@ import io.dure.metadata.TopicImage;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the controller with 100,000 partitions on ten brokers. */
@@ -25,6 +26,7 @@ class ManyPartitionsTest {
   }
 
   @Test
+  @Tag("slow")
   void controllerStaysIdleAndFailsOverWithFewMessages() {
     for (int topic = 0; topic < TOPICS; topic++) {
       cluster.create("t" + topic, PARTITIONS, 3);

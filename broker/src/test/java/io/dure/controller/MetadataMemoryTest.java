@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controller rejects growth of the metadata beyond its memory budget. */
@@ -159,6 +160,7 @@ class MetadataMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void heapOf256MbAccepts20000PartitionsAndRejects30000() {
     limit(MemoryBudgets.ofHeap(247L << 20));
 
@@ -168,6 +170,7 @@ class MetadataMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void heapOf256MbHolds20000AclsBeside10000Partitions() {
     limit(MemoryBudgets.ofHeap(247L << 20));
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +30,7 @@ class ReplayTest {
   private final Map<String, GroupResponse.Joined> joined = new HashMap<>();
 
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void replayedShardMatchesOriginalAfterEveryStep(long seed) {
     var random = new Random(seed);

@@ -33,6 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -315,6 +316,7 @@ class ClientConnectionTest {
   }
 
   @Test
+  @Tag("slow")
   void connectionClosedBeforeBrokerOpensReleasesResources() throws Exception {
     var shortIdleTimeout = new NetSettings(1 << 20, 8L << 20, 500, 100, 1L << 20);
     try (var early = new ToyServer(2, 0, 1, shortIdleTimeout);

@@ -42,6 +42,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * authentication.
  */
 @Timeout(60)
+@Tag("slow")
 class LoginConnectionTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 8 << 20);

@@ -18,11 +18,13 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests client connections to a broker with a 256 MiB heap and 4 MiB for requests. */
 @Timeout(60)
+@Tag("slow")
 class OverloadedConnectionTest {
   private static final int LARGE_BYTES = 5 << 20;
 

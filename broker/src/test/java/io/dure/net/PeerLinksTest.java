@@ -27,11 +27,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests connections between two brokers over real sockets. */
 @Timeout(30)
+@Tag("slow")
 class PeerLinksTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);

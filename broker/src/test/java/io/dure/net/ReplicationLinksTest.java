@@ -25,9 +25,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connections that each event loop opens for its replicas. */
+@Tag("slow")
 class ReplicationLinksTest {
   private static final NetSettings SETTINGS =
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);

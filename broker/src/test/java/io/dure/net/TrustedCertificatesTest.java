@@ -28,12 +28,14 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which certificates identify a client or a broker, and for how long. */
 @Timeout(60)
+@Tag("slow")
 class TrustedCertificatesTest {
   private static final NetSettings SETTINGS = NetSettings.defaults();
 

@@ -12,6 +12,7 @@ import io.dure.sim.SimNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how quickly the partitions of a frozen broker accept writes again. */
@@ -21,6 +22,7 @@ class FrozenLeaderTest {
   private static final long BUDGET_MS = 1_000;
 
   @Test
+  @Tag("slow")
   void frozenLeaderIsReplacedWithinOneSecondEvenAfterRestarts() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimCluster cluster = new SimCluster(seed, 3, 1).startAll();

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -86,6 +87,7 @@ class LoadBalancingTest {
   }
 
   @Test
+  @Tag("slow")
   void evenLoadCausesNoReassignment() {
     create(1);
     List<List<NodeId>> before = replicas();
@@ -97,6 +99,7 @@ class LoadBalancingTest {
   }
 
   @Test
+  @Tag("slow")
   void partitionsMoveOffOverloadedBroker() {
     create(1);
     List<NodeId> before = partitions().stream().map(p -> p.replicas().getFirst()).toList();
@@ -120,6 +123,7 @@ class LoadBalancingTest {
   }
 
   @Test
+  @Tag("slow")
   void busyLeadersAreSpreadAcrossBrokers() {
     create(3);
     List<NodeId> before = partitions().stream().map(p -> p.replicas().getFirst()).toList();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ class StarvedMachineTest {
   private static final int LONGEST_FLUSH_US = 2_000_000;
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(longs = {1, 2, 3, 4})
   void electionsConvergeOnOverloadedMachine(long seed) {
     SimCluster cluster = new SimCluster(seed, 3, 1).startAll();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -321,6 +322,7 @@ class UncleanRestartWaitTest {
    * both.
    */
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(ints = {0, 5, 15, 30, 100, 250, 3_000})
   void survivorOfTwoKillsElectsImmediately(int gapMs) {
     for (int first = 1; first <= 3; first++) {

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In schemas and records, a single quote stands for a double quote. */
@@ -35,6 +36,7 @@ class SchemaEncoderTest {
   }
 
   @Test
+  @Tag("slow")
   void decodedRecordsOfConfluentsSerializersAreEncodedToTheSameBytes() {
     for (String name : List.of("avro", "protobuf", "protobufNested", "json")) {
       byte[] data = registry.record(name);

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,6 +260,7 @@ class RecordFilterTest {
   }
 
   @Test
+  @Tag("slow")
   void workForOneRecordIsBounded() {
     byte[] large =
         utf8("{\"s\":\"" + "a".repeat(200_000) + "\",\"l\":[" + "1,".repeat(200) + "1]}");
@@ -285,6 +287,7 @@ class RecordFilterTest {
   }
 
   @Test
+  @Tag("slow")
   void malformedAndUnboundedExpressionsAreRejected() {
     for (String expression :
         List.of(

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link AclSet} with a linear search of a list. */
@@ -14,6 +15,7 @@ class AclSetTest {
   private static final int SEEDS = Seeds.scaled(60);
 
   @Test
+  @Tag("seeds")
   void behavesLikeSetAndPreservesOldVersions() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var random = new Random(seed);
@@ -47,6 +49,7 @@ class AclSetTest {
   }
 
   @Test
+  @Tag("seeds")
   void filtersMatchLinearSearch() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var random = new Random(seed);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,6 +35,7 @@ class IdempotentChaosTest {
   private int newestEpoch;
 
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void idempotentBatchesAreWrittenOnceAndInOrder(long seed) {
     SimCluster cluster =

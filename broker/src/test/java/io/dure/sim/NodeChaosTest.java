@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,6 +43,7 @@ class NodeChaosTest {
   private final Map<Position, String> read = new HashMap<>();
 
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void acknowledgedRecordsSurviveFaultsAndWritesResume(long seed) {
     SimCluster cluster =

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a reader returns exactly the batches of its series, or names the damaged object. */
@@ -33,6 +34,7 @@ class ChunkReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void everyFlippedBitAndTruncationNamesTheObject() {
     var compacted =
         List.of(empty(0, 4, 1), batch(4, 5, 1), empty(5, 8, 1), empty(8, 12, 2), batch(12, 13, 3));

@@ -13,6 +13,7 @@ import io.dure.model.Chunk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a chunk has exactly the batches of its log, or is not written. */
@@ -90,6 +91,7 @@ class ChunkScanTest {
   }
 
   @Test
+  @Tag("slow")
   void noFlippedBitOfASegmentReachesTheBackup() {
     var log = List.of(empty(0, 4, 1), batch(4, 8, 1), empty(8, 12, 2), batch(12, 16, 2));
     LogView.Extent extent = chunks.extent(log);

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RestorePointTest {
@@ -141,6 +142,7 @@ class RestorePointTest {
   }
 
   @Test
+  @Tag("slow")
   void smallObjectThatWouldFillTheHeapIsRejected() {
     int maxEntries = Trailer.MAX_BYTES / 128;
     var none = ByteBuffer.allocate(0);

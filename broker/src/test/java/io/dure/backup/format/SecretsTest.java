@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each operation derives a key, which is slow, so the tests share one ciphertext. */
+@Tag("slow")
 class SecretsTest {
   private static final String SECRET = "비밀 passphrase";
   private static final List<ByteBuffer> RECORDS = List.of(ISO_8859_1.encode("alice's stored key"));

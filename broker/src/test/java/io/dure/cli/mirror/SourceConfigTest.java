@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.JaasContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class SourceConfigTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(strings = {"JKS", "PKCS12"})
   void storesAreInlinedAsPemThatIsReadAgain(String type) throws Exception {
     PrivateKeyEntry ca = TestCertificates.newCa("CN=ca");

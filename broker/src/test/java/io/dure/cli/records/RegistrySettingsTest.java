@@ -20,6 +20,7 @@ import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,11 +94,13 @@ class RegistrySettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void consumeAppliesTlsSettings() throws Exception {
     assertAppliesTlsSettings(Reader.CONSUME);
   }
 
   @Test
+  @Tag("slow")
   void consoleAppliesTlsSettings() throws Exception {
     assertAppliesTlsSettings(Reader.CONSOLE);
   }

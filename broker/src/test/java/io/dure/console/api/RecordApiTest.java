@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests paginated reads of records from partitions with different leaders. */
@@ -145,6 +146,7 @@ class RecordApiTest {
   }
 
   @Test
+  @Tag("slow")
   void paginationReturnsEachRecordOnceInTimestampOrder() {
     for (int seed = 0; seed < 5; seed++) {
       deleteAll();

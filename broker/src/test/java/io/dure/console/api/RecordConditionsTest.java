@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests searches by key, header, field, words and time on a topic with three leaders. */
@@ -104,6 +105,7 @@ class RecordConditionsTest {
   }
 
   @Test
+  @Tag("slow")
   void eachUnexaminedRecordIsCountedOnceAcrossPages() {
     for (int i = 0; i < 60; i++) {
       store(i % 3, 6_000 + i, "k", i % 4 == 0 ? "{\"n\":1}" : "text", "app");

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class ConsoleTlsTest {
   }
 
   @Test
+  @Tag("slow")
   void nonLoopbackConsoleRequiresSameCertificatesAsBrokerListener(@TempDir Path directory)
       throws Exception {
     var ca = CertificateAuthority.create(directory, "ours");
@@ -80,6 +82,7 @@ class ConsoleTlsTest {
   }
 
   @Test
+  @Tag("slow")
   void clientCertificateLogsInAndCookiesAreSecure(@TempDir Path directory) throws Exception {
     var ca = CertificateAuthority.create(directory, "ours");
     ca.issue("broker", 30);
@@ -123,6 +126,7 @@ class ConsoleTlsTest {
   }
 
   @Test
+  @Tag("slow")
   void requiredCertificateIsCheckedForEveryPageExceptHealth(@TempDir Path directory)
       throws Exception {
     var ca = CertificateAuthority.create(directory, "ours");

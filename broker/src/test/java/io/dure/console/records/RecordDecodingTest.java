@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -117,6 +118,7 @@ class RecordDecodingTest {
   }
 
   @Test
+  @Tag("slow")
   void slowRegistryEndsTheResponseWithoutSkippingRecords() {
     appendFramed(SLOW, 6);
     appendFramed(KNOWN, 6);

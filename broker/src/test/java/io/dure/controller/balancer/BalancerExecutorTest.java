@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -183,6 +184,7 @@ class BalancerExecutorTest {
    * Epoch changes are visible to clients, so they happen in small batches with pauses in between.
    */
   @Test
+  @Tag("slow")
   void newBrokerCausesSmallBatchesOfEpochChanges() {
     create("t", 40);
     advanceTime(3_000);
@@ -527,6 +529,7 @@ class BalancerExecutorTest {
   }
 
   @Test
+  @Tag("slow")
   void sustainedDiskSkewIsBalancedAndReplicaCountsStayEven() {
     createSkewedCluster();
     advanceReportingLoads(60_000);
@@ -547,6 +550,7 @@ class BalancerExecutorTest {
 
   /** A rebalance that followed changing loads might never finish. */
   @Test
+  @Tag("slow")
   void rebalanceInProgressUsesInitialLoads() {
     createSkewedCluster();
     advanceReportingLoads(180_000);
@@ -566,6 +570,7 @@ class BalancerExecutorTest {
   }
 
   @Test
+  @Tag("slow")
   void loadRebalanceIsFollowedByCooldown() {
     createSkewedCluster();
     advanceReportingLoads(180_000);
@@ -582,6 +587,7 @@ class BalancerExecutorTest {
   }
 
   @Test
+  @Tag("slow")
   void newControllerWaitsForLoadReportsBeforeBalancingLoad() {
     createSkewedCluster();
     for (int i = 0; i < 6; i++) {
@@ -605,6 +611,7 @@ class BalancerExecutorTest {
   }
 
   @Test
+  @Tag("slow")
   void loadReportsFromNonLeadersAreIgnored() {
     createSkewedCluster();
     bytes = _ -> GB;
@@ -627,6 +634,7 @@ class BalancerExecutorTest {
 
   /** Sizes and rates fluctuate constantly, and once a minute one broker is briefly busy. */
   @Test
+  @Tag("slow")
   void transientLoadMovesNoReplicas() {
     join(4);
     create("t", 24);
@@ -646,6 +654,7 @@ class BalancerExecutorTest {
   }
 
   @Test
+  @Tag("slow")
   void busyLeadersAreSwappedWithIdleLeaders() {
     create("t", 12);
     rates = partition -> partition.id().index() % 3 == 0 ? 30L << 20 : 1L << 20;

@@ -3,6 +3,7 @@ package io.dure.controller.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,8 @@ class ElectionsUnderFaultsTest {
   private static final int SEEDS = Integer.getInteger("elections.seeds", Seeds.scaled(300));
 
   @Test
+  @Tag("slow")
+  @Tag("seeds")
   void leadersHaveAllCommittedRecordsAndPreferredReplicaEventuallyLeads() {
     long appointments = 0;
     long plannedReturns = 0;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which replicas are eligible to lead, given the fence responses. */
@@ -76,6 +77,7 @@ class FenceResponsesTest {
    * offset that this quorum reaches in the full set of responses.
    */
   @Test
+  @Tag("slow")
   void replicaThatMayLackCommittedRecordIsNeverEligible() {
     Random random = new Random(1);
     for (int round = 0; round < 20_000; round++) {

@@ -9,6 +9,7 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.ControllerEvent;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how leadership returns to the preferred replicas. */
@@ -117,6 +118,7 @@ class PreferredLeaderElectionTest {
   }
 
   @Test
+  @Tag("slow")
   void leadersAreBalancedWithinTenSecondsOfRestart() {
     TestCluster many = TestCluster.of(3);
     many.create("m", 3_000, 3);

@@ -11,6 +11,7 @@ import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.format.ImageSnapshot;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the controller records join tokens. */
@@ -72,6 +73,7 @@ class JoinTokenChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void fullTableAcceptsRevocationsAndEmptiesAfterExpiry() {
     for (int i = 0; i < JoinTokenChanges.MAX_TOKENS; i++) {
       assertThat(accepts(JoinTokenEvent.CREATE, token("t" + i, 1))).isTrue();

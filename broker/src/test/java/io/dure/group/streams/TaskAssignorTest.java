@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the assignor's properties on random groups, and compares it with Kafka's. */
@@ -276,6 +277,7 @@ class TaskAssignorTest {
   }
 
   @Test
+  @Tag("slow")
   void balanceIsBetterThanKafkasWithAboutAsManyMoves() {
     for (Shape shape : List.of(Shape.PLAIN, Shape.UNEQUAL)) {
       Map<String, Double> ours = totals(shape, Application::assign);

@@ -24,6 +24,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.group.streams.StreamsTopology;
 import org.apache.kafka.coordinator.group.streams.topics.ConfiguredTopology;
 import org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.helpers.NOPLogger;
 
@@ -148,6 +149,7 @@ class TopologyLayoutTest {
   }
 
   @Test
+  @Tag("slow")
   void randomTopologiesHaveKafkasPartitionCountsAndStatuses() {
     var statuses = new TreeSet<String>();
     for (int seed = 0; seed < Integer.getInteger("topology.seeds", 1_000); seed++) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -452,6 +453,7 @@ class DamagedLogTest {
 
   /** Damages one file in one way after a clean or unclean shutdown. */
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void logWithAnyDamagedFileOpensWithPrefixAndReportsLoss(long seed) {
     var rng = new SimRng(seed);

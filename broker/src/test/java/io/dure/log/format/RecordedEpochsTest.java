@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -279,6 +280,7 @@ class RecordedEpochsTest {
 
   /** After a truncation or a reset, a follower may replicate a lower epoch than it had before. */
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void crashesKeepFlushedBatchesAndAreNeverDamage(long seed) {
     var rng = new SimRng(seed);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a mirror's coordinator copies topics, settings, group offsets and ACLs. */
@@ -335,6 +336,7 @@ class FollowingTest {
   }
 
   @Test
+  @Tag("slow")
   void tenThousandGroupsAreCopied() {
     for (int i = 1; i < 10_000; i++) {
       source.commit("g" + i, "orders", 1);

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +84,7 @@ class CopiedAclsTest {
 
   /** The source's ACLs and the option change three times, with or without a promoted topic. */
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(booleans = {false, true})
   void copiedResourcesHaveTheSourcesPermissionsAndOthersNeverMore(boolean hasPromoted) {
     for (int seed = 0; seed < 2_000; seed++) {

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the decisions of {@link Promotion} with its rules, for all combinations of inputs. */
@@ -166,6 +167,7 @@ class PromotionTest {
   }
 
   @Test
+  @Tag("slow")
   void missingOldOrFailedReadingNeverAdvances() {
     var failure = List.of(Code.SOURCE_UNREACHABLE.of("", "Denied."));
     long oldestMs = NOW_MS - TIMING.maxReadingAgeMs();
@@ -205,6 +207,7 @@ class PromotionTest {
   }
 
   @Test
+  @Tag("slow")
   void findingBlocksUnlessItIsANoteOrAcceptedOrForOtherTopics() {
     forAll(choose -> {
       Case it = choose.promotion();

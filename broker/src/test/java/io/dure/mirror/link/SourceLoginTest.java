@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class SourceLoginTest {
   }
 
   @Test
+  @Tag("slow")
   void largeRequestAndResponsePassThroughTls() throws Exception {
     byte[] records = new byte[1 << 20];
     new Random(1).nextBytes(records);

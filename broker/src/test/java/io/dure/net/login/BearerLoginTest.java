@@ -18,10 +18,12 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests OAUTHBEARER authentication with tokens from an issuer. */
+@Tag("slow")
 class BearerLoginTest {
   private static final String NEVER = "\"exp\":9000000000";
 

@@ -25,6 +25,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -144,6 +145,7 @@ class IncomingLoginTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @EnumSource(names = "OAUTHBEARER", mode = EnumSource.Mode.EXCLUDE)
   void storedPasswordWorksWithEveryMechanism(Mechanism mechanism) throws Exception {
     assertThat(authenticate(mechanism, "bob", "builder")).isInstanceOf(LoginStep.Complete.class);
@@ -231,6 +233,7 @@ class IncomingLoginTest {
   // ---- failures
 
   @Test
+  @Tag("slow")
   void failureResponseDoesNotRevealWhetherUserExists() throws Exception {
     for (Mechanism mechanism : List.of(Mechanism.PLAIN, Mechanism.SCRAM_SHA_256)) {
       List<SaslAuthenticateResponseData> responses = new ArrayList<>();
@@ -363,6 +366,7 @@ class IncomingLoginTest {
   }
 
   @Test
+  @Tag("slow")
   void logIncludesOnlyExistingUserNames() throws Exception {
     assertThat(((LoginStep.Fail) authenticate("PLAIN", plain("alice", "no"))).reason())
         .contains("alice");
@@ -392,6 +396,7 @@ class IncomingLoginTest {
   // ---- brokers
 
   @ParameterizedTest
+  @Tag("slow")
   @EnumSource(names = "OAUTHBEARER", mode = EnumSource.Mode.EXCLUDE)
   void brokersAuthenticateBeforeMetadataIsLoaded(Mechanism mechanism) throws Exception {
     accounts.brokers(mechanism, "broker", "between us").setKnown(false);

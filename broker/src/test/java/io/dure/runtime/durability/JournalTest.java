@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +152,7 @@ class JournalTest {
 
   /** Journal files are reused, and power is lost at an arbitrary flush. */
   @ParameterizedTest
+  @Tag("seeds")
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void powerLossAtAnyFlushLosesNoRequiredEntry(int part) {
     for (int seed = part * 1_000; seed < part * 1_000 + Seeds.scaled(250); seed++) {

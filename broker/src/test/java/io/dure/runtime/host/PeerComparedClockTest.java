@@ -9,6 +9,7 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a wrong wall clock is detected and causes no deletion. */
@@ -112,6 +113,7 @@ class PeerComparedClockTest {
   }
 
   @Test
+  @Tag("slow")
   void timeRetentionIsSuspendedWhileLeaderClockIsWrong() {
     var cluster = new SimCluster(5, 1, 1).startAll();
     var client = new SimClient(cluster);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,6 +48,7 @@ class MetadataRecoveryTest {
   }
 
   @ParameterizedTest
+  @Tag("seeds")
   @MethodSource("seeds")
   void survivorsRecoverAfterLossOfQuorum(long seed) {
     var random = new Random(seed);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ class MetadataSnapshotterTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"0, 500", "20000, 500", "20001, 1000", "200000, 5000"})
   void intervalGrowsWithThePartitions(int partitions, long interval) {
     var topic = new TopicId(new UUID(1, 1));

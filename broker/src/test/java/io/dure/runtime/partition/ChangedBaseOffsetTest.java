@@ -14,6 +14,7 @@ import io.dure.wire.WireError;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class ChangedBaseOffsetTest {
   }
 
   @Test
+  @Tag("slow")
   void changeInFirstBatchOfReadAfterRestartIsRejectedAndRepaired() {
     cluster.runForMs(2 * NodeSettings.IDLE_MS); // so that recovery does not read the batches
     cluster.voters().forEach(cluster::kill);

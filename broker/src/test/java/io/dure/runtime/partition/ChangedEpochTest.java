@@ -9,6 +9,7 @@ import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a batch whose epoch has changed on disk never replaces a committed batch. */
@@ -23,6 +24,7 @@ class ChangedEpochTest {
   }
 
   @Test
+  @Tag("slow")
   void uncommittedBatchWithEpochOfNextLeaderIsReplaced() {
     client.awaitServing();
     var partition = new PartitionId(client.createTopic("t", 1, 3), 0);

@@ -14,6 +14,7 @@ import io.dure.runtime.partition.repair.RepairRequests;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -189,6 +190,7 @@ class CompactedReplicasTest {
   }
 
   @Test
+  @Tag("slow")
   void pausedAndReconnectedLearnerContinuesItsCopy() {
     CompactedCluster cluster = withLearnerInMidCopy();
     cluster.setCopyRate(0);
@@ -206,6 +208,7 @@ class CompactedReplicasTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(booleans = {true, false})
   void learnerFinishesItsCopyAfterRestart(boolean ofLeader) {
     CompactedCluster cluster = withLearnerInMidCopy();

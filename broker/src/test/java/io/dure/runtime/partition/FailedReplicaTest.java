@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -151,6 +152,7 @@ class FailedReplicaTest {
   }
 
   @Test
+  @Tag("slow")
   void unreadableSegmentDuringCompactionFailsOnlyThatReplica() {
     client.awaitServing();
     PartitionId partition =
@@ -184,6 +186,7 @@ class FailedReplicaTest {
   }
 
   @Test
+  @Tag("slow")
   void replicaCorruptAtTruncationPointReplicatesLogAgain() {
     // An idle log discards the positions of its appends.
     assertCorruptLogIsReplicatedAgain(1, _ -> cluster.runForMs(2 * NodeSettings.IDLE_MS));

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -201,6 +202,7 @@ class FaultyDiskTest {
    * An event loop flushes 20 journaled logs per second, so most of these logs are not flushed yet.
    */
   @Test
+  @Tag("slow")
   void lossOfJournalEndIsDetectedBeforeLogsAreFlushed() {
     start(3, 150, "flushed");
     stopStale();

@@ -11,6 +11,7 @@ import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when an idle partition releases its preallocated disk space. */
@@ -27,6 +28,7 @@ class IdlePartitionsTest {
   private final SimClient client = new SimClient(cluster);
 
   @Test
+  @Tag("slow")
   void preallocatedSpaceIsReleasedGraduallyAfterIdleTimeout() {
     cluster.withTuning(settings -> Modified.of(settings).with(NodeSettings::idleMs, IDLE_MS).get());
     cluster.voters().forEach(cluster::start);

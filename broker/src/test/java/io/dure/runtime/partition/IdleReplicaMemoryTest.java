@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ class IdleReplicaMemoryTest {
   private final SimClient client = new SimClient(cluster);
 
   @Test
+  @Tag("slow")
   void idleReplicaRetainsFewObjectsAndResumes() throws IllegalAccessException {
     cluster.startAll();
     client.awaitServing();

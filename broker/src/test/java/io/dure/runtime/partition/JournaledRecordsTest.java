@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,6 +170,7 @@ class JournaledRecordsTest {
   }
 
   @Test
+  @Tag("slow")
   void manyLowTrafficLogsShareFlushes() {
     start(1);
     NodeId node = cluster.voters().getFirst();

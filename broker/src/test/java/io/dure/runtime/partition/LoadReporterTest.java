@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which partition loads are reported to the controller, and how quickly. */
@@ -92,6 +93,7 @@ class LoadReporterTest {
   }
 
   @Test
+  @Tag("slow")
   void newControllerReceivesFullLoadReports() {
     PartitionId partition = topic();
     NodeId leader = write(partition, 10);
@@ -124,6 +126,7 @@ class LoadReporterTest {
 
   /** As a follower, the new leader has already observed the same traffic. */
   @Test
+  @Tag("slow")
   void newLeaderReportsTrafficImmediately() {
     TopicId topic = topic().topic();
     PartitionId partition =
@@ -150,6 +153,7 @@ class LoadReporterTest {
 
   /** The sender is not notified of a lost report, so reports are repeated. */
   @Test
+  @Tag("slow")
   void lostReportIsResent() {
     PartitionId partition = topic();
     NodeId leader = write(partition, 10);

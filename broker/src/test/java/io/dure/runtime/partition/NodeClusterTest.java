@@ -20,6 +20,7 @@ import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the guarantees of complete nodes: protocol cores, logs and peer streams together. */
@@ -105,6 +106,7 @@ class NodeClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void killedLeaderRejoinsAsFollowerAndRegainsLeadership() {
     SimCluster cluster = new SimCluster(5, 3, 1).startAll();
     SimClient client = new SimClient(cluster);

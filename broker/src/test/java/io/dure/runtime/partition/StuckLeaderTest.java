@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -66,6 +67,7 @@ class StuckLeaderTest {
   }
 
   @Test
+  @Tag("slow")
   void leaderThatReachesNoFollowerIsReplaced() {
     PartitionId partition = partition();
     NodeId stuck = client.leader(partition).orElseThrow();
@@ -104,6 +106,7 @@ class StuckLeaderTest {
   }
 
   @Test
+  @Tag("slow")
   void electionsBackOffWhenNoReplicaCanCommit() {
     PartitionId partition = partition();
     List<NodeId> replicas = image(partition).replicas();

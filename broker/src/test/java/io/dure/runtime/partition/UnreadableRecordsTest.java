@@ -17,6 +17,7 @@ import io.dure.sim.SimCluster;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a client batch that cannot be decompressed does not stop any node. */
@@ -68,6 +69,7 @@ class UnreadableRecordsTest {
   }
 
   @Test
+  @Tag("slow")
   void compactionSkipsUnreadableBatch() {
     PartitionId partition =
         topic(

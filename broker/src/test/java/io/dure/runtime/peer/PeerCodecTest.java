@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that every message round-trips and that malformed input is rejected safely. */
@@ -93,6 +94,7 @@ class PeerCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void corruptFrameThrowsOnlyMalformedData() {
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = bytes(List.of(message(random.nextInt(KINDS)))).array();

@@ -11,6 +11,7 @@ import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimNode.DiskStall;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ class FullDiskLeaderTest extends WrittenCluster {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"3, 1, true, 85", "3, 8, false, 85", "3, 2, false, 40", "5, 2, true, 85"})
   void leadershipLeavesAFullDiskAndReturnsWithSpace(
       int nodes, int loops, boolean controller, int percent) {
@@ -139,6 +141,7 @@ class FullDiskLeaderTest extends WrittenCluster {
   }
 
   @Test
+  @Tag("slow")
   void nodesThatHaveStalledRepeatedlyStillReplaceAFullDisk() {
     startWithReserve(3, 2, 3);
     SimNode full = node(true);

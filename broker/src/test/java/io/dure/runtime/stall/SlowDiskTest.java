@@ -8,6 +8,7 @@ import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,7 @@ class SlowDiskTest extends WrittenCluster {
   private static final long BYTES_PER_SECOND = 900_000;
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"3, 1", "3, 8", "5, 2"})
   void nodeCatchesUpAtTheSpeedOfItsDiskWithoutWithdrawing(int nodes, int loops) {
     var replica = new ReplicaSettings(WINDOW_BYTES, 200, 2_000, 1_000, 10_000, 200);

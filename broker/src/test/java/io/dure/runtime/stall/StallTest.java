@@ -11,6 +11,7 @@ import io.dure.sim.SimNode;
 import io.dure.sim.SimNode.DiskStall;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests complete nodes whose disks stall. */
 class StallTest extends WrittenCluster {
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({
     "1, WRITES, false", "1, WRITES, true", "4, WRITES, false", "4, WRITES, true",
     "8, WRITES, false", "8, WRITES, true", "4, FLUSHES, false", "4, FLUSHES, true"
@@ -41,6 +43,7 @@ class StallTest extends WrittenCluster {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"4, 1, WRITES", "4, 8, WRITES", "5, 2, FLUSHES", "3, 2, WRITES"})
   void repeatedStallsOfANeededReplicaCostNoMoreThanTheyLast(int nodes, int loops, DiskStall kind) {
     start(new SimCluster(3, nodes, loops), 12, 3);
@@ -60,6 +63,7 @@ class StallTest extends WrittenCluster {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"2, 1", "3, 8"})
   void repeatedStallsWithTwoReplicasCostNoMoreThanTheyLast(int nodes, int loops) {
     start(new SimCluster(3, nodes, loops), 6, 2);
@@ -73,6 +77,7 @@ class StallTest extends WrittenCluster {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"1, WRITES", "4, FLUSHES"})
   void leadershipBacksOffAfterRepeatedStallsButTheBrokerFollows(int loops, DiskStall kind) {
     start(3, loops, 3);
@@ -91,6 +96,7 @@ class StallTest extends WrittenCluster {
   }
 
   @Test
+  @Tag("slow")
   void peersThatIgnoreTheAnnouncementDetectTheSilence() {
     start(3, 8, 3);
     cluster.dropMessages(message -> message instanceof PeerMessage.Stall);
@@ -142,6 +148,7 @@ class StallTest extends WrittenCluster {
   }
 
   @Test
+  @Tag("slow")
   void brokersWhoseSharedStorageStallsDoNotWithdraw() {
     start(3, 4, 3);
     cluster.alive().forEach(sim -> sim.stallDisk(DiskStall.FLUSHES));

@@ -14,6 +14,7 @@ import io.dure.sim.SimNode;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +43,7 @@ class DamagedReplicaStatesTest {
   private boolean upgrade;
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"1, ZEROED_SECTOR, false", "1, TRUNCATED, true", "2, TRUNCATED, false"})
   void noAcknowledgedRecordIsLost(int version, Damage damage, boolean cleanStop) {
     upgrade = version == 2;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that replica state that was reported durable survives any crash or power loss. */
@@ -77,6 +78,7 @@ class ReplicaStatesTest {
   }
 
   @Test
+  @Tag("slow")
   void powerLossKeepsStateReportedDurable() {
     for (int seed = 0; seed < 300; seed++) {
       SimRng rng = new SimRng(seed);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -177,6 +178,7 @@ class StateFileFaultsTest {
    * Each process is interrupted at a random flush during startup, migration, writes or shutdown.
    */
   @Test
+  @Tag("slow")
   void powerLossAtAnyFlushCausesNoDamageOrLoss() {
     for (int seed = 0; seed < 300; seed++) {
       var rng = new SimRng(seed);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class FileDiskTest {
 
   /** A broker repeatedly verifies all of its stored data. */
   @Test
+  @Tag("slow")
   void directReadsDoNotLeakMemory() throws IOException {
     assumeThat(MEMORY).exists();
     try (DiskFile file = disk.open("f")) {

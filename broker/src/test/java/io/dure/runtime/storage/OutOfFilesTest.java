@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class OutOfFilesTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void reservedDescriptorsAreUsedLastAndLogStaysIntact() throws Exception {
     Process process =
         new ProcessBuilder(

@@ -32,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -242,6 +243,7 @@ class TailCacheTest {
 
   /** The simulator has one thread and no page cache, so this test uses real ones. */
   @Test
+  @Tag("slow")
   void concurrentAppendsFlushesAndReadsAgreeOnARealDisk(@TempDir Path directory) throws Exception {
     int total = 12 << 20;
     ByteBuffer all = content(0, total);

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class RingWritesTest {
   }
 
   @Test
+  @Tag("slow")
   void completionEndsThePollAndRunsTheCallbackOnce() throws IOException {
     AsyncWrites.Write write =
         file.write(0, List.of(block(0), block(1), block(2)), ended::incrementAndGet);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -71,6 +72,7 @@ class KafkaSettingsTest {
   }
 
   @Test
+  @Tag("slow")
   void everyKafkaDefaultIsAccepted() throws ConfigException {
     var kafka = new KafkaSettings();
     var all = new TreeMap<String, String>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class SharePartitionMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void deadRecordsInTheLastPageDoNotInvalidateTheAnnouncedGrowth() {
     for (int dead = 1; dead < 600; dead += 37) {
       for (int count = 1; count < 1_100; count += 13) {
@@ -39,6 +41,7 @@ class SharePartitionMemoryTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(booleans = {false, true})
   void onlyNewRecordsAddMemoryAndNoMoreThanAnnounced(boolean keyOrder) {
     var random = new Random(1);

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SharePartitionTest {
@@ -282,6 +283,7 @@ class SharePartitionTest {
   }
 
   @Test
+  @Tag("slow")
   void millionWaitingRecordsReserveLessThan75Megabytes() {
     for (boolean keyOrder : List.of(false, true)) {
       var queue = new QueueFixture(settings(5, 2_000, 0, keyOrder, false));

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ class ShelfPropertiesTest {
   private static final int RETRY_MS = 300;
 
   @Test
+  @Tag("slow")
   void deliveriesAreDueInOrderAndComplete() {
     for (int seed = 0; seed < Integer.getInteger("shelf.seeds", 60); seed++) {
       try {

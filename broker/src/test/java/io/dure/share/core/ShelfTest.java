@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Delayed and dead records take almost no memory, and delayed ones stop no due record. */
@@ -94,6 +95,7 @@ class ShelfTest {
   }
 
   @Test
+  @Tag("slow")
   void shelvedRecordsAreDeliveredWhenTheyAreDue() {
     QueueFixture queue = delayed(false, _ -> "x");
     queue.scan();
@@ -165,6 +167,7 @@ class ShelfTest {
   }
 
   @Test
+  @Tag("slow")
   void manyBlockedKeysDoNotStarveALaterOne() {
     QueueFixture queue = delayed(true, i -> "k" + i);
     for (int i = 1; i <= 500; i++) {

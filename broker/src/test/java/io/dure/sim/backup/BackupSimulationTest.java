@@ -16,6 +16,7 @@ class BackupSimulationTest {
   private final BackupSimulation simulation = new BackupSimulation();
 
   @Test
+  @Tag("seeds")
   void backupKeepsItsGuaranteesForEverySeed() {
     Seeds.fromProperties(SOAK_SEEDS)
         .limit(Seeds.scaled(SOAK_SEEDS))

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores whose steps are delayed. */
@@ -132,6 +133,7 @@ class RestoreScenariosTest {
 
   /** The records of some user would be divided between two requests of equal size. */
   @Test
+  @Tag("slow")
   void everyUserIsRestoredWithAllCredentials() {
     var credential = Optional.of(new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 8_192));
     for (ScramMechanism mechanism : ScramMechanism.values()) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tiered topics at the limits of rates, memory and disks, and what operators see of failures. */
@@ -200,6 +201,7 @@ class TierLimitsTest extends TierScenario {
   }
 
   @Test
+  @Tag("slow")
   void failureIsReportedForAMinute() {
     createOffloaded();
     assertThat(problem()).isEmpty();

@@ -16,6 +16,7 @@ class TiersSimulationTest {
   private final TiersSimulation simulation = new TiersSimulation();
 
   @Test
+  @Tag("seeds")
   void tieredStorageKeepsItsGuaranteesForEverySeed() {
     Seeds.fromProperties(SOAK_SEEDS)
         .limit(Seeds.scaled(SOAK_SEEDS))

@@ -3,6 +3,7 @@ package io.dure.sim.compaction;
 import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CompactionSimulationTest {
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void consumersReadLastValueOfEveryKey(long seed) {
     new CompactionSimulation().run(seed, Trace.DISCARD);

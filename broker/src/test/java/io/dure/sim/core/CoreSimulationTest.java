@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Under any schedule and faults, committed records are never lost and reach every replica. */
@@ -13,16 +14,19 @@ class CoreSimulationTest {
   private static final int SEEDS = 500;
 
   @Test
+  @Tag("seeds")
   void partitionKeepsCommittedRecordsForEverySeed() {
     runAll("replication");
   }
 
   @Test
+  @Tag("seeds")
   void quorumKeepsCommittedRecordsForEverySeed() {
     runAll("quorum");
   }
 
   @Test
+  @Tag("slow")
   void sameSeedProducesSameTrace() {
     for (var simulation : CoreSimulation.all()) {
       var first = new ArrayList<String>();

@@ -2,6 +2,7 @@ package io.dure.sim.group;
 
 import io.dure.sim.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ class GroupSimulationTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void partitionsHaveOneOwnerAndAreEventuallyAssigned(long seed) {
     GroupSimulation.check(seed);

@@ -2,6 +2,7 @@ package io.dure.sim.group;
 
 import io.dure.sim.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,6 +13,7 @@ class StreamsSimulationTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
+  @Tag("seeds")
   @MethodSource("seeds")
   void tasksHaveOneActiveOwnerAndAreEventuallyAssigned(long seed) {
     StreamsSimulation.check(seed);

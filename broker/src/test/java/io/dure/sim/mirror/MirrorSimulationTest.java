@@ -19,6 +19,7 @@ class MirrorSimulationTest {
   private final MirrorSimulation simulation = new MirrorSimulation();
 
   @Test
+  @Tag("seeds")
   void mirrorKeepsItsGuaranteesForEverySeed() {
     List<Long> seeds =
         Seeds.fromProperties(SOAK_SEEDS).limit(Seeds.scaled(SOAK_SEEDS)).boxed().toList();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ class NodeSimulationTest {
   private final NodeSimulation simulation = new NodeSimulation();
 
   @Test
+  @Tag("seeds")
   void nodesKeepAcknowledgedRecordsForEverySeed() {
     Seeds.fromProperties(SEEDS)
         .forEach(seed ->
@@ -27,6 +29,8 @@ class NodeSimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("seeds")
   void sameSeedProducesSameTrace() {
     for (long seed = 0; seed < Seeds.scaled(4); seed++) {
       var first = new ArrayList<String>();

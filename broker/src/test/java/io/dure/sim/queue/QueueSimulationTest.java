@@ -22,6 +22,7 @@ class QueueSimulationTest {
   private final QueueSimulation simulation = new QueueSimulation();
 
   @Test
+  @Tag("seeds")
   void shareGroupKeepsItsGuaranteesForEverySeed() {
     Seeds.fromProperties(SOAK_SEEDS)
         .limit(Seeds.scaled(SOAK_SEEDS))
@@ -33,6 +34,7 @@ class QueueSimulationTest {
 
   /** Some leader has two partitions, which must take turns, and reads a few records at a time. */
   @Test
+  @Tag("slow")
   void partitionsThatDoNotFitAtOnceCompleteEveryRecord() {
     assertThatCode(() -> new QueueWorld(SMALL_BUDGET_SEED, Trace.DISCARD, 6, 9_000, false).run())
         .doesNotThrowAnyException();
@@ -40,6 +42,7 @@ class QueueSimulationTest {
 
   /** The budget holds one share-partition, and the neighbor always has a lock. */
   @Test
+  @Tag("slow")
   void busyNeighborDoesNotStopTheGroup() {
     assertThatCode(() -> new QueueWorld(BACKLOG_SEED, Trace.DISCARD, 1, 9_000, true).run())
         .doesNotThrowAnyException();

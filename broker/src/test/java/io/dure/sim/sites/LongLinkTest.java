@@ -10,6 +10,7 @@ import io.dure.sim.SimCluster;
 import io.dure.sim.SimLinks;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ class LongLinkTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(ints = {2, 60, 150, 400})
   void killedControllerIsReplacedInOneElection(int roundTripMs) {
     for (long seed = 0; seed < 5; seed++) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ class ThirdSiteTest {
 
   /** If the third site is the nearer one, leaders commit with it while the other site lags. */
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"4, 40, 10", "40, 4, 1"})
   void leadersMoveBetweenListedSitesWithoutLoss(long betweenMs, long toThirdMs, long intervalMs) {
     writeIntervalMs = intervalMs;

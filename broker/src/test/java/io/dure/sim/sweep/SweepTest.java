@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A fixed sample of the sweep; {@code ./dev sim --sweep} runs all cases. */
 class SweepTest {
   @Test
+  @Tag("slow")
   void smallSampleHasNoViolation() {
     assertSampleHasNoViolation(401);
   }
@@ -56,6 +57,7 @@ class SweepTest {
   }
 
   @Test
+  @Tag("slow")
   void replicaWithLostTailLeadsIfUnverifiedMajorityIsBehind() {
     assertNoViolation(new Sweep.Selection("replicated-killed", Fault.WHOLE_DISK, "restore", 1));
   }
@@ -71,6 +73,7 @@ class SweepTest {
   }
 
   @Test
+  @Tag("slow")
   void metadataLogWithAHoleBelowItsSnapshotAcceptsRecords() {
     assertCasePasses("tiered-rebooted:restore:%/%.log:1");
   }
@@ -86,11 +89,13 @@ class SweepTest {
   }
 
   @Test
+  @Tag("slow")
   void flippedTimeIndexCausesNoWrongLookup() {
     assertNoViolation(new Sweep.Selection("flushed-killed", ".timeindex", "flip", 1));
   }
 
   @Test
+  @Tag("slow")
   void flippedSegmentCausesNoWrongLookup() {
     assertNoViolation(
         new Sweep.Selection("flushed-idle", "t-1/00000000000000000006.log", "flip", 1));
@@ -106,6 +111,7 @@ class SweepTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({
     "--case flushed-killed:delete:t-0, 0",
     "--case flushed-killed:delete:missing, 2",
