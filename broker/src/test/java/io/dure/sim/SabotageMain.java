@@ -1,5 +1,6 @@
 package io.dure.sim;
 
+import io.dure.base.Repository;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringWriter;
@@ -23,7 +24,7 @@ import javax.tools.ToolProvider;
 
 /**
  * Mutation testing: removes one safety rule at a time and checks that the simulator detects it.
- * Each {@code runMutation/*.patch} for the cores, and each patch in the directory of another {@link
+ * Each {@code sabotage/*.patch} for the cores, and each patch in the directory of another {@link
  * Level}, is applied to copies of the files that it changes. The copies are compiled and run in
  * place of the built classes, seed by seed, until an invariant is violated. Fails if a patch does
  * not apply or no seed finds the violation, because the simulator then no longer tests that rule.
@@ -34,15 +35,15 @@ import javax.tools.ToolProvider;
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  * {@code Simulation: CLASS} selects another simulation than that of its level.
  *
- * <p>Usage: {@code [--seeds N] [--level cores|offsets|groups|txn|queues|mirror|backup|tiers|nodes]
- * [--only PART-OF-A-NAME]}. The module root is {@code -Ddure.root}, or the current directory.
+ * <p>The options {@code --level}, {@code --only}, {@code --changed} and {@code --sample} select
+ * patches, and {@code --seeds} limits the search.
  */
 public final class SabotageMain {
   private static final int SEEDS = 20_000;
   private static final int NODE_SEEDS = 1_000;
   private static final int TXN_SEEDS = 8_000;
-  private static final String PATCHES = "src/test/sabotage";
-  private static final String PATCHED = "+++ b/";
+  private static final String OPTIONS =
+      "--seeds N, --level LEVEL, --only PART-OF-A-NAME, --changed COMMIT, --sample N";
 
   /**
    * The simulation that a patch is tested with. Patches for the cores are directly in {@code
@@ -133,54 +134,68 @@ public final class SabotageMain {
     if (System.getProperty("dure.test.log") == null) {
       System.setProperty("dure.test.log", "OFF"); // the nodes log every fault
     }
-    int seeds = SEEDS;
-    String only = "";
-    String level = "";
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      switch (args[i]) {
-        case "--seeds" -> seeds = Integer.parseInt(args[i + 1]);
-        case "--only" -> only = args[i + 1];
-        case "--level" -> level = args[i + 1];
-        default -> {
-          out.println(
-              "unknown option "
-                  + args[i]
-                  + "; valid options: --seeds N, --level LEVEL, --only PART-OF-A-NAME");
-          return 2;
-        }
-      }
+    Options options;
+    try {
+      options = Options.parse(args);
+    } catch (IllegalArgumentException e) {
+      out.println(e.getMessage() + "; valid options: " + OPTIONS);
+      return 2;
     }
-    Path root = Path.of(System.getProperty("dure.root", ".")).toAbsolutePath().normalize();
     int missed = 0;
-    int run = 0;
-    for (Path patch : patches(root)) {
-      String name = root.resolve(PATCHES).relativize(patch).toString().replace(".patch", "");
-      if (name.contains(only) && Level.of(patch).isNamed(level)) {
-        long startedNs = System.nanoTime();
-        String verdict = runMutation(root, patch, seeds);
-        boolean caught = verdict.startsWith("caught");
-        double seconds = (System.nanoTime() - startedNs) / 1e9;
-        out.printf("%-52s %5.1f s  %s%n", name, seconds, verdict);
-        missed += caught ? 0 : 1;
-        run++;
+    for (Path patch : options.patches()) {
+      long startedNs = System.nanoTime();
+      String verdict = runMutation(patch, options.seeds());
+      double seconds = (System.nanoTime() - startedNs) / 1e9;
+      out.printf("%-52s %5.1f s  %s%n", PatchSelection.name(patch), seconds, verdict);
+      missed += verdict.startsWith("caught") ? 0 : 1;
+    }
+    out.printf("%d mutations, %d not caught%n", options.patches().size(), missed);
+    return missed == 0 ? 0 : 1;
+  }
+
+  private record Options(List<Path> patches, int seeds) {
+    static Options parse(String[] args) throws IOException, InterruptedException {
+      Map<String, String> given = new HashMap<>();
+      for (int i = 0; i < args.length; i += 2) {
+        if (!OPTIONS.contains(args[i] + " ") || !args[i].startsWith("--")) {
+          throw new IllegalArgumentException("unknown option " + args[i]);
+        } else if (i + 1 == args.length) {
+          throw new IllegalArgumentException(args[i] + " requires a value");
+        }
+        given.put(args[i], args[i + 1]);
       }
+      List<Path> patches =
+          PatchSelection.all().stream()
+              .filter(
+                  patch -> PatchSelection.name(patch).contains(given.getOrDefault("--only", "")))
+              .filter(patch -> Level.of(patch).isNamed(given.getOrDefault("--level", "")))
+              .toList();
+      if (patches.isEmpty()) {
+        throw new IllegalArgumentException("no patch has that name and level");
+      }
+      if (given.containsKey("--changed")) {
+        patches = PatchSelection.changedSince(given.get("--changed"), patches);
+      }
+      return new Options(
+          PatchSelection.sample(count(given, "--sample", patches.size()), patches),
+          count(given, "--seeds", SEEDS));
     }
-    out.printf("%d mutations, %d not caught%n", run, missed);
-    return missed == 0 && run > 0 ? 0 : 1;
+
+    private static int count(Map<String, String> given, String option, int otherwise) {
+      String value = given.get(option);
+      if (value != null && !value.matches("[1-9][0-9]{0,8}")) {
+        throw new IllegalArgumentException(option + " requires a positive number, not " + value);
+      }
+      return value == null ? otherwise : Integer.parseInt(value);
+    }
   }
 
-  private static List<Path> patches(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root.resolve(PATCHES))) {
-      return files.filter(f -> f.toString().endsWith(".patch")).sorted().toList();
-    }
-  }
-
-  private static String runMutation(Path root, Path patch, int seeds) throws Exception {
+  private static String runMutation(Path patch, int seeds) throws Exception {
     Path work = Files.createTempDirectory("dure-sabotage");
     var before = (Properties) System.getProperties().clone();
     try {
       Level level = Level.of(patch);
-      List<Path> sources = copyPatched(root, work, patch);
+      List<Path> sources = copyPatched(work, patch);
       String rejected = apply(work, patch);
       if (!rejected.isEmpty()) {
         return "DOES NOT APPLY: " + rejected;
@@ -240,14 +255,11 @@ public final class SabotageMain {
   }
 
   /** Copies the files that the patch changes, and returns the copies. */
-  private static List<Path> copyPatched(Path root, Path work, Path patch) throws IOException {
+  private static List<Path> copyPatched(Path work, Path patch) throws IOException {
     List<Path> copies = new ArrayList<>();
-    for (String line : Files.readAllLines(patch)) {
-      if (line.startsWith(PATCHED)) {
-        String name = line.substring(PATCHED.length()).strip();
-        Files.createDirectories(work.resolve(name).getParent());
-        copies.add(Files.copy(root.resolve(name), work.resolve(name)));
-      }
+    for (String name : PatchSelection.patchedFiles(patch)) {
+      Files.createDirectories(work.resolve(name).getParent());
+      copies.add(Files.copy(Repository.file(name), work.resolve(name)));
     }
     return copies;
   }
