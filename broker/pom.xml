@@ -15,9 +15,10 @@
   <description>A Kafka-compatible broker cluster</description>
 
   <properties>
-    <!-- The number of seeds per simulation test; ./dev soak and ./dev sim run more. -->
-    <sim.seeds>15</sim.seeds>
+    <!-- The number of seeds per simulation test; ./dev check, ./dev soak and ./dev sim run more. -->
+    <sim.seeds>1</sim.seeds>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencyManagement>
@@ -338,16 +339,16 @@
   </build>
 
   <profiles>
-    <!-- Tests tagged soak run only when selected with -Dtest or by ./dev soak. -->
+    <!-- Maven runs the tests of ./dev test, unless -Dtest or -Dgroups selects others. -->
     <profile>
-      <id>without-soak</id>
+      <id>quick-tests</id>
       <activation>
         <property>
           <name>!test</name>
         </property>
       </activation>
       <properties>
-        <excludedGroups>soak</excludedGroups>
+        <groups>!slow &amp; !soak</groups>
       </properties>
     </profile>
     <!-- Error Prone and NullAway check the product in every compilation without -Dquick, which ./dure, ./dev compile

@@ -110,30 +110,42 @@ find_maven() {
 On Debian or Ubuntu: apt-get install maven"
 }
 
-# maven DIRECTORY [ARGS…]: runs Maven on the selected JDK. A JAVA_HOME of Java 17 also works, through the toolchains
-# plugin. Resumable downloads are disabled, because concurrent Maven 3.8 processes would share their partial files.
+# The optimizing JIT compiler would occupy a second CPU without making it faster, and
+# a small initial heap causes hundreds of collections.
+MAVEN_FLAGS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -Xms512m'
+MAVEN_FLAGS+=' --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED'
+[[ "$OSTYPE" != linux* ]] || MAVEN_FLAGS+=' -XX:+UseTransparentHugePages'
+readonly MAVEN_FLAGS
+
+# maven DIRECTORY [ARGS…]: runs Maven on the selected JDK. Resumable downloads are disabled, because concurrent builds
+# with Maven 3.8 would share their partial files.
 maven() {
-  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED}" \
-    mvn -B -Daether.connector.resumeDownloads=false -f "$1/pom.xml" "${@:2}"
+  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:-$MAVEN_FLAGS}" mvn -B -Daether.connector.resumeDownloads=false -f "$1/pom.xml" "${@:2}"
 }
 
-# maven_broker [ARGS…]: runs Maven on the broker and on dure-test, which the broker's tests use.
-maven_broker() {
-  maven "$ROOT" -pl dure-test,broker "$@"
+# maven_modules [ARGS…]: runs Maven on this checkout, and builds independent modules in parallel. All builds run up to
+# the phase package, because Maven compiles a module again when a dependency changes between a directory and a jar.
+maven_modules() {
+  maven "$ROOT" -T 1C "$@"
 }
 
-# is_current FILE MODULE [PATH…]: whether FILE is newer than the module's main sources, its poms and the PATHs.
+readonly PRODUCT_SOURCES=("$ROOT"/broker/{src/main,pom.xml})
+# The module that assembles dure.jar.
+readonly SERVER_MODULE=broker
+
+# is_current FILE PATH…: whether FILE is newer than the root pom and everything in the PATHs.
 is_current() {
-  [[ -f "$1" && -z "$(find "$ROOT/$2/src/main" "$ROOT/$2/pom.xml" "$ROOT/pom.xml" "${@:3}" -newer "$1" -print)" ]]
+  [[ -f "$1" && -z "$(find "$ROOT/pom.xml" "${@:2}" -newer "$1" -print)" ]]
 }
 
-# build_module MODULE JAR [PATH…]: packages a module and the modules that it depends on, unless target/JAR is current.
+# build_module MODULE JAR [PATH…]: packages a module and the modules that it depends on, unless target/JAR is newer than
+# the module's sources and the PATHs.
 build_module() {
-  ! is_current "$ROOT/$1/target/$2" "$1" "${@:3}" || return 0
+  ! is_current "$ROOT/$1/target/$2" "$ROOT/$1"/{src/main,pom.xml} "${@:3}" || return 0
   find_maven
   printf 'building %s\n' "$1" >&2
   rm -rf "${ROOT:?}/$1/target/lib" "${ROOT:?}/$1/target/$2"
-  maven "$ROOT" -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
+  maven_modules -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
 }
 
 # Flags for both brokers and commands. The startup caches are valid only with these flags, and with any
@@ -160,7 +172,7 @@ readonly COMMAND_MAIN=io.dure.cli.Main
 readonly RECOVER_MAIN=io.dure.server.RecoverMain
 
 app_is_current() {
-  is_current "$ROOT/target/app/dure.jar" broker
+  is_current "$ROOT/target/app/dure.jar" "${PRODUCT_SOURCES[@]}"
 }
 
 # Waits for other builds, and holds the lock until the calling subshell exits. Without flock, the lock is a symbolic
@@ -193,12 +205,13 @@ build_app() {
     lock_build
     app_is_current && exit 0
     started=$SECONDS
-    printf 'building Dure (this takes a few seconds, or a few minutes if dependencies must be downloaded)\n' >&2
+    printf 'building Dure (this takes up to two minutes, and longer if dependencies must be downloaded)\n' >&2
     : > "$ROOT/target/build.log"
     report_progress "$ROOT/target/build.log" "$started" "${BASHPID:-$$}" &
     reporter=$!
-    if ! is_current "$ROOT/broker/target/dure.jar" broker \
-      && ! maven_broker -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
+    built="$ROOT/$SERVER_MODULE/target"
+    if ! is_current "$built/dure.jar" "${PRODUCT_SOURCES[@]}" \
+      && ! maven_modules -Dquick -Dmaven.test.skip=true -pl "$SERVER_MODULE" -am package > "$ROOT/target/build.log" 2>&1; then
       stop_reporting "$reporter"
       printf 'the build failed; last lines of %s:\n' "$ROOT/target/build.log" >&2
       tail -n 40 "$ROOT/target/build.log" >&2
@@ -208,13 +221,13 @@ build_app() {
     rm -f "$ROOT"/target/app/*.aot
     # A running broker has its jars mapped, so replace them by renaming and never overwrite them in place.
     mkdir -p "$ROOT/target/app/lib"
-    for lib in "$ROOT"/broker/target/lib/*.jar; do
+    for lib in "$built"/lib/*.jar; do
       [[ -f "$ROOT/target/app/lib/${lib##*/}" ]] || add_library "$lib"
     done
     for lib in "$ROOT"/target/app/lib/*.jar; do
-      [[ -f "$ROOT/broker/target/lib/${lib##*/}" ]] || rm -f "$lib"
+      [[ -f "$built/lib/${lib##*/}" ]] || rm -f "$lib"
     done
-    cp "$ROOT/broker/target/dure.jar" "$ROOT/target/app/.dure.jar.new"
+    cp "$built/dure.jar" "$ROOT/target/app/.dure.jar.new"
     mv -f "$ROOT/target/app/.dure.jar.new" "$ROOT/target/app/dure.jar"
     printf '%s\n' "$JDK" > "$ROOT/target/app/jdk"
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"
@@ -234,7 +247,7 @@ report_progress() {
   local log="$1" started="$2" builder="$3" step fetched reported=$SECONDS
   while sleep 0.5 && kill -0 "$builder" 2> /dev/null; do
     step='step 1 of 3, compiling'
-    ! grep -q -- '--- .*jar.*:jar ' "$log" || step='step 2 of 3, packaging'
+    ! grep -q -- '--- .*jar.*:jar .* @ dure ' "$log" || step='step 2 of 3, packaging'
     ! grep -q '^TRAINING' "$log" || step='step 3 of 3, training the startup caches'
     fetched="$(grep -Ec '^(\[INFO\] )?Downloaded from' "$log" || true)"
     ((fetched == 0)) || [[ "$step" != *compiling && "$step" != *packaging ]] \

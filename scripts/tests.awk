@@ -1,6 +1,6 @@
 # Filters Maven's test output down to progress, each failure with its stack trace, the totals, and the commands that
-# rerun the failed tests. command: test, it or soak. every: the number of tests between progress lines when not on a
-# terminal.
+# rerun the failed tests. Exits with 1 if a test failed or none ran.
+# command: test, it or soak. every: the number of tests between progress lines when not on a terminal.
 function progress() {
   if (tty) { printf "\r  %d tests in %d classes", tests, classes > "/dev/stderr"; fflush("/dev/stderr") }
   else if (tests >= due) { printf "  %d tests in %d classes\n", tests, classes; fflush(); due = tests + every }
@@ -35,7 +35,6 @@ BEGIN { due = every }
     if (tty) printf "\r" > "/dev/stderr"
     printf "\n%s\n", $0
     repeat[test "#" method] = 1
-    failed = 1
     inTrace = 1
   }
   next
@@ -45,13 +44,27 @@ BEGIN { due = every }
 
 inTrace { print; next }
 
-# The totals for all classes.
-/^\[(INFO|ERROR|WARNING)\] Tests run: / { if (tty) printf "\r" > "/dev/stderr"; print substr($0, index($0, "Tests run")); next }
+# The totals of one module.
+/^\[(INFO|ERROR|WARNING)\] Tests run: / {
+  split(substr($0, index($0, "Tests run")), counts, /[^0-9]+/)
+  run += counts[2]
+  failures += counts[3]
+  errors += counts[4]
+  skipped += counts[5]
+  next
+}
 
-# Errors that occur before or outside the tests.
-/^\[ERROR\]/ && (!testing || /forked VM|timeout|crashed/) && !/\[Help|[Rr]e-run Maven|full stack trace|For more information|^\[ERROR\] *$/ { print }
+# Errors outside the tests, such as those of the compiler.
+/^\[ERROR\]/ && (!testing || /\.java:\[|Failed to execute|forked VM|timeout|crashed/) && !/\[Help|[Rr]e-run Maven|full stack trace|For more information|resume the build| -rf :|^\[ERROR\] *$/ { print }
+
+/BUILD FAILURE/ { broken = 1 }
 
 END {
+  if (tty) printf "\r\033[K" > "/dev/stderr"
+  if (run > 0) printf "Tests run: %d, Failures: %d, Errors: %d, Skipped: %d\n", run, failures, errors, skipped
+  else if (!broken) print "No test matches the selection."
   for (each in repeat) printf "to rerun: ./dev %s -Dtest=%s\n", command, each
-  if (failed) print "Test output is in broker/target/surefire-reports, and Maven's output is in target/test.log."
+  if (failures + errors > 0) print "Test output is in target/surefire-reports of each module."
+  if (failures + errors > 0 || broken) printf "Maven's output is in target/%s.log.\n", command
+  exit (run == 0 || failures + errors > 0)
 }
