@@ -13,10 +13,10 @@
 
   <modules>
     <module>broker</module>
-    <module>dure-test</module>
-    <module>checks/acceptance</module>
-    <module>checks/bench</module>
-    <module>checks/bench/micro</module>
+    <module>testing/dure-test</module>
+    <module>testing/acceptance</module>
+    <module>testing/bench</module>
+    <module>testing/bench/micro</module>
   </modules>
 
   <!-- Versions are properties, not managed dependencies, so that the checks run Apache Kafka with its own library
@@ -221,10 +221,10 @@
           <java>
             <includes>
               <include>broker/src/*/java/**/*.java</include>
-              <include>checks/bench/src/*/java/**/*.java</include>
-              <include>checks/bench/micro/src/*/java/**/*.java</include>
-              <include>checks/acceptance/src/*/java/**/*.java</include>
-              <include>dure-test/src/*/java/**/*.java</include>
+              <include>testing/bench/src/*/java/**/*.java</include>
+              <include>testing/bench/micro/src/*/java/**/*.java</include>
+              <include>testing/acceptance/src/*/java/**/*.java</include>
+              <include>testing/dure-test/src/*/java/**/*.java</include>
             </includes>
             <!-- Also removes unused imports. -->
             <googleJavaFormat>
@@ -288,11 +288,11 @@
     <profile>
       <id>kafka</id>
       <modules>
-        <module>checks/bench/kafka</module>
-        <module>checks/bench/mirrormaker</module>
-        <module>checks/acceptance/kafka</module>
-        <module>checks/acceptance/suites/kafka</module>
-        <module>checks/acceptance/suites/current</module>
+        <module>testing/bench/kafka</module>
+        <module>testing/bench/mirrormaker</module>
+        <module>testing/acceptance/kafka</module>
+        <module>testing/acceptance/suites/kafka</module>
+        <module>testing/acceptance/suites/current</module>
       </modules>
     </profile>
     <!-- Modules that require the artifacts of ./dev package maven. The examples are standalone projects and do
@@ -300,8 +300,8 @@
     <profile>
       <id>packaged</id>
       <modules>
-        <module>dure-test/example</module>
-        <module>dure-test/spring-example</module>
+        <module>testing/dure-test/example</module>
+        <module>testing/dure-test/spring-example</module>
       </modules>
     </profile>
   </profiles>

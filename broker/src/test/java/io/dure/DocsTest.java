@@ -78,7 +78,9 @@ class DocsTest {
   private static final Pattern CLASS =
       Pattern.compile("((?:[a-z][a-z0-9]*\\.)*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(.*\\))?");
   private static final Pattern PATH =
-      Pattern.compile("((?:src|broker(?!/target)|checks|docs|packaging|scripts|\\.ci)/[\\w./-]*)");
+      Pattern.compile(
+          "((?:src|broker|core|features|apps|testing|parent|docs|packaging|scripts|\\.ci|\\.github)"
+              + "/(?![\\w/-]*target\\b)[\\w./-]*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
   private static final Pattern PACKAGE = Pattern.compile("\\Apackage ([\\w.]+);");
@@ -105,7 +107,8 @@ class DocsTest {
   private static final String TOOLS =
       DEV
           + text(files("scripts", ""))
-          + text(files("checks", ""))
+          + text(files("testing/acceptance", ""))
+          + text(files("testing/bench", ""))
           + text(TESTS.stream().filter(file -> file.toString().contains("/io/dure/sim/")).toList());
 
   private static final String MAIN_AND_TOOLS = MAIN + TOOLS;

@@ -33,7 +33,7 @@ public final class Repository {
 
   /** Returns the Java sources of all tests, including the simulator and the benchmarks. */
   public static List<Path> testSources() {
-    return Stream.concat(PRODUCT.stream(), Stream.of("checks", "dure-test", "testing"))
+    return Stream.concat(PRODUCT.stream(), Stream.of("testing"))
         .filter(directory -> Files.isDirectory(file(directory)))
         .flatMap(directory -> filesBelow(directory).stream())
         .filter(file -> file.toString().endsWith(".java"))
