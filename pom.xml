@@ -12,6 +12,7 @@
   <description>The modules of Dure, and the versions and plugin settings that they share</description>
 
   <modules>
+    <module>parent</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
@@ -90,10 +91,11 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
             <proc>none</proc>
             <showWarnings>false</showWarnings>
+            <!-- The compiler runs in Maven's JVM, where later modules find it warm. If that JVM is older than Java 25,
+                 each compilation starts a process, to which the -J options apply. -->
             <compilerArgs>
               <arg>-J-XX:+UseSerialGC</arg>
               <!-- The optimizing compiler would occupy a second CPU without making javac faster. -->
@@ -103,7 +105,7 @@
               <!-- Huge pages exist only on Linux. -->
               <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
               <arg>-J-XX:+UseTransparentHugePages</arg>
-              <!-- Error Prone needs these, where a profile enables it. -->
+              <!-- Error Prone needs these, where a profile enables it. .mvn/jvm.config has the same. -->
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -150,6 +152,11 @@
               <addMavenDescriptor>false</addMavenDescriptor>
             </archive>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -221,10 +228,11 @@
           <java>
             <includes>
               <include>broker/src/*/java/**/*.java</include>
-              <include>testing/bench/src/*/java/**/*.java</include>
+              <include>core/*/src/*/java/**/*.java</include>
+              <include>features/*/src/*/java/**/*.java</include>
+              <include>apps/*/src/*/java/**/*.java</include>
+              <include>testing/*/src/*/java/**/*.java</include>
               <include>testing/bench/micro/src/*/java/**/*.java</include>
-              <include>testing/acceptance/src/*/java/**/*.java</include>
-              <include>testing/dure-test/src/*/java/**/*.java</include>
             </includes>
             <!-- Also removes unused imports. -->
             <googleJavaFormat>

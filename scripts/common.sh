@@ -110,7 +110,7 @@ find_maven() {
 On Debian or Ubuntu: apt-get install maven"
 }
 
-# The optimizing JIT compiler would occupy a second CPU without making it faster, and
+# The compiler runs in Maven's JVM. The optimizing JIT compiler would occupy a second CPU without making it faster, and
 # a small initial heap causes hundreds of collections.
 MAVEN_FLAGS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -Xms512m'
 MAVEN_FLAGS+=' --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED'
@@ -129,7 +129,7 @@ maven_modules() {
   maven "$ROOT" -T 1C "$@"
 }
 
-readonly PRODUCT_SOURCES=("$ROOT"/broker/{src/main,pom.xml})
+readonly PRODUCT_SOURCES=("$ROOT"/broker/{src/main,pom.xml} "$ROOT/parent/pom.xml")
 # The module that assembles dure.jar.
 readonly SERVER_MODULE=broker
 
@@ -247,7 +247,7 @@ report_progress() {
   local log="$1" started="$2" builder="$3" step fetched reported=$SECONDS
   while sleep 0.5 && kill -0 "$builder" 2> /dev/null; do
     step='step 1 of 3, compiling'
-    ! grep -q -- '--- .*jar.*:jar .* @ dure ' "$log" || step='step 2 of 3, packaging'
+    ! grep -q -- '--- .*shade.*:shade ' "$log" || step='step 2 of 3, packaging'
     ! grep -q '^TRAINING' "$log" || step='step 3 of 3, training the startup caches'
     fetched="$(grep -Ec '^(\[INFO\] )?Downloaded from' "$log" || true)"
     ((fetched == 0)) || [[ "$step" != *compiling && "$step" != *packaging ]] \
