@@ -13,6 +13,7 @@
 
   <modules>
     <module>parent</module>
+    <module>core/common</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
