@@ -14,6 +14,7 @@
   <modules>
     <module>parent</module>
     <module>core/common</module>
+    <module>core/storage</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

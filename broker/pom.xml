@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-common</artifactId>
+      <artifactId>dure-storage</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -205,6 +205,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-storage</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
