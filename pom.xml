@@ -15,6 +15,7 @@
     <module>parent</module>
     <module>core/common</module>
     <module>core/storage</module>
+    <module>core/metadata</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

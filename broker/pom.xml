@@ -32,6 +32,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-metadata</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -212,6 +217,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-storage</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-metadata</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
