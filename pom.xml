@@ -16,6 +16,7 @@
     <module>core/common</module>
     <module>core/storage</module>
     <module>core/metadata</module>
+    <module>core/node</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

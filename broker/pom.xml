@@ -28,17 +28,8 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-storage</artifactId>
+      <artifactId>dure-node</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.dure</groupId>
-      <artifactId>dure-metadata</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
     </dependency>
     <!-- Validates OAUTHBEARER tokens. -->
     <dependency>
@@ -203,6 +194,10 @@
       <version>${picocli.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>${prometheus.version}</version>
@@ -224,6 +219,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-metadata</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
