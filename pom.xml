@@ -17,6 +17,7 @@
     <module>core/storage</module>
     <module>core/metadata</module>
     <module>core/node</module>
+    <module>core/broker</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

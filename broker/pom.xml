@@ -28,14 +28,8 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-node</artifactId>
+      <artifactId>dure-broker</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <!-- Validates OAUTHBEARER tokens. -->
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-      <version>${jose4j.version}</version>
     </dependency>
     <!-- Parses the responses of OAuth token endpoints. -->
     <dependency>
@@ -230,42 +224,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Kafka's assignor, topology rules and records are the reference in the tests of streams groups. -->
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-group-coordinator</artifactId>
-      <version>${kafka.version}</version>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-broker</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-group-coordinator-api</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-coordinator-common</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
