@@ -18,6 +18,7 @@
     <module>core/metadata</module>
     <module>core/node</module>
     <module>core/broker</module>
+    <module>features/queues</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-broker</artifactId>
+      <artifactId>dure-queues</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- Parses the responses of OAuth token endpoints. -->
@@ -227,6 +227,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-broker</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-queues</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
