@@ -19,6 +19,7 @@
     <module>core/node</module>
     <module>core/broker</module>
     <module>features/queues</module>
+    <module>features/mirror</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

@@ -31,11 +31,10 @@
       <artifactId>dure-queues</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Parses the responses of OAuth token endpoints. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-mirror</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <!-- Stores backups in S3, over the HTTP client of the JDK. sts provides the credentials of roles, as in EKS. -->
     <dependency>
@@ -80,6 +79,12 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
       <version>${aws-sdk.version}</version>
+    </dependency>
+    <!-- Parses schemas and JSON records. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
     </dependency>
     <!-- Converts Avro records. Its other dependencies are needed only for Avro container files. -->
     <dependency>
@@ -234,6 +239,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-queues</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-mirror</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
