@@ -20,6 +20,7 @@
     <module>core/broker</module>
     <module>features/queues</module>
     <module>features/mirror</module>
+    <module>features/backup</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
