@@ -21,6 +21,7 @@
     <module>features/queues</module>
     <module>features/mirror</module>
     <module>features/backup</module>
+    <module>apps/tools</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
