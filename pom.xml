@@ -22,6 +22,7 @@
     <module>features/mirror</module>
     <module>features/backup</module>
     <module>apps/tools</module>
+    <module>apps/cli</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

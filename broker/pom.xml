@@ -26,6 +26,13 @@
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
     </dependency>
+    <!-- Part of dure.jar, but not used by the server. -->
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-queues</artifactId>
@@ -45,11 +52,6 @@
       <groupId>io.dure</groupId>
       <artifactId>dure-backup</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
