@@ -23,6 +23,7 @@
     <module>features/backup</module>
     <module>apps/tools</module>
     <module>apps/cli</module>
+    <module>apps/console</module>
     <module>broker</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>

@@ -45,22 +45,13 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-tools</artifactId>
+      <artifactId>dure-console</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-backup</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>${prometheus.version}</version>
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
@@ -121,6 +112,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-tools</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-console</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
