@@ -25,6 +25,7 @@
     <module>apps/cli</module>
     <module>apps/console</module>
     <module>broker</module>
+    <module>testing/simulator</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
     <module>testing/bench</module>

@@ -62,13 +62,6 @@
     </dependency>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure-storage</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dure</groupId>
       <artifactId>dure-metadata</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
@@ -119,6 +112,13 @@
     <dependency>
       <groupId>io.dure</groupId>
       <artifactId>dure-console</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-simulator</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -16,7 +16,7 @@ class SabotagesApplyTest {
   private static final List<Path> TEST_SOURCES = Repository.testSources();
 
   static List<Path> patches() {
-    return Repository.filesBelow("broker/src/test/sabotage");
+    return Repository.filesBelow("testing/simulator/src/test/sabotage");
   }
 
   @ParameterizedTest

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /** Finds and selects the mutation patches. Their paths are relative to the checkout. */
 final class PatchSelection {
-  private static final String DIRECTORY = "broker/src/test/sabotage";
+  private static final String DIRECTORY = "testing/simulator/src/test/sabotage";
   private static final String PATCHED = "+++ b/";
 
   private PatchSelection() {}
