@@ -26,6 +26,7 @@
     <module>apps/console</module>
     <module>broker</module>
     <module>testing/simulator</module>
+    <module>testing/integration</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
     <module>testing/bench</module>

@@ -15,11 +15,6 @@
   <name>Dure</name>
   <description>A Kafka-compatible broker cluster</description>
 
-  <properties>
-    <!-- No other module runs beside these tests, so they use two JVMs. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -114,19 +109,6 @@
       <artifactId>dure-console</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dure</groupId>
-      <artifactId>dure-simulator</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dure</groupId>
-      <artifactId>dure-test</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
