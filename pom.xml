@@ -27,6 +27,7 @@
     <module>broker</module>
     <module>testing/simulator</module>
     <module>testing/integration</module>
+    <module>testing/structure</module>
     <module>testing/dure-test</module>
     <module>testing/acceptance</module>
     <module>testing/bench</module>

@@ -53,7 +53,7 @@ modules_of() {
 # select_named ARGS…: if the arguments include -Dtest, sets SELECTION to the modules of those classes. Fails otherwise.
 select_named() {
   local argument patterns pattern files='' modules
-  read -r -a modules <<< "$(test_modules | paste -sd ' ' -)"
+  read -r -a modules <<< "$(test_modules | paste -sd ' ' -) testing/structure"
   for argument; do
     [[ "$argument" == -Dtest=* ]] || continue
     IFS=, read -r -a patterns <<< "${argument#-Dtest=}"
@@ -81,7 +81,7 @@ run_tests() {
   maven_modules -Dquick -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
     -Dsurefire.failIfNoSpecifiedTests=false "${SELECTION[@]}" -am package "${@:3}" 2>&1 | tee "$log" \
     | awk -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
-  find "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,broker}/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
+  find "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,testing/structure,broker}/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
     | awk -f "$ROOT/scripts/slowest.awk" || true
   rm -f "$started"
   return "$status"
@@ -184,7 +184,7 @@ test_classes() {
   local module stale=() started
   find_tools
   for module; do
-    is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,broker}/{src/test,pom.xml} \
+    is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,testing/structure,broker}/{src/test,pom.xml} \
       "$ROOT/testing/dure-test/src/main" || stale+=("$module")
   done
   if ((${#stale[@]} > 0)); then
