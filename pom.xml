@@ -24,7 +24,7 @@
     <module>apps/tools</module>
     <module>apps/cli</module>
     <module>apps/console</module>
-    <module>broker</module>
+    <module>apps/server</module>
     <module>testing/simulator</module>
     <module>testing/integration</module>
     <module>testing/structure</module>
@@ -241,7 +241,6 @@
         <configuration>
           <java>
             <includes>
-              <include>broker/src/*/java/**/*.java</include>
               <include>core/*/src/*/java/**/*.java</include>
               <include>features/*/src/*/java/**/*.java</include>
               <include>apps/*/src/*/java/**/*.java</include>

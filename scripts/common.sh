@@ -129,9 +129,9 @@ maven_modules() {
   maven "$ROOT" -T 1C "$@"
 }
 
-readonly PRODUCT_SOURCES=("$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,broker}/{src/main,pom.xml} "$ROOT/parent/pom.xml")
+readonly PRODUCT_SOURCES=("$ROOT"/{core,features,apps}/*/{src/main,pom.xml} "$ROOT/parent/pom.xml")
 # The module that assembles dure.jar.
-readonly SERVER_MODULE=broker
+readonly SERVER_MODULE=apps/server
 
 # is_current FILE PATH…: whether FILE is newer than the root pom and everything in the PATHs.
 is_current() {

@@ -14,7 +14,7 @@ readonly INTEGRATION_MODULE=testing/integration SIMULATOR_MODULE=testing/simulat
 
 # Prints the directories of the modules whose tests belong to the tiers.
 test_modules() {
-  (cd "$ROOT" && dirname {core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,broker}/pom.xml && printf '%s\n' "$SIMULATOR_MODULE" "$INTEGRATION_MODULE") | sort -u
+  (cd "$ROOT" && dirname {core,features,apps}/*/pom.xml && printf '%s\n' "$SIMULATOR_MODULE" "$INTEGRATION_MODULE")
 }
 
 # module_named NAME: prints the directory of a module, which NAME gives with or without its parent directory.
@@ -81,7 +81,7 @@ run_tests() {
   maven_modules -Dquick -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
     -Dsurefire.failIfNoSpecifiedTests=false "${SELECTION[@]}" -am package "${@:3}" 2>&1 | tee "$log" \
     | awk -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
-  find "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,testing/structure,broker}/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
+  find "$ROOT"/*/*/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
     | awk -f "$ROOT/scripts/slowest.awk" || true
   rm -f "$started"
   return "$status"
@@ -184,7 +184,7 @@ test_classes() {
   local module stale=() started
   find_tools
   for module; do
-    is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/{core/common,core/storage,core/metadata,core/node,core/broker,features/queues,features/mirror,features/backup,apps/tools,apps/cli,apps/console,testing/simulator,testing/integration,testing/structure,broker}/{src/test,pom.xml} \
+    is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/*/*/{src/test,pom.xml} \
       "$ROOT/testing/dure-test/src/main" || stale+=("$module")
   done
   if ((${#stale[@]} > 0)); then

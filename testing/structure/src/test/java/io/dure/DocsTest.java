@@ -79,7 +79,7 @@ class DocsTest {
       Pattern.compile("((?:[a-z][a-z0-9]*\\.)*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(.*\\))?");
   private static final Pattern PATH =
       Pattern.compile(
-          "((?:src|broker|core|features|apps|testing|parent|docs|packaging|scripts|\\.ci|\\.github)"
+          "((?:src|core|features|apps|testing|parent|docs|packaging|scripts|\\.ci|\\.github)"
               + "/(?![\\w/-]*target\\b)[\\w./-]*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");

@@ -13,7 +13,7 @@ public final class Repository {
   public static final Path ROOT = findRoot();
 
   /** The directories that contain the product's modules. */
-  private static final List<String> PRODUCT = List.of("broker", "core", "features", "apps");
+  private static final List<String> PRODUCT = List.of("core", "features", "apps");
 
   private Repository() {}
 
@@ -25,7 +25,6 @@ public final class Repository {
   /** Returns the files below {@code src/main} in all modules of the product. */
   public static List<Path> productFiles() {
     return PRODUCT.stream()
-        .filter(directory -> Files.isDirectory(file(directory)))
         .flatMap(directory -> filesBelow(directory).stream())
         .filter(file -> ROOT.relativize(file).toString().contains("/src/main/"))
         .toList();
@@ -34,7 +33,6 @@ public final class Repository {
   /** Returns the Java sources of all tests, including the simulator and the benchmarks. */
   public static List<Path> testSources() {
     return Stream.concat(PRODUCT.stream(), Stream.of("testing"))
-        .filter(directory -> Files.isDirectory(file(directory)))
         .flatMap(directory -> filesBelow(directory).stream())
         .filter(file -> file.toString().endsWith(".java"))
         .filter(file -> !isProduct(ROOT.relativize(file)))

@@ -8,7 +8,7 @@
     <groupId>io.dure</groupId>
     <artifactId>dure-module-parent</artifactId>
     <version>0.3.0-SNAPSHOT</version>
-    <relativePath>../parent/pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>dure</artifactId>
