@@ -11,6 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -20,6 +21,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.dure.base.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -359,6 +364,26 @@ class ArchitectureTest {
         .should()
         .beFreeOfCycles()
         .check(DURE);
+  }
+
+  /** Reads the sources, because class files do not show an import that only a comment needs. */
+  @Test
+  void filesOfTheRuntimeHaveNoImportCycle() throws IOException {
+    Pattern imported = Pattern.compile("import (?:static )?(io\\.dure\\.runtime[.a-z]*[A-Z]\\w*)");
+    Map<String, List<String>> imports = new TreeMap<>();
+    for (Path file : Repository.filesBelow("core/node/src/main/java/io/dure/runtime")) {
+      imports.put(
+          topLevelClass(file.toString()).replace('/', '.'),
+          imported.matcher(Files.readString(file)).results().map(it -> it.group(1)).toList());
+    }
+    assertThat(imports).containsKey("io.dure.runtime.Node");
+
+    boolean hasShrunk = true;
+    while (hasShrunk) {
+      hasShrunk = imports.values().removeIf(it -> it.stream().noneMatch(imports::containsKey));
+    }
+
+    assertThat(imports.keySet()).as("files whose imports lead into a cycle").isEmpty();
   }
 
   @Test
