@@ -61,11 +61,7 @@ class DocsTest {
           "audit.log.1",
           "ca.pem",
           "dlq.billing",
-          "io.dure.test",
-          "broker/decommission",
-          "broker/drain",
-          "broker/settings",
-          "broker/undrain");
+          "io.dure.test");
 
   private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
@@ -83,6 +79,8 @@ class DocsTest {
               + "/(?![\\w/-]*target\\b)[\\w./-]*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
+  private static final Pattern SECTION_WITHOUT_CODE =
+      Pattern.compile("(?m)^##+ .*$(?!\\n\\n\\*Code: )");
   private static final Pattern PACKAGE = Pattern.compile("\\Apackage ([\\w.]+);");
   private static final Pattern TYPE =
       Pattern.compile(
@@ -118,6 +116,10 @@ class DocsTest {
    * their top-level class.
    */
   private static final Map<String, String> CLASSES = classes();
+
+  /** The keys of {@link #CLASSES} by their last component. */
+  private static final Map<String, List<String>> BY_SIMPLE_NAME =
+      CLASSES.keySet().stream().collect(Collectors.groupingBy(DocsTest::simpleName));
 
   /** The names of settings and APIs. */
   private static final Set<String> DECLARED = declared();
@@ -234,6 +236,21 @@ class DocsTest {
   }
 
   @Test
+  void everyModuleHasAReadme() {
+    assertThat(moduleReadmes())
+        .hasSizeGreaterThan(12)
+        .allMatch(page -> Files.exists(ROOT.resolve(page)));
+  }
+
+  @Test
+  void everySectionOfADesignPageNamesItsCode() {
+    for (Path path : files("docs/design", ".md")) {
+      var page = new Page(path, text(List.of(path)));
+      assertThat(page.find(SECTION_WITHOUT_CODE, page.prose(), MatchResult::group)).isEmpty();
+    }
+  }
+
+  @Test
   void misspelledNamesAreReported() {
     var page =
         new Page(
@@ -282,11 +299,19 @@ class DocsTest {
     Stream<Path> top =
         Stream.of("README.md", "README.ko.md", "CONTRIBUTING.md", "ARCHITECTURE.md").map(Path::of);
     List<String> found =
-        Stream.concat(top, files("docs", ".md").stream())
+        Stream.of(top, files("docs", ".md").stream(), moduleReadmes())
+            .flatMap(pages -> pages)
             .map(path -> new Page(path, text(List.of(path))))
             .flatMap(page -> wrong.apply(page).stream())
             .toList();
     assertThat(found).isEmpty();
+  }
+
+  private static Stream<Path> moduleReadmes() {
+    return Stream.of("core", "features", "apps", "testing")
+        .flatMap(directory -> files(directory, "/pom.xml").stream())
+        .filter(pom -> pom.getNameCount() == 3)
+        .map(pom -> pom.resolveSibling("README.md"));
   }
 
   // ---- commands ----
@@ -442,15 +467,23 @@ class DocsTest {
 
   /** Returns true if the class exists. The name may be partially qualified. */
   private static boolean isClass(String name) {
-    return CLASSES.keySet().stream().anyMatch(full -> ("." + full).endsWith("." + name));
+    return classesNamed(name).findAny().isPresent();
   }
 
   private static boolean isMember(String name) {
     int dot = name.lastIndexOf('.');
     return dot > 0
-        && CLASSES.entrySet().stream()
-            .filter(each -> ("." + each.getKey()).endsWith("." + name.substring(0, dot)))
-            .anyMatch(each -> isWord(name.substring(dot + 1), each.getValue()));
+        && classesNamed(name.substring(0, dot))
+            .anyMatch(full -> isWord(simpleName(name), CLASSES.get(full)));
+  }
+
+  private static Stream<String> classesNamed(String name) {
+    return BY_SIMPLE_NAME.getOrDefault(simpleName(name), List.of()).stream()
+        .filter(full -> ("." + full).endsWith("." + name));
+  }
+
+  private static String simpleName(String name) {
+    return name.substring(name.lastIndexOf('.') + 1);
   }
 
   private static Map<String, String> classes() {
@@ -474,8 +507,8 @@ class DocsTest {
 
   private static List<String> wrongFiles(Page page) {
     return page.spans(PATH).stream()
-        .filter(word -> !OTHERS.contains(word.text()))
         .filter(word -> !Files.exists(ROOT.resolve(word.text())))
+        .filter(word -> !Files.exists(ROOT.resolve(page.path().resolveSibling(word.text()))))
         .map(word -> word.unknown("file"))
         .toList();
   }
