@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Enforces the structure described in ARCHITECTURE.md: the allowed package dependencies and the
- * APIs that protocol packages must not use. It checks only the architecture.
+ * Enforces the part of ARCHITECTURE.md that the poms cannot: the dependencies between packages, and
+ * the APIs that protocol packages must not use.
  */
 class ArchitectureTest {
   private static final Set<String> DATA =
@@ -59,7 +59,6 @@ class ArchitectureTest {
           "mirror.core",
           "group",
           "txn");
-  private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
 
   /** The packages of the features that are built on {@code broker}, except their pure cores. */
   private static final Set<String> FEATURES =
@@ -88,7 +87,11 @@ class ArchitectureTest {
           .filter(name -> !name.equals("mirror.link"))
           .collect(Collectors.toSet());
 
-  /** The allowed dependencies of each package. Every package must be listed. */
+  /** The packages that may use everything that the pom of their module allows. */
+  private static final Set<String> UNRESTRICTED =
+      Set.of("runtime", "share", "mirror", "backup", "server");
+
+  /** The allowed dependencies of all other packages, which are narrower than their module's. */
   private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = allowedDependencies();
 
   /**
@@ -206,7 +209,6 @@ class ArchitectureTest {
         "group", union(DATA, Set.of("security", "metadata", "coordinator", "rpc", "share.core")));
     allowedDependencies.put("mirror.core", union(DATA, Set.of("security", "metadata", "rpc")));
     allowedDependencies.put("txn", union(DATA, Set.of("metadata", "coordinator")));
-    allowedDependencies.put("runtime", union(DATA, PROTOCOL));
     allowedDependencies.put("broker", union(DATA, PROTOCOL, Set.of("runtime", "client", "pki")));
     allowedDependencies.put("net", union(DATA, PROTOCOL, Set.of("runtime", "client")));
     BiConsumer<String, String> feature =
@@ -217,9 +219,6 @@ class ArchitectureTest {
                     DATA,
                     Set.of("security", "metadata", "rpc", "runtime", "broker.request"),
                     Set.of(uses.split(" "))));
-    // These two rules leave only the classes that register the features unrestricted.
-    feature.accept("share", "broker group");
-    feature.accept("mirror", "broker client");
     feature.accept("share.host", "share.core broker.coordinator broker.forward broker.topic");
     feature.accept(
         "share.api",
@@ -236,7 +235,6 @@ class ArchitectureTest {
     feature.accept(
         "mirror.admin",
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
-    feature.accept("backup", "broker group txn controller");
     allowedDependencies.put("backup.store", Set.of("base", "text", "config"));
     allowedDependencies.put("backup.format", union(DATA, Set.of("metadata", "backup.store")));
     String backup = "backup.store backup.format backup.host ";
@@ -264,14 +262,6 @@ class ArchitectureTest {
             Set.of("base", "text", "model", "admin", "security", "metadata", "rpc", "doctor"),
             Set.of("search"),
             Set.of("schema", "config", "wire", "log.format", "client")));
-    allowedDependencies.put(
-        "server",
-        union(
-            DATA,
-            PROTOCOL,
-            SHELL,
-            Set.of("share", "mirror", "backup"),
-            Set.of("client", "config", "console", "doctor", "pki", "schema")));
     // The CLI is an ordinary client. Brokers are started by the launcher, not by the CLI.
     allowedDependencies.put(
         "cli",
@@ -408,7 +398,10 @@ class ArchitectureTest {
 
   @Test
   void everyClassIsInAKnownPackage() {
-    classes().should().resideInAnyPackage(packages(ALLOWED_DEPENDENCIES.keySet())).check(DURE);
+    classes()
+        .should()
+        .resideInAnyPackage(packages(union(UNRESTRICTED, ALLOWED_DEPENDENCIES.keySet())))
+        .check(DURE);
   }
 
   @Test
