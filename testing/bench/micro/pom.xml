@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>io.dure</groupId>
-      <artifactId>dure</artifactId>
+      <artifactId>dure-node</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
