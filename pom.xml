@@ -29,6 +29,7 @@
     <module>testing/integration</module>
     <module>testing/structure</module>
     <module>testing/dure-test</module>
+    <module>testing/s3-server</module>
     <module>testing/acceptance</module>
     <module>testing/bench</module>
     <module>testing/bench/micro</module>

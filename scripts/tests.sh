@@ -185,7 +185,7 @@ test_classes() {
   find_tools
   for module; do
     is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/*/*/{src/test,pom.xml} \
-      "$ROOT/testing/dure-test/src/main" || stale+=("$module")
+      "$ROOT"/testing/{dure-test,s3-server}/src/main || stale+=("$module")
   done
   if ((${#stale[@]} > 0)); then
     started="$(mktemp)"

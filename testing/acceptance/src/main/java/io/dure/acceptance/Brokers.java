@@ -1,5 +1,6 @@
 package io.dure.acceptance;
 
+import io.dure.s3.S3Server;
 import io.dure.test.BrokerCommand;
 import io.dure.test.BrokerProcess;
 import java.nio.file.Path;

@@ -1,11 +1,13 @@
 package io.dure.acceptance;
 
+import io.dure.s3.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,13 @@ public final class ScenarioContext implements AutoCloseable {
   /** Returns a port of the scenario's range. Numbers 0 to 9 are reserved for the brokers. */
   public int port(int number) {
     return firstPort + number;
+  }
+
+  /** Starts an S3 server on the scenario's ports 10 to 17. It stops with the scenario. */
+  public S3Server s3Server() throws IOException, InterruptedException {
+    List<Integer> ports = IntStream.range(0, S3Server.PORTS).mapToObj(i -> port(10 + i)).toList();
+    return register(
+        S3Server.start(Path.of(System.getenv("DURE_HOME")), directory().resolve("s3"), ports));
   }
 
   /** Starts three brokers and waits until they are ready. */

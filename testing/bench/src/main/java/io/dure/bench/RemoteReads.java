@@ -1,6 +1,7 @@
 package io.dure.bench;
 
 import io.dure.bench.ProduceFrames.Shape;
+import io.dure.s3.S3Server;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -117,8 +118,9 @@ record RemoteReads(Cluster cluster, S3Server store) {
   }
 
   private long download(int connections) throws Exception {
-    List<S3Server.Entry> chunks =
-        store.list().stream().filter(it -> it.sizeBytes() >= RANGE_BYTES).toList();
+    var objects = new StoredObjects(store);
+    List<StoredObjects.Entry> chunks =
+        objects.list().stream().filter(it -> it.sizeBytes() >= RANGE_BYTES).toList();
     var buffers = ThreadLocal.withInitial(() -> new byte[RANGE_BYTES]);
     long bytes = 0;
     try (var threads = Executors.newFixedThreadPool(connections)) {
@@ -126,7 +128,7 @@ record RemoteReads(Cluster cluster, S3Server store) {
           chunks.stream()
               .map(it ->
                   threads.submit(() -> {
-                    store.download(it, buffers.get());
+                    objects.download(it, buffers.get());
                     return it.sizeBytes();
                   }))
               .toList();

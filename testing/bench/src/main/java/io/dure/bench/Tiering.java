@@ -1,5 +1,8 @@
 package io.dure.bench;
 
+import io.dure.s3.S3Server;
+import io.dure.test.FreePorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -72,7 +75,7 @@ final class Tiering implements Callable<Integer> {
     var fills = new Turns(runs, Optional.empty());
     if (parts.contains(Part.READ) || parts.contains(Part.LATENCY)) {
       try (Cluster cluster = cluster();
-          S3Server store = new S3Server(cluster.directory().resolve("s3"))) {
+          S3Server store = startStore(cluster)) {
         startTiered(cluster, store, readMib, 0);
         var reads = new RemoteReads(cluster, store);
         reads.warmUp(warm);
@@ -86,7 +89,7 @@ final class Tiering implements Callable<Integer> {
     }
     for (int turn = 0; parts.contains(Part.FILL) && turn < runs; turn++) {
       try (Cluster cluster = cluster();
-          S3Server store = new S3Server(cluster.directory().resolve("s3"))) {
+          S3Server store = startStore(cluster)) {
         startTiered(cluster, store, historyMib, localMib);
         fills.measure("fourth broker", new Subject("tiered", cluster), turn, () -> fill(cluster));
       }
@@ -122,6 +125,13 @@ final class Tiering implements Callable<Integer> {
   }
 
   /** Writes the history, and waits until only about {@code localMib} of it are on the disks. */
+  private static S3Server startStore(Cluster cluster) throws IOException, InterruptedException {
+    return S3Server.start(
+        Path.of(System.getenv("DURE_HOME")),
+        cluster.directory().resolve("s3"),
+        FreePorts.next(S3Server.PORTS));
+  }
+
   private static void startTiered(Cluster cluster, S3Server store, int mib, int localMib)
       throws Exception {
     cluster

@@ -8,6 +8,7 @@ import io.dure.cli.client.DureAdmin;
 import io.dure.it.S3Proxy.Fault;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.s3.S3Server;
 import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +55,8 @@ class BackupStoreIT {
   private String bootstrap;
 
   @BeforeAll
-  static void startServer(@TempDir Path directory) {
-    server = S3Server.start(directory);
+  static void startServer(@TempDir Path directory) throws Exception {
+    server = S3Backups.start(directory);
   }
 
   @AfterAll
@@ -153,10 +154,12 @@ class BackupStoreIT {
 
   @Test
   void backupBeginsOnceItsBucketIsCreated() throws Exception {
-    start(List.of(), with(server.settings(), "backup.url=s3://later", "backup.interval.ms=1000"));
+    start(
+        List.of(),
+        with(S3Backups.settings(server), "backup.url=s3://later", "backup.interval.ms=1000"));
     awaitProblem("s3://later/.*NoSuchBucket.*bucket exists", true);
 
-    try (var client = server.client()) {
+    try (var client = S3Backups.client(server)) {
       client.createBucket(it -> it.bucket("later"));
     }
 
@@ -165,7 +168,7 @@ class BackupStoreIT {
 
   @Test
   void brokerWithoutCredentialsSaysSo() throws Exception {
-    start(List.of(), server.settings("anonymous"));
+    start(List.of(), S3Backups.settings(server, "anonymous"));
     brokers.getFirst().kill();
     // The lookup of instance metadata stays disabled, and the environment has no other source.
     brokers
@@ -193,7 +196,7 @@ class BackupStoreIT {
     admin().call(new BackupAdminRequest.CreateRestorePoint(false, false));
     awaitStatus(it -> it.points() > 1);
 
-    assertThat(server.open("large").listAll(""))
+    assertThat(S3Backups.open(server, "large").listAll(""))
         .extracting(BucketReader.Entry::sizeBytes)
         .filteredOn(size -> size >= 64 << 20)
         .hasSize(4);
@@ -205,7 +208,7 @@ class BackupStoreIT {
     start(
         List.of(),
         with(
-            server.settings(),
+            S3Backups.settings(server),
             "backup.url=file://" + directory + "/backup",
             "backup.interval.ms=1000"));
     createTopic(1);
@@ -213,7 +216,7 @@ class BackupStoreIT {
     awaitNewPoint();
     assertThat(loadedClasses()).contains("DirectoryBucket").doesNotContain("software.amazon");
 
-    admin().call(new BackupAdminRequest.ListRestorePoints(Optional.of(S3Server.url("none"))));
+    admin().call(new BackupAdminRequest.ListRestorePoints(Optional.of(S3Backups.url("none"))));
 
     assertThat(loadedClasses()).contains("software.amazon");
   }

@@ -1,5 +1,6 @@
 package io.dure.it;
 
+import io.dure.s3.S3Server;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

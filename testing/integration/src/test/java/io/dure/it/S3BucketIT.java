@@ -2,6 +2,7 @@ package io.dure.it;
 
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketContract;
+import io.dure.s3.S3Server;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,8 +14,8 @@ class S3BucketIT extends BucketContract {
   private static S3Server server;
 
   @BeforeAll
-  static void startServer(@TempDir Path directory) {
-    server = S3Server.start(directory);
+  static void startServer(@TempDir Path directory) throws Exception {
+    server = S3Backups.start(directory);
   }
 
   @AfterAll
@@ -26,7 +27,7 @@ class S3BucketIT extends BucketContract {
 
   @Override
   protected Bucket open(String prefix) {
-    return server.open(prefix);
+    return S3Backups.open(server, prefix);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.dure.base.DiskFile;
 import io.dure.it.S3Proxy.Fault;
 import io.dure.it.S3Proxy.Rejection;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.s3.S3Server;
 import io.dure.test.FreePorts;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
@@ -55,9 +56,9 @@ class S3FailuresIT {
   private final S3Proxy proxy = new S3Proxy(server);
 
   @BeforeAll
-  static void startServer(@TempDir Path directory) {
-    server = S3Server.start(directory);
-    server.open("p").put("a", Content.of(BYTES));
+  static void startServer(@TempDir Path directory) throws Exception {
+    server = S3Backups.start(directory);
+    S3Backups.open(server, "p").put("a", Content.of(BYTES));
   }
 
   @AfterAll
@@ -80,7 +81,7 @@ class S3FailuresIT {
   }
 
   private Bucket proxied(int timeoutMs) {
-    return open(proxy.endpoint(), S3Server.url("p"), timeoutMs);
+    return open(proxy.endpoint(), S3Backups.url("p"), timeoutMs);
   }
 
   private static BackupException failureOf(Runnable request) {
@@ -111,7 +112,8 @@ class S3FailuresIT {
       names = {"NONE", "CORRUPT_REQUEST"})
   void singleFaultIsRetried(Fault fault) {
     boolean stalls = fault == Fault.STALL || fault == Fault.STALLED_RESPONSE;
-    Bucket bucket = open(proxy.endpoint(), S3Server.url(fault.name()), stalls ? 6_000 : PATIENT_MS);
+    Bucket bucket =
+        open(proxy.endpoint(), S3Backups.url(fault.name()), stalls ? 6_000 : PATIENT_MS);
 
     proxy.once(fault);
     bucket.put("a", Content.of(BYTES));
@@ -146,7 +148,7 @@ class S3FailuresIT {
         .hasMessageContaining("BadDigest")
         .matches(it -> !it.isPermanent());
 
-    assertThat(server.open("p").listAll("corrupt/")).isEmpty();
+    assertThat(S3Backups.open(server, "p").listAll("corrupt/")).isEmpty();
   }
 
   @Test
@@ -186,10 +188,10 @@ class S3FailuresIT {
   @Test
   void wrongKeysAreNamed() {
     System.setProperty("aws.secretAccessKey", "wrong");
-    assertAllFail(server.open("p"), true, "403.*credentials");
+    assertAllFail(S3Backups.open(server, "p"), true, "403.*credentials");
 
     System.setProperty("aws.accessKeyId", "wrong");
-    assertAllFail(server.open("p"), true, "403.*credentials");
+    assertAllFail(S3Backups.open(server, "p"), true, "403.*credentials");
   }
 
   @Test
@@ -202,7 +204,7 @@ class S3FailuresIT {
 
   @Test
   void unreachableEndpointIsNamed() {
-    Bucket bucket = open("http://127.0.0.1:" + FreePorts.next(), S3Server.url("p"), PATIENT_MS);
+    Bucket bucket = open("http://127.0.0.1:" + FreePorts.next(), S3Backups.url("p"), PATIENT_MS);
 
     assertAllFail(bucket, false, "Connection refused. Check backup.s3.endpoint.url");
   }
@@ -257,7 +259,7 @@ class S3FailuresIT {
           });
       Thread.startVirtualThread(accepted);
       Bucket bucket =
-          open("https://127.0.0.1:" + listener.getLocalPort(), S3Server.url("p"), 15_000);
+          open("https://127.0.0.1:" + listener.getLocalPort(), S3Backups.url("p"), 15_000);
 
       assertThat(failureOf(() -> bucket.put("large", Content.of(ByteBuffer.allocate(32 << 20)))))
           .hasMessageContaining("within 15000 ms");

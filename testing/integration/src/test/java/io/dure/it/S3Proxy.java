@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.dure.s3.S3Server;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class S3Proxy implements AutoCloseable {
   /** Returns the settings with which a broker writes its backup through this proxy. */
   public String[] settings(String prefix) {
     return new String[] {
-      "backup.s3.endpoint.url=" + endpoint(), "backup.url=" + S3Server.url(prefix)
+      "backup.s3.endpoint.url=" + endpoint(), "backup.url=" + S3Backups.url(prefix)
     };
   }
 

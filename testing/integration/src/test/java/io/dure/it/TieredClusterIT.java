@@ -27,6 +27,7 @@ import io.dure.it.BackupClient.Row;
 import io.dure.it.S3Proxy.Fault;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import io.dure.s3.S3Server;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,7 +261,7 @@ class TieredClusterIT {
 
   @Test
   void stalledS3StoreDelaysOnlyRemoteReadsAndFaultyOneLosesNothing() throws Exception {
-    try (S3Server server = S3Server.start(directory.directory("seaweed"));
+    try (S3Server server = S3Backups.start(directory.directory("seaweed"));
         var proxy = new S3Proxy(server);
         ClusterFork remote =
             directory.start(

@@ -7,9 +7,9 @@ import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
 import io.dure.acceptance.Child;
 import io.dure.acceptance.Clients;
-import io.dure.acceptance.S3Server;
 import io.dure.acceptance.Scenario;
 import io.dure.acceptance.ScenarioContext;
+import io.dure.s3.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class RestoredStreamsScenario implements Scenario {
     Run(ScenarioContext context) throws Exception {
       this.context = context;
       this.checks = context.checks();
-      this.endpoint = "backup.s3.endpoint.url=" + S3Server.start(context).endpoint();
+      this.endpoint = "backup.s3.endpoint.url=" + context.s3Server().endpoint();
     }
 
     void all() throws Exception {
