@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import io.dure.base.TokenBucket;
 import java.util.List;
 
 /**
@@ -14,9 +15,7 @@ public final class ConnectionRate {
   private final long windowMs;
   private final int windows;
   private int perSecond = Integer.MAX_VALUE;
-
-  /** The monotonic time at which the latest connection may proceed; earlier after idle time. */
-  private double latestMs = Double.NEGATIVE_INFINITY;
+  private TokenBucket bucket = TokenBucket.full(0);
 
   public ConnectionRate(int windows, int windowSeconds) {
     this.windows = windows;
@@ -27,7 +26,7 @@ public final class ConnectionRate {
   public synchronized void set(int connectionsPerSecond) {
     if (perSecond != connectionsPerSecond) {
       perSecond = connectionsPerSecond;
-      latestMs = Double.NEGATIVE_INFINITY;
+      bucket = TokenBucket.full(perSecond == 0 ? windowMs : windows * windowMs);
     }
   }
 
@@ -43,12 +42,11 @@ public final class ConnectionRate {
     if (perSecond == Integer.MAX_VALUE) {
       return 0;
     }
-    double intervalMs = perSecond == 0 ? windowMs : 1_000.0 / perSecond;
-    long burstMs = perSecond == 0 ? windowMs : windows * windowMs;
-    double atMs = Math.max(latestMs, (double) (nowMs - burstMs)) + intervalMs;
-    long waitMs = Math.max(0, Math.round(atMs - nowMs));
+    double rate = perSecond == 0 ? 1_000.0 / (double) windowMs : perSecond;
+    TokenBucket next = bucket.take(1, rate, nowMs);
+    long waitMs = next.waitMs(rate, nowMs);
     if (waitMs <= MAX_WAIT_MS) {
-      latestMs = atMs;
+      bucket = next;
     }
     return waitMs;
   }

@@ -1,20 +1,16 @@
 package io.dure.base;
 
 /**
- * A token bucket that limits the rate at which one broker transfers bytes. It starts full. A
- * transfer may overdraw it, which delays the next one accordingly. Times are monotonic. Not
+ * Limits the rate at which one broker transfers bytes, with a {@link TokenBucket} that starts full.
+ * A transfer may overdraw it, which delays the next one accordingly. Times are monotonic. Not
  * thread-safe.
  */
 public final class RateLimit {
   /** Enough to make up for late timers. */
   private static final long DEFAULT_BURST_MS = 100;
 
-  private final long burstMs;
-  private long bytesPerSecond;
-  private long updatedMs;
-
-  /** Negative if more was transferred than the rate permits. A refill caps it at the capacity. */
-  private double balanceBytes = Double.POSITIVE_INFINITY;
+  private TokenBucket bucket;
+  private double bytesPerSecond;
 
   public RateLimit(long bytesPerSecond) {
     this(bytesPerSecond, DEFAULT_BURST_MS);
@@ -26,37 +22,36 @@ public final class RateLimit {
    * @param burstMs the capacity, as the unused time that is credited
    */
   public RateLimit(long bytesPerSecond, long burstMs) {
-    this.bytesPerSecond = bytesPerSecond;
-    this.burstMs = burstMs;
+    this.bytesPerSecond = (double) bytesPerSecond;
+    this.bucket = TokenBucket.full(burstMs);
   }
 
   /** Sets the rate, which also applies to the time since the bucket was last used. */
   public void setRate(long newBytesPerSecond) {
-    bytesPerSecond = newBytesPerSecond;
+    if (bytesPerSecond != (double) newBytesPerSecond) {
+      bytesPerSecond = (double) newBytesPerSecond;
+      bucket = bucket.keepingBalanceAt(bytesPerSecond);
+    }
   }
 
   /** Counts a transfer. */
   public void take(long bytes, long nowMs) {
-    refill(nowMs);
-    balanceBytes -= (double) bytes;
+    bucket = bucket.take((double) bytes, bytesPerSecond, nowMs);
   }
 
   /** Returns the bytes that may be transferred now, or 0 if the caller must wait. */
   public long availableBytes(long nowMs) {
-    refill(nowMs);
-    return (long) Math.ceil(Math.max(0, balanceBytes));
+    return (long) Math.ceil(Math.max(0, refill(nowMs)));
   }
 
   /** Returns the time for which the next transfer must wait. */
   public long delayMs(long nowMs) {
-    refill(nowMs);
-    return (long) Math.ceil(Math.max(0, -balanceBytes) * 1000 / (double) bytesPerSecond);
+    return (long) Math.ceil(Math.max(0, -refill(nowMs)) * 1_000 / bytesPerSecond);
   }
 
-  private void refill(long nowMs) {
-    double bytesPerMs = bytesPerSecond / 1000.0;
-    balanceBytes =
-        Math.min(burstMs * bytesPerMs, balanceBytes + (double) (nowMs - updatedMs) * bytesPerMs);
-    updatedMs = nowMs;
+  /** Credits the time so far at the current rate, and returns the balance. */
+  private double refill(long nowMs) {
+    take(0, nowMs);
+    return bucket.balance(bytesPerSecond, nowMs);
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.broker.quota;
 
 import io.dure.base.Identity;
+import io.dure.base.TokenBucket;
 import io.dure.runtime.loop.Loop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +12,9 @@ import java.util.function.LongSupplier;
  *
  * <p>A client is removed once its bucket is full again. While the table contains {@value
  * #MAX_CLIENTS} clients, additional clients share a single bucket.
+ *
+ * <p>Kafka uses a token bucket for partition mutations and a sampled rate for the other quotas.
+ * With a sampled rate, a client that has waited for the full throttle time may be throttled again.
  */
 final class UsageTable<K> {
   static final int MAX_CLIENTS = 10_000;
@@ -27,7 +31,7 @@ final class UsageTable<K> {
    * @param timers the event loop on which idle clients are removed
    */
   UsageTable(QuotaWindow window, K others, LongSupplier nowMs, Loop timers) {
-    this.full = TokenBucket.full(window);
+    this.full = TokenBucket.full(window.totalSeconds() * 1_000);
     this.others = others;
     this.checkEveryMs = window.totalSeconds() * 1_000;
     this.nowMs = nowMs;

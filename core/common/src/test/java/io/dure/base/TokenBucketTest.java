@@ -1,4 +1,4 @@
-package io.dure.broker.quota;
+package io.dure.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class TokenBucketTest {
   private static final double QUOTA = 5;
+  private static final long WINDOW_MS = 11_000;
 
   @Test
   void throttleTimeMatchesKafkaTokenBucket() {
@@ -21,7 +22,7 @@ class TokenBucketTest {
             .timeWindow(1, TimeUnit.SECONDS)
             .quota(Quota.upperBound(QUOTA));
     var kafkas = new org.apache.kafka.common.metrics.stats.TokenBucket();
-    TokenBucket bucket = TokenBucket.full(QuotaWindow.DEFAULT);
+    TokenBucket bucket = TokenBucket.full(WINDOW_MS);
     long nowMs = 1_000_000;
     int waits = 0;
     for (int i = 0; i < 2_000; i++) {
@@ -39,7 +40,7 @@ class TokenBucketTest {
 
   @Test
   void clientHonoringThrottleTimeAveragesItsQuota() {
-    TokenBucket bucket = TokenBucket.full(QuotaWindow.DEFAULT);
+    TokenBucket bucket = TokenBucket.full(WINDOW_MS);
     long startMs = 1_000_000;
     long nowMs = startMs;
     double used = 0;
@@ -54,7 +55,7 @@ class TokenBucketTest {
 
   @Test
   void bucketIsFullAfterUsedTokensAreRefilled() {
-    TokenBucket bucket = TokenBucket.full(QuotaWindow.DEFAULT).take(10, 2, 1_000);
+    TokenBucket bucket = TokenBucket.full(WINDOW_MS).take(10, 2, 1_000);
 
     assertThat(bucket.isFull(5_999)).isFalse();
     assertThat(bucket.isFull(6_000)).isTrue();
