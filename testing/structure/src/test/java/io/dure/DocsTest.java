@@ -56,6 +56,7 @@ class DocsTest {
           "Manager",
           "Util",
           "KafkaShareConsumer",
+          "KafkaStreams.start",
           "admin.env",
           "admin.kcat",
           "audit.log.1",

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 final class KafkaDefaults {
   /** The file in which Dure looks up settings that it does not define. */
   static final Path FILE =
-      Repository.file("apps/server/src/main/resources/io/dure/server/config/kafka-settings.properties");
+      Repository.file(
+          "apps/server/src/main/resources/io/dure/server/config/kafka-settings.properties");
 
   private KafkaDefaults() {}
 
