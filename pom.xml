@@ -73,8 +73,6 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <!-- Checks that concern style rather than bugs. -->
-    <errorprone.taste>-Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:BoxingComparator:OFF -Xep:StringSplitter:OFF -Xep:LongDoubleConversion:OFF -Xep:EnumOrdinal:OFF</errorprone.taste>
   </properties>
 
   <build>
@@ -120,17 +118,6 @@
               <!-- Huge pages exist only on Linux. -->
               <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
               <arg>-J-XX:+UseTransparentHugePages</arg>
-              <!-- Error Prone needs these, where a profile enables it. .mvn/jvm.config has the same. -->
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -259,53 +246,6 @@
   </build>
 
   <profiles>
-    <!-- Error Prone checks test files, except those that errorprone.exempt matches. ./dev compile derives it from scripts/lint-exempt.txt. -->
-    <profile>
-      <id>check-tests</id>
-      <activation>
-        <property>
-          <name>errorprone.exempt</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <showWarnings>true</showWarnings>
-                  <compilerArgs combine.children="append">
-                    <arg>-Werror</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xlint:none</arg>
-                    <arg>-Xplugin:ErrorProne ${errorprone.taste} -XepExcludedPaths:${errorprone.exempt}</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths>
-                    <path>
-                      <groupId>com.google.errorprone</groupId>
-                      <artifactId>error_prone_core</artifactId>
-                      <version>${errorprone.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                  <proc>full</proc>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Lets ./dev lint check the product while a second Maven process packages it. -->
-    <profile>
-      <id>separate-output</id>
-      <build>
-        <directory>${project.basedir}/target/checked</directory>
-      </build>
-    </profile>
     <!-- Modules without sources, which only fetch Apache Kafka's server and test suites. -->
     <profile>
       <id>kafka</id>

@@ -13,7 +13,7 @@
   <artifactId>dure-module-parent</artifactId>
   <packaging>pom</packaging>
   <name>Dure module parent</name>
-  <description>The test libraries and checks that the modules of the product and its tests share</description>
+  <description>The test libraries and settings that the modules of the product and its tests share</description>
 
   <properties>
     <!-- The number of seeds per simulation test; ./dev check, ./dev soak and ./dev sim run more. -->
@@ -111,51 +111,6 @@
       <properties>
         <groups>!slow &amp; !soak</groups>
       </properties>
-    </profile>
-    <!-- Error Prone and NullAway check the product in every compilation without -Dquick, which ./dure, ./dev compile
-         and ./dev test pass. -->
-    <profile>
-      <id>check-product</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <showWarnings>true</showWarnings>
-                  <compilerArgs combine.children="append">
-                    <arg>-Werror</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR ${errorprone.taste} -XepOpt:NullAway:AnnotatedPackages=io.dure -XepOpt:NullAway:JSpecifyMode=true</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths>
-                    <path>
-                      <groupId>com.google.errorprone</groupId>
-                      <artifactId>error_prone_core</artifactId>
-                      <version>${errorprone.version}</version>
-                    </path>
-                    <path>
-                      <groupId>com.uber.nullaway</groupId>
-                      <artifactId>nullaway</artifactId>
-                      <version>${nullaway.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                  <proc>full</proc>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -145,7 +145,7 @@ build_module() {
   find_maven
   printf 'building %s\n' "$1" >&2
   rm -rf "${ROOT:?}/$1/target/lib" "${ROOT:?}/$1/target/$2"
-  maven_modules -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
+  maven_modules -q -Dmaven.test.skip=true -pl "$1" -am package >&2
 }
 
 # Flags for both brokers and commands. The startup caches are valid only with these flags, and with any
@@ -211,7 +211,7 @@ build_app() {
     reporter=$!
     built="$ROOT/$SERVER_MODULE/target"
     if ! is_current "$built/dure.jar" "${PRODUCT_SOURCES[@]}" \
-      && ! maven_modules -Dquick -Dmaven.test.skip=true -pl "$SERVER_MODULE" -am package > "$ROOT/target/build.log" 2>&1; then
+      && ! maven_modules -Dmaven.test.skip=true -pl "$SERVER_MODULE" -am package > "$ROOT/target/build.log" 2>&1; then
       stop_reporting "$reporter"
       printf 'the build failed; last lines of %s:\n' "$ROOT/target/build.log" >&2
       tail -n 40 "$ROOT/target/build.log" >&2

@@ -1,6 +1,6 @@
 # Filters Maven's test output down to progress, each failure with its stack trace, the totals, and the commands that
 # rerun the failed tests. Exits with 1 if a test failed or none ran.
-# command: test, it or soak. every: the number of tests between progress lines when not on a terminal.
+# command: test, it, soak or lint. every: the number of tests between progress lines when not on a terminal.
 function progress() {
   if (tty) { printf "\r  %d tests in %d classes", tests, classes > "/dev/stderr"; fflush("/dev/stderr") }
   else if (tests >= due) { printf "  %d tests in %d classes\n", tests, classes; fflush(); due = tests + every }
@@ -63,7 +63,7 @@ END {
   if (tty) printf "\r\033[K" > "/dev/stderr"
   if (run > 0) printf "Tests run: %d, Failures: %d, Errors: %d, Skipped: %d\n", run, failures, errors, skipped
   else if (!broken) print "No test matches the selection."
-  for (each in repeat) printf "to rerun: ./dev %s -Dtest=%s\n", command, each
+  for (each in repeat) printf "to rerun: ./dev %s -Dtest=%s\n", (command == "lint" ? "test" : command), each
   if (failures + errors > 0) print "Test output is in target/surefire-reports of each module."
   if (failures + errors > 0 || broken) printf "Maven's output is in target/%s.log.\n", command
   exit (run == 0 || failures + errors > 0)

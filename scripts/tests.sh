@@ -6,6 +6,7 @@ readonly QUICK_TESTS='!slow & !soak'
 readonly SLOW_TESTS='(slow | seeds) & !soak'
 readonly CHECKED_INTEGRATION_TESTS='!soak | check'
 readonly SOAK_TESTS='(soak & !check) | seeds'
+readonly SOAK_TAGS='@Tag\("(soak|seeds)"\)'
 
 # Slow tests and simulations run long enough for the optimizing compiler to pay off.
 readonly OPTIMIZING_JIT=-Dtest.jit=-XX:FreqInlineSize=100
@@ -78,10 +79,10 @@ run_tests() {
   find_tools
   mkdir -p "$ROOT/target"
   started="$(mktemp)"
-  maven_modules -Dquick -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
+  maven_modules -Dassembly.skip -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
     -Dsurefire.failIfNoSpecifiedTests=false "${SELECTION[@]}" -am package "${@:3}" 2>&1 | tee "$log" \
     | awk -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
-  find "$ROOT"/*/*/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
+  [[ "$1" == lint ]] || find "$ROOT"/*/*/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
     | awk -f "$ROOT/scripts/slowest.awk" || true
   rm -f "$started"
   return "$status"
@@ -138,7 +139,7 @@ soak_part() {
   local modules
   read -r -a modules <<< "$(test_modules | paste -sd ' ' -)"
   { test_files '*Test' "${modules[@]}" && test_files '*IT' "${modules[@]}"; } \
-    | (cd "$ROOT" && xargs grep -cE '@Tag\("(soak|seeds)"\)' || true) \
+    | (cd "$ROOT" && { xargs grep -cE "$SOAK_TAGS" || true; }) \
     | awk -F '[: ]+' '
         FILENAME != "-" { if (!/^#/) seconds[$1] = $2; next }
         { class = $1; gsub(/.*\/|\.java$/, "", class) }
@@ -161,7 +162,7 @@ soak() {
     shift
   fi
   if [[ "${1:-}" == --list ]]; then
-    soak_part "$part" "$parts" | (cd "$ROOT" && xargs grep -lE '@Tag\("(soak|seeds)"\)')
+    soak_part "$part" "$parts" | (cd "$ROOT" && xargs grep -lE "$SOAK_TAGS")
     return
   fi
   if select_named "$@"; then
@@ -178,24 +179,31 @@ soak() {
   return "$status"
 }
 
+# compile_modules MODULE…: packages the modules with their tests, and writes the class path of each. The file
+# target/compiled gets the time of the start, so that a source that changes meanwhile is newer.
+compile_modules() {
+  local module started status=0
+  find_tools
+  started="$(mktemp)"
+  maven_modules -q -DskipTests -pl "$(printf '%s\n' "$@" | modules_of)" -am package \
+    dependency:build-classpath -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test >&2 || status=1
+  for module; do
+    ((status != 0)) || touch -r "$started" "$ROOT/$module/target/compiled"
+  done
+  rm -f "$started"
+  return "$status"
+}
+
 # test_classes MODULE…: compiles the tests of the modules if a source has changed, and sets TEST_CLASSPATH for running
 # their main classes.
 test_classes() {
-  local module stale=() started
+  local module stale=()
   find_tools
   for module; do
-    is_current "$ROOT/$module/target/test.classpath" "${PRODUCT_SOURCES[@]}" "$ROOT"/*/*/{src/test,pom.xml} \
+    is_current "$ROOT/$module/target/compiled" "${PRODUCT_SOURCES[@]}" "$ROOT"/*/*/{src/test,pom.xml} \
       "$ROOT"/testing/{dure-test,s3-server}/src/main || stale+=("$module")
   done
-  if ((${#stale[@]} > 0)); then
-    started="$(mktemp)"
-    maven_modules -q -Dquick -DskipTests -pl "$(printf '%s\n' "${stale[@]}" | modules_of)" -am package \
-      dependency:build-classpath -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test >&2
-    for module in "${stale[@]}"; do
-      touch -r "$started" "$ROOT/$module/target/test.classpath"
-    done
-    rm -f "$started"
-  fi
+  ((${#stale[@]} == 0)) || compile_modules "${stale[@]}" || return 1
   # shellcheck disable=SC2034 # ./dev reads it
   TEST_CLASSPATH="$(for module; do
     printf '%s\n' "$ROOT/$module"/target/{test-classes,classes} "$(tr : '\n' < "$ROOT/$module/target/test.classpath")"

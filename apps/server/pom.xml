@@ -15,6 +15,11 @@
   <name>Dure</name>
   <description>A Kafka-compatible broker cluster</description>
 
+  <properties>
+    <!-- The tests of ./dev do not need dure.jar. -->
+    <assembly.skip>false</assembly.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -154,6 +159,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${assembly.skip}</skip>
               <outputFile>${project.build.directory}/dure.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
