@@ -15,7 +15,7 @@ readonly INTEGRATION_MODULE=testing/integration SIMULATOR_MODULE=testing/simulat
 
 # Prints the directories of the modules whose tests belong to the tiers.
 test_modules() {
-  (cd "$ROOT" && dirname {core,features,apps}/*/pom.xml && printf '%s\n' "$SIMULATOR_MODULE" "$INTEGRATION_MODULE")
+  (cd "$ROOT" && printf '%s\n' {core,features,apps}/*/pom.xml "$SIMULATOR_MODULE" "$INTEGRATION_MODULE") | sed 's|/pom.xml$||'
 }
 
 # module_named NAME: prints the directory of a module, which NAME gives with or without its parent directory.
@@ -204,8 +204,12 @@ test_classes() {
       "$ROOT"/testing/{dure-test,s3-server}/src/main || stale+=("$module")
   done
   ((${#stale[@]} == 0)) || compile_modules "${stale[@]}" || return 1
+  # The jars of the given modules are omitted, because their directories are on the class path.
   # shellcheck disable=SC2034 # ./dev reads it
-  TEST_CLASSPATH="$(for module; do
-    printf '%s\n' "$ROOT/$module"/target/{test-classes,classes} "$(tr : '\n' < "$ROOT/$module/target/test.classpath")"
-  done | awk '!seen[$0]++' | paste -sd : -)"
+  TEST_CLASSPATH="$({
+    for module; do printf '%s\n' "$ROOT/$module"/target/{test-classes,classes}; done
+    for module; do tr : '\n' < "$ROOT/$module/target/test.classpath" && echo; done
+  } | awk '{ directory = $0; sub(/\/[^\/]*$/, "", directory) }
+           /\/classes$/ { given[directory] }
+           NF && !(/\.jar$/ && directory in given) && !seen[$0]++' | paste -sd : -)"
 }
