@@ -27,6 +27,15 @@ public final class AddressCheck {
             yield Optional.of(
                 fromOutside && isLoopback(address) ? Code.ADDRESS_LOOPBACK : Code.ADDRESS_SILENT);
           }
+          case Reachability.Unresponsive(String reason) -> {
+            facts.put("why", reason);
+            if (fromOutside && isLoopback(address)) {
+              yield Optional.of(Code.ADDRESS_LOOPBACK);
+            }
+            // Equal to the finding for the same bootstrap address, so that it is printed once.
+            facts.remove("broker");
+            yield Optional.of(Code.METADATA_SILENT);
+          }
           case Reachability.WrongServer(String description) -> {
             facts.put("who", description);
             yield Optional.of(Code.ADDRESS_OF_ANOTHER);

@@ -51,8 +51,9 @@ final class EnglishFindings {
       case METADATA_SILENT ->
           new FindingText(
               "{address} accepts connections but does not return cluster metadata: {why}.",
-              "The broker may still be starting, may be frozen, or may be unable to reach a"
-                  + " majority. Its log shows what it is waiting for.");
+              "The broker may still be starting, may be frozen or overloaded, or may be unable to"
+                  + " reach a majority. Its log shows what it is waiting for. Connections also wait"
+                  + " at the limits max.connections and max.connection.creation.rate.");
       case RIGHTS_MISSING ->
           new FindingText(
               "Only connectivity was checked, because this user is not authorized to"
@@ -143,8 +144,8 @@ final class EnglishFindings {
       case PROBE_FAILED ->
           new FindingText(
               "A test record could not be written to {topic} and read back: {why}.",
-              "Resolve the findings above first. If there are none, check the broker logs"
-                  + " for the time of the failure.");
+              "Resolve the findings above first. If the cause is still unknown, check the broker"
+                  + " logs for the time of the failure.");
       case REPLICA_FAILED ->
           new FindingText(
               "{count} {count:replica|replicas} on broker {broker} {count:is|are} excluded"
@@ -204,10 +205,11 @@ final class EnglishFindings {
           new FindingText(
               "Broker {broker} is running but lagging: {behind} of its {copies} follower"
                   + " {copies:replica|replicas} {behind:is|are} out of sync.",
-              "Its disk or network is slow; check its dure_flush_seconds metric. Writes are"
-                  + " not delayed. "
+              "If it has just restarted, wait until it has caught up. Writes are affected only"
+                  + " where a majority or min.insync.replicas requires its replica. If the lag"
+                  + " persists, its disk or network is slow: check its dure_flush_seconds metric. "
                   + DURE
-                  + " broker drain {broker} reduces its load.");
+                  + " broker drain {broker} then reduces its load.");
       case SLOW_DISK ->
           new FindingText(
               "The disk of broker {broker} is slow: its p99 flush time is {ms} ms.",
@@ -411,7 +413,8 @@ final class EnglishFindings {
           new FindingText(
               "{client} exceeded its quota: its connections were throttled for a total of"
                   + " {seconds} s in the last ten minutes on {brokers:broker|brokers} {brokers}.",
-              "The quota is {quota}. To double it, run: {command}");
+              "Throttling that has ended is reported only if it totals at least 30 s. The quota is"
+                  + " {quota}. To double it, run: {command}");
     };
   }
 }

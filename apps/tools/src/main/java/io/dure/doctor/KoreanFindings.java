@@ -47,7 +47,9 @@ final class KoreanFindings {
       case METADATA_SILENT ->
           new FindingText(
               "{address}에 연결되지만 클러스터 메타데이터를 반환하지 않습니다: {why}.",
-              "브로커가 아직 시작 중이거나, 멈췄거나, 과반수에 연결하지 못했을 수 있습니다. 무엇을" + " 기다리는지는 브로커 로그에서 확인하세요.");
+              "브로커가 아직 시작 중이거나, 멈췄거나, 과부하 상태이거나, 과반수에 연결하지 못했을 수"
+                  + " 있습니다. 무엇을 기다리는지는 브로커 로그에서 확인하세요. max.connections 또는"
+                  + " max.connection.creation.rate 한도에 도달해도 연결이 대기합니다.");
       case RIGHTS_MISSING ->
           new FindingText(
               "이 사용자에게 클러스터 조회 권한이 없어 연결만 확인했습니다.", "--command-config FILE로 관리자의 클라이언트 파일을 지정하세요.");
@@ -123,7 +125,7 @@ final class KoreanFindings {
       case PROBE_FAILED ->
           new FindingText(
               "{topic}에 테스트 레코드를 쓰고 다시 읽지 못했습니다: {why}.",
-              "위의 문제를 먼저 해결하세요. 다른 문제가 없다면 실패한 시각의 브로커 로그를 확인하세요.");
+              "위의 문제를 먼저 해결하세요. 그래도 원인을 알 수 없다면 실패한 시각의 브로커 로그를 확인하세요.");
       case REPLICA_FAILED ->
           new FindingText(
               "디스크 장애 또는 데이터 누락으로 브로커 {broker}의 복제본 {count}개가 선출과" + " 커밋에서 제외되었습니다: {folders}.",
@@ -172,8 +174,9 @@ final class KoreanFindings {
           new FindingText(
               "{broker}번 브로커가 실행 중이지만 복제가 지연되고 있습니다. 팔로워 복제본"
                   + " {copies}개 중 {behind}개가 동기화되지 않았습니다.",
-              "디스크나 네트워크가 느립니다. 이 브로커의 dure_flush_seconds 메트릭을"
-                  + " 확인하세요. 쓰기는 지연되지 않습니다. "
+              "방금 다시 시작했다면 따라잡을 때까지 기다리세요. 과반수나 min.insync.replicas를"
+                  + " 채우는 데 이 복제본이 필요한 파티션에서만 쓰기가 영향을 받습니다. 지연이 계속되면"
+                  + " 디스크나 네트워크가 느린 것이므로 dure_flush_seconds 메트릭을 확인하세요. 이때는 "
                   + DURE
                   + " broker drain {broker} 명령으로 부하를 줄일 수 있습니다.");
       case SLOW_DISK ->
@@ -349,7 +352,9 @@ final class KoreanFindings {
           new FindingText(
               "쿼터를 초과한 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커"
                   + " {brokers}에서 연결이 총 {seconds}초 스로틀링되었습니다.",
-              "현재 쿼터는 {quota}입니다. 두 배로 늘리려면 다음 명령을 실행하세요:" + " {command}");
+              "이미 끝난 스로틀링은 총 30초 이상일 때만 보고됩니다."
+                  + " 현재 쿼터는 {quota}입니다. 두 배로 늘리려면 다음 명령을 실행하세요:"
+                  + " {command}");
     };
   }
 }

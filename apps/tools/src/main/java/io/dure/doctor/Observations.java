@@ -191,6 +191,9 @@ public record Observations(
 
     record Unreachable(String reason) implements Reachability {}
 
+    /** The connection is accepted, but no response arrives. */
+    record Unresponsive(String reason) implements Reachability {}
+
     /** A different broker or program responds at the address. */
     record WrongServer(String description) implements Reachability {}
   }

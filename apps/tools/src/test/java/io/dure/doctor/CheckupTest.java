@@ -123,6 +123,7 @@ class CheckupTest {
 
     waits.put(1, List.of(produce("", 31_000, 60_000)));
     assertThat(onlyFinding().facts()).containsEntry("quota", "--user '*' --produce 10MB");
+    assertThat(FindingTexts.ENGLISH.remedy(onlyFinding())).contains("at least 30 s");
   }
 
   @Test
@@ -209,6 +210,9 @@ class CheckupTest {
                 .containsEntry("broker", "3")
                 .containsEntry("behind", "4")
                 .containsEntry("copies", "4"));
+    assertThat(findings())
+        .map(FindingTexts.ENGLISH::remedy)
+        .anySatisfy(it -> assertThat(it).contains("just restarted", "min.insync.replicas"));
   }
 
   @Test
@@ -232,6 +236,15 @@ class CheckupTest {
         .filteredOn(finding -> finding.code() == Code.SLOW_FOLLOWER)
         .map(Finding::facts)
         .containsExactly(Map.of("broker", "3", "behind", "2", "copies", "2"));
+  }
+
+  @Test
+  void brokerThatAcceptsConnectionsIsNotReportedAsUnreachable() {
+    brokers.set(1, broker(2, true, new Reachability.Unresponsive("no response")));
+
+    assertThat(FindingTexts.ENGLISH.remedy(onlyFinding()))
+        .contains("frozen or overloaded", "max.connection.creation.rate")
+        .doesNotContain("firewall");
   }
 
   @Test

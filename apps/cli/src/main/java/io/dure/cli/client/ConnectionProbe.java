@@ -99,7 +99,7 @@ public final class ConnectionProbe {
   /**
    * @param timeoutMs the response timeout
    */
-  Result probe(String address, int timeoutMs) {
+  public Result probe(String address, int timeoutMs) {
     InetSocketAddress target;
     try {
       target = resolve(address);
@@ -243,10 +243,10 @@ public final class ConnectionProbe {
       case Result.Kafka _ -> new Reachability.Reachable();
       case Result.Unresolved _ -> new Reachability.Unresolved();
       case Result.Rejected rejected -> new Reachability.Unreachable(rejected.reason());
-      case Result.Unresponsive silent -> new Reachability.Unreachable(silent.reason());
+      case Result.Unresponsive silent -> new Reachability.Unresponsive(silent.reason());
+      case Result.Closed _ -> new Reachability.Unresponsive(CLOSED);
       case Result.NotKafka _ -> new Reachability.WrongServer("it does not use the Kafka protocol");
-      case Result.Closed _, Result.NeedsTls _, Result.TlsFailed _ ->
-          new Reachability.Unreachable(describe(end));
+      case Result.NeedsTls _, Result.TlsFailed _ -> new Reachability.Unreachable(describe(end));
     };
   }
 

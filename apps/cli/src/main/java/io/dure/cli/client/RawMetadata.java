@@ -23,7 +23,12 @@ public record RawMetadata(String cluster, List<Member> brokers, Optional<Integer
   /** Fetches metadata, without topics, from the broker at the given address. */
   public static RawMetadata from(InetSocketAddress address, ClientSockets sockets)
       throws IOException {
-    try (KafkaExchange connection = sockets.open(address, RESPONSE_TIMEOUT_MS, "")) {
+    return from(address, sockets, RESPONSE_TIMEOUT_MS);
+  }
+
+  public static RawMetadata from(InetSocketAddress address, ClientSockets sockets, int timeoutMs)
+      throws IOException {
+    try (KafkaExchange connection = sockets.open(address, timeoutMs, "")) {
       KafkaExchange.Metadata metadata = connection.metadata();
       return new RawMetadata(
           metadata.clusterId(),

@@ -88,7 +88,7 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants, List<S
    * Returns the user name, or a placeholder if only the broker can determine it, as with a
    * certificate or token.
    */
-  private String user() {
+  public String user() {
     String protocol =
         cluster
             .connection()

@@ -8,6 +8,7 @@ import io.dure.cli.client.ConnectionProbe;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.client.Parallel;
 import io.dure.cli.client.RawMetadata;
+import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.cluster.RemoteCheckup.Candidate;
 import io.dure.cli.cluster.RemoteCheckup.Standing;
 import io.dure.cli.terminal.Plural;
@@ -26,6 +27,7 @@ import io.dure.rpc.AdminRequest.RunCheckup;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -112,13 +114,20 @@ public final class DoctorCommand implements Callable<Integer> {
     return findings.stream().allMatch(each -> each.severity() == Severity.LOW) ? 0 : 1;
   }
 
+  /** Returns the time to wait for a broker, which is short unless {@code --timeout} is given. */
+  int responseTimeoutMs() {
+    return cluster.isGiven("--timeout") ? cluster.timeoutMs : RESPONSE_TIMEOUT_MS;
+  }
+
   private List<String> probeBootstrap() {
     var reached = new ArrayList<String>();
     if (cluster.selection().isEmpty()) {
       cluster.probeBootstrap();
     }
     List<String> addresses = List.of(cluster.bootstrap().split(",", -1));
-    List<ConnectionProbe.Result> ends = Parallel.map(addresses, cluster.probe()::probe);
+    ConnectionProbe connection = cluster.probe();
+    List<ConnectionProbe.Result> ends =
+        Parallel.map(addresses, address -> connection.probe(address, responseTimeoutMs()));
     for (int i = 0; i < addresses.size(); i++) {
       String address = addresses.get(i);
       Optional<Finding> wrong = ConnectionProbe.bootstrap(address, ends.get(i));
@@ -141,7 +150,8 @@ public final class DoctorCommand implements Callable<Integer> {
     for (String address : reached) {
       try {
         RawMetadata metadata =
-            RawMetadata.from(ConnectionProbe.resolve(address), cluster.sockets());
+            RawMetadata.from(
+                ConnectionProbe.resolve(address), cluster.sockets(), responseTimeoutMs());
         if (!metadata.brokers().isEmpty()) {
           steps.add(new Step("metadata", true, Plural.count(metadata.brokers().size(), "broker")));
           List<Candidate> reachable = probeAdvertised(metadata);
@@ -178,6 +188,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 case Reachability.Reachable _, Reachability.NotTried _ -> "reachable";
                 case Reachability.Unresolved _ -> "cannot resolve the host name";
                 case Reachability.Unreachable silence -> silence.reason();
+                case Reachability.Unresponsive silence -> silence.reason();
                 case Reachability.WrongServer other -> other.description();
               }));
       visit.standing().ifPresent(it -> reachable.add(new Candidate(broker.address(), it)));
@@ -208,18 +219,18 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /** Checks whether the expected broker of this cluster responds at the broker's address. */
   private Visit visit(RawMetadata.Member broker, String clusterId) {
-    ConnectionProbe.Result end = cluster.probe().probe(broker.address());
+    ConnectionProbe.Result end = cluster.probe().probe(broker.address(), responseTimeoutMs());
     if (!(end instanceof ConnectionProbe.Result.Kafka(Optional<Long> certificateExpiryMs))) {
       return new Visit(ConnectionProbe.reach(end));
     }
     try {
       InetSocketAddress target = ConnectionProbe.resolve(broker.address());
-      RawMetadata there = RawMetadata.from(target, cluster.sockets());
+      RawMetadata there = RawMetadata.from(target, cluster.sockets(), responseTimeoutMs());
       if (!there.cluster().equals(clusterId)) {
         return new Visit(
             new Reachability.WrongServer("a broker of a different cluster, " + there.cluster()));
       }
-      try (KafkaExchange exchange = cluster.sockets().open(target, RESPONSE_TIMEOUT_MS, "")) {
+      try (KafkaExchange exchange = cluster.sockets().open(target, responseTimeoutMs(), "")) {
         Optional<String> mismatch = exchange.idMismatch(broker.id());
         if (mismatch.isPresent()) {
           return new Visit(new Reachability.WrongServer(mismatch.get()));
@@ -230,6 +241,8 @@ public final class DoctorCommand implements Callable<Integer> {
           new Reachability.Reachable(),
           Optional.of(isController ? Standing.CONTROLLER : standing(there)),
           certificateExpiryMs);
+    } catch (SocketTimeoutException e) {
+      return new Visit(new Reachability.Unresponsive(String.valueOf(e.getMessage())));
     } catch (IOException e) {
       return new Visit(new Reachability.Unreachable(String.valueOf(e.getMessage())));
     }
@@ -267,8 +280,12 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   private void probe(String topic) {
-    Optional<String> failure = new Probe(cluster.client(), topic, cluster.timeoutMs).run();
-    steps.add(new Step("write and read " + topic, failure.isEmpty(), failure.orElse("done")));
+    String user = new RequiredAccess(cluster, List.of()).user();
+    Probe.Result result = new Probe(cluster.client(), topic, user, cluster.timeoutMs).run();
+    Optional<String> failure = result.failure();
+    String partition = result.partition().map(index -> ", partition " + index).orElse("");
+    steps.add(
+        new Step("write and read " + topic + partition, failure.isEmpty(), failure.orElse("done")));
     failure.ifPresent(why ->
         findings.add(Finding.of(Code.PROBE_FAILED, Severity.HIGH, "topic", topic, "why", why)));
   }
