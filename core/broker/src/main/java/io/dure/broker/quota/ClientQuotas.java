@@ -139,10 +139,11 @@ public final class ClientQuotas {
   }
 
   /**
-   * Returns the clients throttled in the last ten minutes, in descending order of throttle time.
+   * Returns the clients throttled in the last ten minutes, by quotas that still apply, in
+   * descending order of throttle time.
    */
   public List<QuotaWait> recentWaits() {
-    return recentWaits.all(clock.nowMs());
+    return recentWaits.all(cluster.image().quotas(), clock.nowMs());
   }
 
   public ThrottleTimes throttleTimes() {

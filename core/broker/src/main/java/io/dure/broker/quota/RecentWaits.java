@@ -1,6 +1,7 @@
 package io.dure.broker.quota;
 
 import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.QuotasImage;
 import io.dure.text.QuotaWait;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,6 +31,11 @@ public final class RecentWaits {
     boolean isExpired(long nowMs) {
       return waitedMs.lastKey() <= nowMs / MINUTE_MS - MINUTES;
     }
+
+    boolean isCurrent(QuotaKind kind, QuotasImage quotas) {
+      Double configured = quotas.of(quota).get(kind.key());
+      return configured != null && Double.compare(configured, perSecond) == 0;
+    }
   }
 
   private final Map<Subject, Sums> all = new ConcurrentHashMap<>();
@@ -58,10 +64,14 @@ public final class RecentWaits {
         });
   }
 
-  /** Returns the entries in descending order of throttle time. */
-  public List<QuotaWait> all(long nowMs) {
+  /**
+   * Returns the entries in descending order of throttle time, except those whose quota has since
+   * been changed or removed.
+   */
+  public List<QuotaWait> all(QuotasImage quotas, long nowMs) {
     return all.entrySet().stream()
         .filter(each -> !each.getValue().isExpired(nowMs))
+        .filter(each -> each.getValue().isCurrent(each.getKey().kind(), quotas))
         .map(each -> wait(each.getKey(), each.getValue(), nowMs))
         .sorted(Comparator.comparingLong(QuotaWait::waitedMs).reversed())
         .toList();

@@ -130,6 +130,22 @@ class ClientQuotasTest {
   }
 
   @Test
+  void recentThrottlesOmitAChangedOrRemovedQuota() {
+    Map<Kind, Optional<String>> ann = Map.of(Kind.USER, ANN);
+    set(QuotaKind.PRODUCE, ann, 100);
+    produce("ann", "a", 1_600);
+    assertThat(quotas.recentWaits()).hasSize(1);
+
+    set(QuotaKind.PRODUCE, ann, 200);
+    assertThat(quotas.recentWaits()).isEmpty();
+
+    cluster.write(
+        new MetadataRecord.QuotaChanged(
+            QuotaEntity.of(ann), QuotaKind.PRODUCE.key(), Optional.empty()));
+    assertThat(quotas.recentWaits()).isEmpty();
+  }
+
+  @Test
   void defaultClientIdQuotaAppliesPerClientId() {
     set(QuotaKind.PRODUCE, Map.of(Kind.CLIENT_ID, ANY), 100);
 
