@@ -23,9 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the source of one mirror, copies all but its records, and keeps the findings. */
 final class Sync {
+  private static final Logger LOG = LoggerFactory.getLogger(Sync.class);
+
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
   final OffsetSync offsets = new OffsetSync();
@@ -58,12 +62,26 @@ final class Sync {
     Set<String> names = new HashSet<>(round.topics().readOnly().keySet());
     names.addAll(round.topics().switched().keySet());
     Async<SourceMetadata> read = round.read(done -> round.source().metadataExpecting(names, done));
-    return read.onFailure(e -> sourceProblem = Optional.of(e.text()))
+    return read.onFailure(e -> onSourceFailed(round, e.text()))
         .map(metadata -> {
+          if (sourceProblem.isPresent()) {
+            LOG.info("mirror {} can read its source again", round.mirror().name());
+          }
           contactMs = Optional.of(round.nowMs());
           sourceProblem = Optional.empty();
           return metadata;
         });
+  }
+
+  /** Logs only the first failure of an outage, because the reason varies with the broker. */
+  private void onSourceFailed(Round round, String reason) {
+    if (sourceProblem.isEmpty()) {
+      LOG.warn(
+          "mirror {} cannot read its source and keeps retrying: {}",
+          round.mirror().name(),
+          Messages.printable(reason));
+    }
+    sourceProblem = Optional.of(reason);
   }
 
   /** Compares the source with the topics that have become writable. */

@@ -93,10 +93,12 @@ final class FailureReasons {
     return switch (stage) {
       case LOOKUP -> "timed out while resolving the host name or requesting an OAuth token";
       case CONNECT -> "timed out while connecting; check the address and the firewall";
-      case TLS -> "timed out during the TLS handshake; check that the listener uses TLS";
+      case TLS ->
+          "timed out during the TLS handshake; the broker may be frozen or overloaded, or the"
+              + " listener may not use TLS";
       case VERSIONS ->
-          "timed out waiting for the first response; check security.protocol, and that this is the"
-              + " address of a Kafka listener";
+          "timed out waiting for the first response; unless the broker is frozen or overloaded,"
+              + " check security.protocol, and that this is the address of a Kafka listener";
       case LOGIN -> "timed out during authentication";
       case IDENTIFY, READY -> "the request timed out";
     };

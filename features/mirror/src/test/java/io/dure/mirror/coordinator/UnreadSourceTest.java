@@ -2,6 +2,10 @@ package io.dure.mirror.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.dure.metadata.MetadataRecord;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
@@ -10,6 +14,7 @@ import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests what a mirror reports about the parts of its source that it has not read or copied. */
 class UnreadSourceTest {
@@ -36,6 +41,32 @@ class UnreadSourceTest {
     assertThat(node.status().problemCodes())
         .extracting(MirrorFinding::code)
         .containsExactly(Code.READING_OLD);
+  }
+
+  @Test
+  void outageOfTheSourceAndItsEndAreLoggedOnce() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Sync.class);
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.start();
+    logger.addAppender(lines);
+    logger.setLevel(Level.INFO);
+    try {
+      node.loop.advance(ENOUGH_MS);
+      source.failing.add("metadata");
+      node.loop.advance(ENOUGH_MS);
+      source.failing.clear();
+      node.loop.advance(ENOUGH_MS);
+    } finally {
+      logger.detachAppender(lines);
+      logger.setLevel(null);
+    }
+
+    String mirror = "mirror " + node.mirror().name();
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .containsExactly(
+            mirror + " cannot read its source and keeps retrying: no metadata",
+            mirror + " can read its source again");
   }
 
   private List<MirrorFinding> failOver() {
