@@ -92,10 +92,6 @@ public final class ConnectionProbe {
     return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
   }
 
-  public Result probe(String address) {
-    return probe(address, RESPONSE_TIMEOUT_MS);
-  }
-
   /**
    * @param timeoutMs the response timeout
    */
