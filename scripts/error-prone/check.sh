@@ -40,6 +40,6 @@ lint_java() (
   files="$(find "$@" -name '*.java')" || return 1
   awk '/\/src\/main\//' <<< "$files" | error_prone "$NULLAWAY" || status=1
   awk -F / 'FILENAME != "-" { exempt[$0]; next } /\/src\/test\// && !($NF in exempt)' scripts/lint-exempt.txt - <<< "$files" \
-    | error_prone '' -Xlint:none || status=1
+    | error_prone -Xep:NullAway:OFF -Xlint:none || status=1
   return "$status"
 )
