@@ -18,6 +18,8 @@
   <properties>
     <!-- No other module runs beside these tests, so they use two JVMs. -->
     <forkCount>2</forkCount>
+    <!-- In every tier, the optimizing compiler would only take CPU time from the brokers. -->
+    <module.jit>-XX:TieredStopAtLevel=1</module.jit>
   </properties>
 
   <dependencies>
