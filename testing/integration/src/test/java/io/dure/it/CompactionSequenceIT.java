@@ -39,6 +39,7 @@ class CompactionSequenceIT {
   private static final Map<String, String> COMMITTED = Map.of("committed", "value");
 
   @Test
+  @Tag("check")
   void returningReplicaServesOnlyCommittedRecords(@TempDir Path directory) throws Exception {
     try (ClusterFork cluster =
             ClusterFork.start(

@@ -36,6 +36,7 @@ class DeadLettersIT {
   }
 
   @Test
+  @Tag("check")
   void redriveOfOneAndThenTheRestRepeatsNothing() throws Exception {
     try (ShareQueue queue = queue("rest")) {
       queue.send("a", "b", "c");

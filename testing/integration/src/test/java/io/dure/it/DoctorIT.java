@@ -45,6 +45,7 @@ class DoctorIT {
   }
 
   @Test
+  @Tag("check")
   void healthyClusterPassesChecksAndProbe() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       DoctorResult result = doctor(cluster.bootstrap(), "--probe", "probes");

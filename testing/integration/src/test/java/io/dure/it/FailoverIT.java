@@ -173,6 +173,7 @@ class FailoverIT {
   }
 
   @Test
+  @Tag("check")
   void leaderFailureCausesNoErrorsLossOrReordering() throws Exception {
     var load = new Load();
     try (load) {

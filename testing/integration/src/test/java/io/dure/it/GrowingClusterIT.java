@@ -148,6 +148,7 @@ class GrowingClusterIT {
   }
 
   @Test
+  @Tag("check")
   void clientsContinueWhileClusterGrowsAndFirstBrokerIsDecommissioned() throws Exception {
     cluster = ClusterFork.start(1, directory);
     connect();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class LeaderRacksIT {
   @Test
+  @Tag("check")
   void leaderMovesToListedRackAndDoctorReportsOnlyTheMajority(@TempDir Path directory)
       throws Exception {
     try (var cluster = ClusterFork.start(1, directory, "broker.rack=a")) {

@@ -115,6 +115,7 @@ class RecordSearchIT {
   }
 
   @Test
+  @Tag("check")
   void numbersAreReadWithoutTheRegistryAndCopiedExactly() throws Exception {
     var record =
         new ProducerRecord<>("counts", DataType.INT.parse("7"), DataType.LONG.parse("20000000"));

@@ -31,6 +31,7 @@ class RecoverIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("check")
   void recoverReportsPossibleLossAndActsOnlyWhenConfirmed() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, directory)) {
       cluster.join(directory);

@@ -181,6 +181,7 @@ class SaslAuthenticationIT {
   }
 
   @Test
+  @Tag("check")
   void clientsAuthenticateWithOAuthBearerTokens(@TempDir Path directory) throws Exception {
     var issuer = TokenIssuer.create(directory);
     Path token = Files.writeString(directory.resolve("token"), issuer.token("alice"));

@@ -30,6 +30,7 @@ class ScrubIT {
    * follower.
    */
   @Test
+  @Tag("check")
   void corruptionIsDetectedAndRepairedAutomatically() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, home, "log.scrub.interval.ms=500");
         var records = new AcknowledgedRecords(cluster.bootstrap())) {

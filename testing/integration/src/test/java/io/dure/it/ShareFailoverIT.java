@@ -126,6 +126,7 @@ class ShareFailoverIT {
   }
 
   @ParameterizedTest
+  @Tag("check")
   @EnumSource(names = {"LEADER", "COORDINATOR"})
   void runningConsumerContinuesAfterKill(Victim victim) throws Exception {
     try (var queue = new ShareQueue(cluster.bootstrap(), "running-" + victim)) {

@@ -72,6 +72,7 @@ class TieredStorageIT {
   }
 
   @Test
+  @Tag("check")
   void consumerReadsBothTiersAlsoAfterCrash() throws Exception {
     TopicPartition orders = offloaded(client, "orders");
     awaitOnlyTailOnDisk(cluster.data(1), orders);

@@ -97,6 +97,7 @@ class TlsIT {
   }
 
   @Test
+  @Tag("check")
   void recordsSurviveLeaderFailureAndUntrustedPeersAreDisconnected(@TempDir Path directory)
       throws Exception {
     Map<String, String> client = client(trustedCa.trusting());

@@ -83,6 +83,7 @@ class UsersIT {
   }
 
   @Test
+  @Tag("check")
   void createdUserHasOnlyGrantedPermissions() throws Exception {
     Result created = create("billing", "--read", "orders", "pay-*", "--group", "billing");
     assertThat(created.errors()).isEmpty();
