@@ -31,10 +31,15 @@ class SabotagesApplyTest {
     assertThat(git.waitFor()).as("%s: %s", patch, said).isZero();
   }
 
+  /** Without either, every run of the patch searches through the seeds. */
   @ParameterizedTest
   @MethodSource("patches")
-  void namedTestExists(Path patch) throws IOException {
-    for (String line : Files.readAllLines(patch)) {
+  void patchNamesSeedOrExistingTest(Path patch) throws IOException {
+    List<String> lines = Files.readAllLines(patch);
+    assertThat(lines)
+        .as("the header of %s", patch)
+        .anyMatch(line -> line.startsWith("Seed: ") || line.startsWith("Test: "));
+    for (String line : lines) {
       if (line.startsWith("Test: ")) {
         String[] words = line.split("[# ]");
         assertThat(sourceOf(words[1])).as("%s: %s", patch, line).contains(" " + words[2] + "(");
