@@ -156,7 +156,7 @@ soak_part() {
 soak() {
   local part=1 parts=1 settings=(-Dsim.seeds=250 "$OPTIMIZING_JIT") status=0
   if [[ $# -gt 0 && "$1" != -* ]]; then
-    [[ "$1" =~ ^([1-9][0-9]?)/([1-9][0-9]?)$ ]] || die "invalid part $1: expected N/M with M below 100, as in ./dev soak 2/8"
+    [[ "$1" =~ ^([1-9][0-9]?)/([1-9][0-9]?)$ ]] || die "invalid part $1: expected N/M with M below 100, as in ./dev soak 2/12"
     part="${BASH_REMATCH[1]}" parts="${BASH_REMATCH[2]}"
     ((part <= parts)) || die "invalid part $1: N must not exceed M"
     shift
