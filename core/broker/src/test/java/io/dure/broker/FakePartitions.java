@@ -11,8 +11,8 @@ import io.dure.log.segment.LogSlice;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.BackupLog;
+import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.LeaderLog;
-import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
@@ -104,7 +104,7 @@ public class FakePartitions implements Partitions {
   public void setRemoteLogs(RemoteLogs logs) {}
 
   @Override
-  public MirrorLogs mirrorLogs() {
+  public CopiedLogs copiedLogs() {
     throw new UnsupportedOperationException("the fake has no mirrored partitions");
   }
 

@@ -9,8 +9,8 @@ import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.BackupLog;
+import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.LeaderLog;
-import io.dure.runtime.partition.api.MirrorLogs;
 import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -106,8 +106,8 @@ public final class PartitionRouter implements Partitions {
   }
 
   @Override
-  public MirrorLogs mirrorLogs() {
-    return new MirrorLogRouter(this::ownerOf);
+  public CopiedLogs copiedLogs() {
+    return new CopiedLogRouter(this::ownerOf);
   }
 
   private LoopReplicas ownerOf(PartitionId partition) {

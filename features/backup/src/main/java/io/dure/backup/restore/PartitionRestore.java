@@ -20,8 +20,8 @@ import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
-import io.dure.runtime.partition.api.MirrorLogs;
-import io.dure.runtime.partition.api.MirrorLogs.Tail;
+import io.dure.runtime.partition.api.CopiedLogs;
+import io.dure.runtime.partition.api.CopiedLogs.Tail;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ final class PartitionRestore {
   private static final long COMMIT_POLL_MS = 20;
 
   private final BackupServices services;
-  private final MirrorLogs logs;
+  private final CopiedLogs logs;
   private final PartitionId id;
   private final int epoch;
   private final PartitionId sourceId;
@@ -54,7 +54,7 @@ final class PartitionRestore {
   PartitionRestore(
       BackupServices services, PartitionImage partition, TopicId sourceTopic, List<Part> parts) {
     this.services = services;
-    this.logs = services.partitions().mirrorLogs();
+    this.logs = services.partitions().copiedLogs();
     this.id = partition.id();
     this.epoch = partition.epoch();
     this.sourceId = new PartitionId(sourceTopic, id.index());

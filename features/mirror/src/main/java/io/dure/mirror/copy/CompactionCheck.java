@@ -16,8 +16,8 @@ import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Source;
 import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
-import io.dure.runtime.partition.api.MirrorLogs;
-import io.dure.runtime.partition.api.MirrorLogs.Compactable;
+import io.dure.runtime.partition.api.CopiedLogs;
+import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,13 +38,13 @@ final class CompactionCheck {
   private record Replica(PartitionId id, MirroredTopic topic, Compactable records) {}
 
   private final MirrorServices services;
-  private final MirrorLogs logs;
+  private final CopiedLogs logs;
   private final UUID mirror;
   private final List<Replica> replicas = new ArrayList<>();
 
   CompactionCheck(MirrorServices services, UUID mirror) {
     this.services = services;
-    this.logs = services.partitions().mirrorLogs();
+    this.logs = services.partitions().copiedLogs();
     this.mirror = mirror;
   }
 

@@ -10,7 +10,7 @@ import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorPhase;
-import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -47,7 +47,7 @@ final class PartitionCopier implements StateSaver.Requester {
   private record Closed() implements State {}
 
   private final CopyContext context;
-  private final MirrorLogs logs;
+  private final CopiedLogs logs;
   private final PartitionId id;
   private final int epoch;
   private final PartitionCopy copy = new PartitionCopy();
@@ -72,7 +72,7 @@ final class PartitionCopier implements StateSaver.Requester {
       Orders orders,
       Consumer<PartitionCopier> onChange) {
     this.context = context;
-    this.logs = context.services().partitions().mirrorLogs();
+    this.logs = context.services().partitions().copiedLogs();
     this.id = id;
     this.epoch = epoch;
     this.orders = orders;
@@ -193,7 +193,7 @@ final class PartitionCopier implements StateSaver.Requester {
     }
   }
 
-  private void describe(Consumer<Optional<MirrorLogs.Tail>> done) {
+  private void describe(Consumer<Optional<CopiedLogs.Tail>> done) {
     logs.describe(
         id,
         epoch,

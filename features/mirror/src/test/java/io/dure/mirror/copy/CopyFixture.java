@@ -31,9 +31,9 @@ import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.rpc.Verification;
+import io.dure.runtime.partition.api.CopiedLogs;
+import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.api.LeaderLog;
-import io.dure.runtime.partition.api.MirrorLogs;
-import io.dure.runtime.partition.api.MirrorLogs.Compactable;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
 import io.dure.runtime.peer.BrokerRequests;
@@ -67,7 +67,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * One node that copies the topics a and b, of one partition each, from a scripted source. The
  * controller and the copiers are real, and the logs commit at once.
  */
-final class CopyFixture implements MirrorLogs {
+final class CopyFixture implements CopiedLogs {
   private static final UUID MIRROR = new UUID(5, 5);
 
   /** A log of either cluster. */
@@ -208,7 +208,7 @@ final class CopyFixture implements MirrorLogs {
         fake(
             Partitions.class,
             Map.of(
-                "mirrorLogs",
+                "copiedLogs",
                 _ -> this,
                 "deleteRecords",
                 this::trim,

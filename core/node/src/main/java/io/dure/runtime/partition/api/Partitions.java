@@ -208,7 +208,7 @@ public interface Partitions {
   void setRemoteLogs(RemoteLogs logs);
 
   /** Returns the interface through which mirrors and restores write. */
-  MirrorLogs mirrorLogs();
+  CopiedLogs copiedLogs();
 
   /** Reads complete committed batches starting at {@code offset}. */
   void read(

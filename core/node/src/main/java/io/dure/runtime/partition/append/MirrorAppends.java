@@ -6,7 +6,7 @@ import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
 import io.dure.model.CopySeal;
-import io.dure.runtime.partition.api.MirrorLogs;
+import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Appends a mirror's batches to a partition that this node leads in an open epoch; see {@link
- * MirrorLogs}. Accessed only from the partition's event loop.
+ * CopiedLogs}. Accessed only from the partition's event loop.
  */
 public final class MirrorAppends {
   private final ReplicaHost host;
@@ -27,7 +27,7 @@ public final class MirrorAppends {
     this.appends = new PartitionAppends(host, admission);
   }
 
-  public MirrorLogs.Tail tail() {
+  public CopiedLogs.Tail tail() {
     PartitionLog log = host.log();
     List<CopySeal.OpenTransaction> open =
         log.producers().states().stream()
@@ -35,7 +35,7 @@ public final class MirrorAppends {
             .map(it ->
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
-    return new MirrorLogs.Tail(
+    return new CopiedLogs.Tail(
         log.startOffset(),
         host.partition().highWatermark(),
         log.endOffset(),

@@ -4,7 +4,7 @@ import io.dure.base.DiskException;
 import io.dure.log.compaction.Compaction;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.api.MirrorLogs.Compactable;
+import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.storage.LogFileTask;
@@ -80,7 +80,7 @@ public final class Compactor {
     requestedEnds.merge(host, end, Math::max);
   }
 
-  /** See {@link io.dure.runtime.partition.api.MirrorLogs#compactable}. */
+  /** See {@link io.dure.runtime.partition.api.CopiedLogs#compactable}. */
   public Optional<Compactable> awaitingSource(ReplicaHost host) {
     return Optional.of(host)
         .filter(

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * controls the compaction of their replicas. Callable from any thread. The calls of one thread take
  * effect in order, and each result is delivered exactly once on {@code caller}, never inline.
  */
-public interface MirrorLogs {
+public interface CopiedLogs {
   /** Describes a log. The result is empty unless this node leads {@code epoch} and it is open. */
   void describe(PartitionId partition, int epoch, Executor caller, Consumer<Optional<Tail>> done);
 

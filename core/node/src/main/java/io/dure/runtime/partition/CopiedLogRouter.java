@@ -1,8 +1,8 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.PartitionId;
-import io.dure.runtime.partition.api.MirrorLogs;
-import io.dure.runtime.partition.api.MirrorLogs.Compactable;
+import io.dure.runtime.partition.api.CopiedLogs;
+import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.append.MirrorAppends;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Routes the calls of {@link MirrorLogs} to the event loop that owns the partition. */
-record MirrorLogRouter(Function<PartitionId, LoopReplicas> owners) implements MirrorLogs {
+/** Routes the calls of {@link CopiedLogs} to the event loop that owns the partition. */
+record CopiedLogRouter(Function<PartitionId, LoopReplicas> owners) implements CopiedLogs {
   @Override
   public void describe(
       PartitionId partition, int epoch, Executor caller, Consumer<Optional<Tail>> done) {
