@@ -10,9 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The interface through which a mirror writes to the read-only partitions that this node leads, and
- * controls the compaction of their replicas. Callable from any thread. The calls of one thread take
- * effect in order, and each result is delivered exactly once on {@code caller}, never inline.
+ * The interface through which a mirror or a restore writes to the read-only partitions that this
+ * node leads, and controls the compaction of their replicas. Callable from any thread. The calls of
+ * one thread take effect in order, and each result is delivered exactly once on {@code caller},
+ * never inline.
  */
 public interface CopiedLogs {
   /** Describes a log. The result is empty unless this node leads {@code epoch} and it is open. */
