@@ -1,5 +1,6 @@
 package io.dure.backup.store;
 
+import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,11 @@ public interface BucketReader {
    * object that is absent or too short is {@linkplain BackupException#isDamage damage}.
    */
   ByteBuffer get(String key, long position, int length);
+
+  /** Like {@link #get}, but writes the bytes to the start of a file. */
+  default void download(String key, long position, int length, DiskFile target) {
+    target.write(0, get(key, position, length));
+  }
 
   /**
    * Lists keys in ascending order. Returns fewer than {@code limit} only if there are no more.
