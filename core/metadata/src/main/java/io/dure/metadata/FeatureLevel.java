@@ -54,7 +54,12 @@ public enum FeatureLevel {
    * A controller of e10bb8d3 would reject every change to the broker settings while one that it
    * does not know is stored. It would also drop the wide ACLs option of a mirror.
    */
-  RELEASE_0_2(Feature.DURE_VERSION, 1, WireError.INVALID_CONFIG, "the features of release 0.2.0");
+  RELEASE_0_2(Feature.DURE_VERSION, 1, WireError.INVALID_CONFIG, "the features of release 0.2.0"),
+  /**
+   * Release 0.2.0 would drop the origins of a restored span, fail at a gap between spans, and need
+   * chunks that a rewritten one has replaced.
+   */
+  RELEASE_0_3(Feature.DURE_VERSION, 2, WireError.INVALID_CONFIG, "the features of release 0.3.0");
 
   private final Feature feature;
   private final int number;

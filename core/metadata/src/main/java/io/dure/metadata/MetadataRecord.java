@@ -76,6 +76,7 @@ public sealed interface MetadataRecord {
               .isPresent() ->
           FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
+      case RemoteRangeChanged r when r.range().hasGapOrRestoredSpan() -> FeatureLevel.RELEASE_0_3;
       case OfBackup _ -> FeatureLevel.RELEASE_0_2;
     };
   }

@@ -1,7 +1,10 @@
 package io.dure.metadata.backup;
 
+import io.dure.base.TopicId;
+import io.dure.codec.Tag;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +16,8 @@ import java.util.stream.Stream;
  * them needs no bucket, and no change of the metadata.
  *
  * @param version increases with each change, so that a delayed one is rejected
- * @param spans consecutive ranges of offsets
+ * @param spans ascending ranges of offsets. The records between two spans are lost, and an operator
+ *     has accepted that
  * @param epochs the leader epochs of these offsets, in ascending order
  */
 public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
@@ -29,21 +33,61 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
    * @param last a chunk of the series that ends at or after {@code end}
    * @param sizeBytes the size of the batches
    * @param maxTimestampMs not below the timestamp of any record
+   * @param isRestored whether another topic has written the chunks. Their footers name that topic,
+   *     and their leader epochs are not those of this log
+   * @param origins where the chunks of a restored span are read until {@code url} has them all
    */
   public record Span(
-      String url, Chunk last, long from, long end, long sizeBytes, long maxTimestampMs) {
+      String url,
+      Chunk last,
+      long from,
+      long end,
+      long sizeBytes,
+      long maxTimestampMs,
+      @Tag(0) boolean isRestored,
+      @Tag(1) List<Origin> origins) {
+    /** The leader epoch that clients see in the records of a restored span. */
+    public static final int RESTORED_EPOCH = 0;
+
+    /** Creates a span that the partition's own leaders have uploaded. */
+    public static Span of(
+        String url, Chunk last, long from, long end, long sizeBytes, long maxTimestampMs) {
+      return new Span(url, last, from, end, sizeBytes, maxTimestampMs, false, List.of());
+    }
+
     public Span at(String otherUrl) {
-      return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs);
+      return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, origins);
+    }
+
+    /** Returns whether the backup at this URL is known to have all chunks. */
+    public boolean isCompleteAt(String ownUrl) {
+      return url.equals(ownUrl) && origins.isEmpty();
+    }
+
+    /** Returns this span after all its chunks have been copied to the backup at this URL. */
+    public Span completeAt(String ownUrl) {
+      return new Span(ownUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, List.of());
     }
 
     /** Returns the part within these offsets, with an estimated size. */
-    Span within(long first, long limit) {
+    public Span within(long first, long limit) {
       long start = Math.clamp(first, from, end);
       long stop = Math.clamp(limit, start, end);
       long bytes = (long) ((double) sizeBytes * (stop - start) / Math.max(1, end - from));
-      return new Span(url, last, start, stop, bytes, maxTimestampMs);
+      return new Span(url, last, start, stop, bytes, maxTimestampMs, isRestored, origins);
+    }
+
+    Span withSize(long bytes) {
+      return new Span(url, last, from, end, bytes, maxTimestampMs, isRestored, origins);
     }
   }
+
+  /**
+   * A series of another topic, whose partition with the same index has a span's chunks.
+   *
+   * @param url in a restore point, empty for the point's own backup
+   */
+  public record Origin(String url, TopicId topic, ChunkSeries series) {}
 
   public record Epoch(int epoch, long start) {}
 
@@ -59,6 +103,16 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     return spans.stream()
         .map(it -> new BackupFloor(it.last().series(), it.from()))
         .reduce(BackupFloor::min);
+  }
+
+  /** Returns whether the range has a format that release 0.2.0 cannot read. */
+  public boolean hasGapOrRestoredSpan() {
+    for (int i = 1; i < spans.size(); i++) {
+      if (spans.get(i - 1).end() != spans.get(i).from()) {
+        return true;
+      }
+    }
+    return spans.stream().anyMatch(Span::isRestored);
   }
 
   /** Returns the log start offset of both tiers. */
@@ -100,7 +154,7 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     if (!kept.isEmpty()) {
       Span it = kept.getFirst();
       long bytes = Math.max(0, it.sizeBytes() + remainingBytes - rest.sizeBytes());
-      kept.set(0, new Span(it.url(), it.last(), it.from(), it.end(), bytes, it.maxTimestampMs()));
+      kept.set(0, it.withSize(bytes));
     }
     return next(kept, epochs);
   }
@@ -118,13 +172,14 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     all.removeIf(it -> it.from() == it.end());
     Span last = all.isEmpty() ? null : all.getLast();
     if (last != null
+        && last.end() == added.from()
         && last.url().equals(added.url())
         && last.last().series().equals(added.last().series())) {
       long bytes = last.sizeBytes() + added.sizeBytes();
       long maxMs = Math.max(last.maxTimestampMs(), added.maxTimestampMs());
       all.set(
           all.size() - 1,
-          new Span(added.url(), added.last(), last.from(), added.end(), bytes, maxMs));
+          Span.of(added.url(), added.last(), last.from(), added.end(), bytes, maxMs));
     } else {
       all.add(added);
     }

@@ -72,7 +72,7 @@ class DureVersionTest {
     for (String key :
         List.of("max.connections.per.ip", "listener.name.a.max.connection.creation.rate")) {
       assertThat(set(key, "5").toString())
-          .contains(WireError.INVALID_CONFIG.name(), "upgrade --feature dure.version=1");
+          .contains(WireError.INVALID_CONFIG.name(), "upgrade --feature dure.version=2");
     }
     assertThat(cluster.image.level(Feature.DURE_VERSION)).isZero();
 

@@ -186,7 +186,7 @@ class MetadataCodecTest {
               new RemoteRange(
                   2,
                   List.of(
-                      new RemoteRange.Span(
+                      RemoteRange.Span.of(
                           "file:///b",
                           new Chunk(new ChunkSeries(3, 4), 5, 9, 4, 7, 100),
                           1,

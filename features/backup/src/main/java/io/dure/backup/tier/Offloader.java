@@ -136,7 +136,7 @@ public final class Offloader {
       return Async.DONE;
     }
     var empty =
-        new Span(services.ownUrl().orElseThrow(), uploaded.last().orElseThrow(), from, from, 0, -1);
+        Span.of(services.ownUrl().orElseThrow(), uploaded.last().orElseThrow(), from, from, 0, -1);
     RemoteRange kept = isVoid ? new RemoteRange(range.version(), List.of(), List.of()) : range;
     return commit(state.id(), state.epoch(), kept.plus(empty, List.of()), Optional.of(claim));
   }
@@ -309,7 +309,7 @@ public final class Offloader {
           "The remote records of %s are in too many series. Delete the oldest records."
               .formatted(services.nameOf(state.id())));
     }
-    var begun = new Span(range.spans().getLast().url(), tip.get(), range.end(), range.end(), 0, -1);
+    var begun = Span.of(range.spans().getLast().url(), tip.get(), range.end(), range.end(), 0, -1);
     Async<Span> verified =
         services
             .work(Lane.UPLOAD, () -> openIfClaimed(state.id(), begun))
@@ -358,7 +358,7 @@ public final class Offloader {
           long maxMs = Math.max(done.maxTimestampMs(), it.maxTimestampMs());
           return verify(
               it.reader(),
-              new Span(done.url(), done.last(), done.from(), it.end(), bytes, maxMs),
+              Span.of(done.url(), done.last(), done.from(), it.end(), bytes, maxMs),
               end);
         });
   }

@@ -282,7 +282,7 @@ class TierScenariosTest extends TierScenario {
     site.produce("t", "k=4");
     RemoteRange.Span last = range().spans().getLast();
     int epoch = site.image().partition(id()).orElseThrow().epoch();
-    var other = new RemoteRange.Span(last.url(), last.last(), 3, 4, 1, 0);
+    var other = RemoteRange.Span.of(last.url(), last.last(), 3, 4, 1, 0);
 
     request(
         range().plus(other, List.of(new RemoteRange.Epoch(epoch + 1, 3))), epoch, Optional.empty());
