@@ -57,6 +57,7 @@ class ArchitectureTest {
           "coordinator",
           "share.core",
           "mirror.core",
+          "backup.core",
           "group",
           "txn");
 
@@ -236,9 +237,13 @@ class ArchitectureTest {
     feature.accept(
         "mirror.admin",
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
-    allowedDependencies.put("backup.store", Set.of("base", "text", "config"));
-    allowedDependencies.put("backup.format", union(DATA, Set.of("metadata", "backup.store")));
-    String backup = "backup.store backup.format backup.host ";
+    allowedDependencies.put(
+        "backup.core",
+        Set.of("base", "text", "model", "codec", "config", "log", "metadata", "rpc"));
+    allowedDependencies.put("backup.store", Set.of("base", "text", "config", "backup.core"));
+    allowedDependencies.put(
+        "backup.format", union(DATA, Set.of("metadata", "backup.core", "backup.store")));
+    String backup = "backup.core backup.store backup.format backup.host ";
     feature.accept("backup.host", backup);
     feature.accept("backup.upload", backup + "backup.tier txn broker.txn broker.coordinator");
     feature.accept("backup.tier", backup + "backup.cache");
