@@ -294,8 +294,7 @@ public final class Offloader {
     } else if (range.end() < state.localStart()) {
       return change(state, Optional.of(range.startAt(state.localStart())));
     } else if (!state.matches()) {
-      // An unclean election has replaced records that had not left the disks yet.
-      return change(state, Optional.of(range.endAt(state.localStart())));
+      return Async.of(false);
     }
     ChunkSeries lowest = range.spans().getLast().last().series();
     Optional<Chunk> tip = tips.apply(state.id()).filter(it -> it.series().compareTo(lowest) >= 0);

@@ -289,7 +289,6 @@ class TierScenariosTest extends TierScenario {
     site.cluster.runForMs(2_500);
 
     assertThat(localStart(leader)).isEqualTo(3);
-    assertThat(range().end()).isEqualTo(3);
   }
 
   @Test
