@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.config.Feature;
 import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ class ReleasedDataIT {
       Path copy = directory.resolve("data/replica-states.copy");
       assertThat(copy).as("the version 2 file before the feature upgrade").doesNotExist();
 
-      upgrade(address, release.equals("bcba24b") ? "dure.storage.version" : "dure.version", 1);
+      Feature feature = release.equals("bcba24b") ? Feature.STORAGE_VERSION : Feature.DURE_VERSION;
+      upgrade(address, feature.featureName(), feature.max());
       await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
       assertThat(directory.resolve("data/meta.properties")).content().startsWith("version=2\n");
       broker.kill();

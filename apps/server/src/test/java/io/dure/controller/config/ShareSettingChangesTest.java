@@ -184,7 +184,7 @@ class ShareSettingChangesTest {
     cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
 
     assertDone(set(GROUP, LOCK, "60000", DELIVERIES, "10"));
-    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "dure.version=1");
+    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "dure.version=2");
     assertInvalid(set(GROUP, DELIVERIES, "11"), DELIVERIES + " cannot exceed 10");
   }
 

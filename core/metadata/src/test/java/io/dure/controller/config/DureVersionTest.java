@@ -2,6 +2,7 @@ package io.dure.controller.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.FeatureRange;
 import io.dure.config.Feature;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
@@ -16,6 +17,7 @@ import io.dure.wire.WireError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -84,9 +86,28 @@ class DureVersionTest {
   void oneCommandAlsoRaisesTheEarlierFeatures() {
     upgraded();
 
-    update(to(FEATURE, 1));
+    update(to(FEATURE, 2));
 
+    assertThat(cluster.image.level(Feature.DURE_VERSION)).isEqualTo(2);
     assertThat(earlierLevels()).containsExactly(1, 1, 2);
+  }
+
+  @Test
+  void secondLevelWaitsForAllBrokersAndKeepsTheOtherFeatures() {
+    upgraded();
+    update(to(FEATURE, 1), to("share.version", 0));
+    List<FeatureRange> previous = new ArrayList<>(TestCluster.featuresWithout(FEATURE));
+    previous.add(new FeatureRange(FEATURE, 0, 1));
+    cluster.registerAs(4, new UUID(4, 4), previous);
+    assertThat(update(to(FEATURE, 2)).toString()).contains("Broker 4", "versions 0-1");
+
+    cluster.disconnect(4);
+    cluster.advanceTime(10_000, 1, 2, 3);
+    cluster.register(4);
+
+    assertThat(update(to(FEATURE, 2))).isEqualTo(CommandResult.Result.DONE);
+    assertThat(FeatureLevel.RELEASE_0_3.isReached(cluster.image)).isTrue();
+    assertThat(earlierLevels()).containsExactly(1, 1, 0);
   }
 
   @Test

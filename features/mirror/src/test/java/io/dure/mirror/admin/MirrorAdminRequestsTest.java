@@ -551,7 +551,7 @@ class MirrorAdminRequestsTest {
     RealController.attach(cluster);
 
     assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD"))))
-        .contains("dure.version=1");
+        .contains("dure.version=2");
     assertThat(mirror().activeSwitch()).isEmpty();
   }
 }
