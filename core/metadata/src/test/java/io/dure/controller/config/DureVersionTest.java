@@ -102,8 +102,7 @@ class DureVersionTest {
     assertThat(update(to(FEATURE, 2)).toString()).contains("Broker 4", "versions 0-1");
 
     cluster.disconnect(4);
-    cluster.advanceTime(10_000, 1, 2, 3);
-    cluster.register(4);
+    cluster.registerAs(4, new UUID(4, 5));
 
     assertThat(update(to(FEATURE, 2))).isEqualTo(CommandResult.Result.DONE);
     assertThat(FeatureLevel.RELEASE_0_3.isReached(cluster.image)).isTrue();
