@@ -13,5 +13,5 @@
 
   <artifactId>dure-s3-server</artifactId>
   <name>Dure S3 server</name>
-  <description>Runs SeaweedFS for the integration tests, the acceptance tests and the benchmarks</description>
+  <description>Runs SeaweedFS or a model of Amazon S3 for the tests and the benchmarks</description>
 </project>
