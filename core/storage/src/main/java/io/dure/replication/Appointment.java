@@ -2,6 +2,7 @@ package io.dure.replication;
 
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.log.format.LogPosition;
 import java.util.List;
 
 /**
@@ -15,6 +16,8 @@ import java.util.List;
  *     count
  * @param commitQuorum the number of replicas that must store a record durably before it is
  *     committed; at least a majority
+ * @param remoteEnd the end of the committed records that are kept outside the replicas. A leader
+ *     whose log does not continue them discards it, and resumes there
  */
 public record Appointment(
     int epoch,
@@ -22,9 +25,21 @@ public record Appointment(
     Incarnation leaderIncarnation,
     List<NodeId> replicas,
     List<NodeId> learners,
-    int commitQuorum) {
+    int commitQuorum,
+    LogPosition remoteEnd) {
   public Appointment {
     replicas = List.copyOf(replicas);
     learners = List.copyOf(learners);
+  }
+
+  /** Creates the appointment for a log without remote records. */
+  public Appointment(
+      int epoch,
+      NodeId leader,
+      Incarnation leaderIncarnation,
+      List<NodeId> replicas,
+      List<NodeId> learners,
+      int commitQuorum) {
+    this(epoch, leader, leaderIncarnation, replicas, learners, commitQuorum, LogPosition.START);
   }
 }

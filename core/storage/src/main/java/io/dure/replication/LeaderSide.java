@@ -2,6 +2,7 @@ package io.dure.replication;
 
 import io.dure.base.Check;
 import io.dure.base.NodeId;
+import io.dure.log.format.LogPosition;
 import java.util.List;
 
 /**
@@ -14,6 +15,18 @@ final class LeaderSide {
 
   LeaderSide(ReplicaContext context) {
     this.context = context;
+  }
+
+  /**
+   * Restarts the log at the end of the remote records, unless it continues them. They are committed
+   * and may have been consumed, so a leader that has lost them must not reuse their offsets. Must
+   * precede the epoch, so that the followers see an ordinary log whose earlier records are deleted.
+   */
+  void resumeAfter(LogPosition remoteEnd) {
+    if (!context.history().continues(remoteEnd)) {
+      context.resetTo(remoteEnd.end(), ReplicaMessage.NO_PRODUCERS);
+      context.commitTo(remoteEnd.end());
+    }
   }
 
   /** Starts the epoch with all followers. The replica must already have the leader role. */

@@ -438,6 +438,7 @@ public final class Replica {
   }
 
   private void lead(Appointment appointment) {
+    leading.resumeAfter(appointment.remoteEnd());
     var leadership = new Leadership(context.self, appointment, context.history(), context.settings);
     enter(appointment.epoch(), new Role.Leading(leadership));
     following.onBecameLeader();

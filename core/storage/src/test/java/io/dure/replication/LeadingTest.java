@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.format.LogPosition;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that a leader commits the records that a quorum of joined replicas has stored durably, and
@@ -34,6 +37,32 @@ class LeadingTest {
             send(TWO, new ReplicaMessage.Begin(2, log(1, 10))),
             send(THREE, new ReplicaMessage.Begin(2, log(1, 10))),
             send(LEARNER, new ReplicaMessage.Begin(2, log(1, 10))));
+  }
+
+  /** The log has epoch 1 from offset 4 to 10. */
+  @ParameterizedTest
+  @CsvSource({
+    "0, 4, 10",
+    "1, 7, 10",
+    "1, 10, 10",
+    "-1, 7, 10",
+    "1, 11, 11",
+    "2, 7, 7",
+    "-1, 11, 11"
+  })
+  void leaderResumesAfterRemoteRecordsThatItsLogLacks(int epoch, long remoteEnd, long end) {
+    EpochHistory own = log(1, 10).startAt(4);
+    Replica replica = with(new ReplicaState(3, 1), own);
+    var remote = new LogPosition(epoch, remoteEnd);
+
+    List<ReplicaEffect> effects =
+        appoint(
+            replica,
+            new Appointment(3, SELF, THIS_INCARNATION, List.of(SELF, TWO), List.of(), 2, remote));
+
+    EpochHistory expected = end == own.end() ? own : EpochHistory.emptyAt(end);
+    assertThat(effects).contains(send(TWO, new ReplicaMessage.Begin(3, expected)));
+    assertThat(replica.highWatermark()).isEqualTo(expected.start());
   }
 
   @Test

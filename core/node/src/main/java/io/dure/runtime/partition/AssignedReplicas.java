@@ -253,7 +253,7 @@ final class AssignedReplicas {
     hostOf(topic, partition, settings)
         .ifPresent(host -> {
           new ReplicaInbox(host).onSettings(settings);
-          new ReplicaInbox(host).onImage(partition);
+          new ReplicaInbox(host).onImage(partition, image.backup().remoteOf(partition.id()));
           if (topic.isDeleted()) {
             host.clients().commitWatchers().wakeAll();
           }

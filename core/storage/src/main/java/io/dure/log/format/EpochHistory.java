@@ -122,6 +122,16 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
   }
 
   /**
+   * Returns whether this log continues one that ends at {@code position}: it has that log's last
+   * record, or begins after it. A position without an epoch is compared only by its offset.
+   */
+  public boolean continues(LogPosition position) {
+    return position.end() <= start
+        || (position.end() <= end
+            && (position.lastEpoch() < 0 || epochAt(position.end() - 1) == position.lastEpoch()));
+  }
+
+  /**
    * Returns the end offset (exclusive) of the largest epoch at or below {@code epoch}, as required
    * by OffsetForLeaderEpoch (KIP-320). Returns epoch -1 and the log start offset if all records
    * have later epochs.

@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.api.Command;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.wire.WireError;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that lack records or metadata. The controller has no replica. */
+/** Replicas that lack metadata. The controller has no replica. */
 class StaleTiersTest extends TierScenario {
   private final NodeId third = site.node(3);
 
@@ -24,40 +21,9 @@ class StaleTiersTest extends TierScenario {
     super(5);
   }
 
-  private void electStaleReplica() {
-    site.cluster.start(third);
-    site.cluster.kill(leader);
-    site.cluster.kill(follower);
-    var partitions = Optional.of(List.of(new Command.PartitionRef("t", 0)));
-    site.await(
-        "an unclean election",
-        () -> {
-          site.admin.execute(new Command.ElectLeaders(true, partitions));
-          site.cluster.runForMs(200);
-          return site.admin.leader(id()).equals(Optional.of(third));
-        });
-  }
-
   private static boolean isMetadata(PeerMessage message) {
     return message instanceof PeerMessage.Replication it
         && it.partition().equals(PartitionId.METADATA);
-  }
-
-  @Test
-  void uncleanElectionKeepsTheCommonRecordsAndNeverServesTheLostOnes() {
-    site.create("t", TIERED, leader, follower, third);
-    site.produce("t", "k=0", "k=1", "k=2");
-    offload(2);
-    site.cluster.stop(third);
-    site.produce("t", "k=lost", "k=lost", "k=lost");
-    offload(5);
-
-    electStaleReplica();
-    assertThat(values("t", 0)).containsExactly("0", "1", "2");
-    site.produce("t", "k=3", "k=4", "k=5", "k=6");
-    offload(6);
-
-    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4", "5", "6");
   }
 
   @Test

@@ -274,7 +274,7 @@ class TierScenariosTest extends TierScenario {
     assertThat(range()).isEqualTo(before.startAt(1));
   }
 
-  /** An unclean election leaves such a range behind. */
+  /** An unclean election by release 0.2.0 can leave such a range behind. */
   @Test
   void rangeThatEndsWithOtherRecordsRemovesNoneFromTheDisks() {
     createOffloaded();

@@ -3,6 +3,7 @@ package io.dure.runtime.partition.read;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.log.LogView;
+import io.dure.log.format.LogPosition;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.backup.RemoteRange;
@@ -69,7 +70,7 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
       return true;
     }
     if (range.end() > highWatermark()
-        || host.log().history().epochAt(range.end() - 1) != range.lastEpoch()) {
+        || !host.log().history().continues(new LogPosition(range.lastEpoch(), range.end()))) {
       return false;
     }
     return change(() -> {

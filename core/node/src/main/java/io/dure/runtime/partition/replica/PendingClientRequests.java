@@ -139,7 +139,8 @@ public final class PendingClientRequests {
     commitWatchers.wakeAll();
   }
 
-  private void rejectAppends() {
+  /** Fails the appends that wait for their commit. */
+  void rejectAppends() {
     appends.rejectAll(_ ->
         partition.rejected(
             WireError.NOT_LEADER_OR_FOLLOWER, "leadership changed before the batch was committed"));

@@ -15,6 +15,8 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes the effects returned by the core of one replica: appends to and truncates its log, sends
@@ -22,6 +24,8 @@ import java.util.function.Consumer;
  * from the partition's event loop.
  */
 final class ReplicaEffects {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaEffects.class);
+
   /** The replica's host. */
   interface Host {
     void on(ReplicaEvent event);
@@ -93,7 +97,7 @@ final class ReplicaEffects {
         groupCommitLog.truncateTo(e.end());
         groupCommitLog.log().producers().committedTo(partition.highWatermark());
       }
-      case ReplicaEffect.Reset e -> groupCommitLog.resetTo(e.start(), e.producers());
+      case ReplicaEffect.Reset e -> reset(e);
       case ReplicaEffect.Append e -> {
         groupCommitLog.append(e.records());
         parts.load().recordWrite(e.records().sizeBytes());
@@ -128,6 +132,23 @@ final class ReplicaEffects {
       case ReplicaEffect.InSync e -> {
         parts.leaderState().keepingUp(e.replicas());
         reportToController();
+      }
+    }
+  }
+
+  private void reset(ReplicaEffect.Reset reset) {
+    long end = groupCommitLog.log().endOffset();
+    groupCommitLog.resetTo(reset.start(), reset.producers());
+    if (parts.replica().leads()) {
+      // The appends of an earlier epoch wait for a reelection, but their records are gone.
+      clients.rejectAppends();
+      if (!parts.start().isReadOnly()) {
+        LOG.warn(
+            "the log in {}, which ended at offset {}, lacks records that are in tiered storage;"
+                + " it resumes after them, at offset {}",
+            groupCommitLog.directory(),
+            end,
+            reset.start());
       }
     }
   }

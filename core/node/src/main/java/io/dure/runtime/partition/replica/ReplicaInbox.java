@@ -4,8 +4,10 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.durability.CommittedRecordsGuard;
+import io.dure.log.format.LogPosition;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.replication.Appointment;
 import io.dure.replication.Replica;
 import io.dure.replication.ReplicaEvent;
@@ -127,8 +129,11 @@ public final class ReplicaInbox {
    * Applies the partition from a newer committed image. A leaderless epoch is also adopted, because
    * this may be a new replica on a node that has lost the promises of an earlier replica while a
    * leader of an old epoch is still running.
+   *
+   * @param remote the range in the same image. The controller rejects the changes of earlier
+   *     leaders, so an image with an appointment has all of them
    */
-  public void onImage(PartitionImage newer) {
+  public void onImage(PartitionImage newer, RemoteRange remote) {
     PartitionState partition = host.partition();
     partition.onImage(newer);
     if (newer.leader().isEmpty()) {
@@ -148,7 +153,8 @@ public final class ReplicaInbox {
                   newer.leaderIncarnation(),
                   newer.replicas(),
                   newer.learners(),
-                  newer.commitQuorum())));
+                  newer.commitQuorum(),
+                  new LogPosition(remote.lastEpoch(), remote.end()))));
       host.clients().commitWatchers().wakeAll();
     }
   }
