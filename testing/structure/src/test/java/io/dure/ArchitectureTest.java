@@ -252,7 +252,8 @@ class ArchitectureTest {
     feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
     feature.accept(
         "backup.admin",
-        backup + "backup broker.operation broker.group broker.txn controller.state");
+        backup
+            + "backup broker.operation broker.config broker.group broker.txn controller.api controller.state");
     allowedDependencies.put("doctor", Set.of("base", "text", "model", "rpc"));
     allowedDependencies.put("schema", Set.of("base", "text", "client"));
     allowedDependencies.put("search", Set.of("text", "schema"));

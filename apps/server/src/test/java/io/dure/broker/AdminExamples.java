@@ -14,8 +14,6 @@ import static io.dure.security.AclOperation.READ;
 import static io.dure.security.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.backup.format.Keys;
-import io.dure.backup.format.RestorePoint;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -23,9 +21,10 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Doctor;
 import io.dure.metadata.Access;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
-import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RestoredTopic;
 import io.dure.model.BackupStatus;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -80,11 +79,19 @@ final class AdminExamples {
               false,
               false));
   private static final NodeId CONTROLLER = NodeId.of(2);
-  private static final PointRef POINT = new PointRef("file:///backup", Keys.pointName(0));
+  private static final PointRef POINT = SavedPoint.REF;
   private static final BackupAdminRequest.RestoreBackup RESTORE =
       new BackupAdminRequest.RestoreBackup(
           POINT,
-          new RestoreOptions(Optional.of("saved"), Optional.empty(), Map.of(), false),
+          new RestoreOptions(
+              Optional.of(SavedPoint.TOPIC),
+              Optional.of("copy"),
+              Map.of("restore.window.ms", "0"),
+              false,
+              List.of(),
+              List.of(),
+              Optional.of(true),
+              true),
           false);
   private static final SwitchMirror PROMOTE =
       new SwitchMirror("old", List.of(), false, false, List.of());
@@ -211,8 +218,18 @@ final class AdminExamples {
                     new PartitionBackup(
                         0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100))))),
             alter),
-        of(withPoint(RESTORE), alter),
-        of(AdminExamples::cancelRestore, alter));
+        of(
+            withPoint(RESTORE),
+            alter,
+            onCluster(ALTER_CONFIGS),
+            new ResourcePermission(READ, ResourceType.TOPIC, SavedPoint.TOPIC),
+            onCopy(CREATE),
+            onCopy(WRITE),
+            onCopy(READ),
+            onCopy(DELETE),
+            group(READ),
+            group(ALTER_CONFIGS)),
+        of(AdminExamples::cancelRestore, alter, onCopy(DELETE)));
   }
 
   /** Returns a doctor that finds a stuck group. */
@@ -270,39 +287,35 @@ final class AdminExamples {
   private static Function<AuthorizationFixture, AdminRequest<?>> withPoint(
       AdminRequest<?> request) {
     return fixture -> {
-      var partition =
-          new PartitionBackup(0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100)));
-      var topic =
-          new RestorePoint.Topic(
-              TopicId.METADATA,
-              "saved",
-              "saved",
-              RestorePoint.Kind.USER,
-              -1,
-              Map.of(),
-              List.of(partition));
-      new RestorePoint(
-              new BackupChange.Source("old", 0, false),
-              0,
-              -1,
-              1,
-              0,
-              List.of(topic),
-              Map.of(),
-              List.of(),
-              Optional.empty(),
-              List.of())
-          .write(fixture.buckets.open(POINT.url()));
-      fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
+      Optional<String> value = Optional.of("20000");
+      SavedPoint.write(
+          fixture.buckets.open(POINT.url()),
+          List.of(
+              new MetadataRecord.ConfigChanged(
+                  ConfigResource.ALL_BROKERS, "log.retention.ms", value),
+              new MetadataRecord.ConfigChanged(
+                  ConfigResource.group(GROUP), "consumer.session.timeout.ms", value)));
+      fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
       RealController.attach(fixture.cluster);
       return request;
     };
   }
 
   private static AdminRequest<?> cancelRestore(AuthorizationFixture fixture) {
+    return new BackupAdminRequest.CancelRestore(restoring(fixture));
+  }
+
+  /** Starts a restore, creates its topic, and returns the ID of the restore. */
+  private static UUID restoring(AuthorizationFixture fixture) {
     fixture.call(withPoint(RESTORE).apply(fixture), Access.ALL);
-    return new BackupAdminRequest.CancelRestore(
-        fixture.cluster.image().backup().runningRestore().orElseThrow().id());
+    UUID id = fixture.cluster.image().backup().runningRestore().orElseThrow().id();
+    var copy = new TopicId(new UUID(7, 7));
+    fixture.cluster.write(
+        new MetadataRecord.TopicCreated(copy, "copy", false),
+        new MetadataRecord.PartitionCreated(new PartitionId(copy, 0), List.of(SELF)),
+        new MetadataRecord.TopicRestoredFromBackup(
+            new RestoredTopic(copy, SavedPoint.TOPIC_ID, id, 0)));
+    return id;
   }
 
   private static ResourcePermission onCopy(AclOperation operation) {

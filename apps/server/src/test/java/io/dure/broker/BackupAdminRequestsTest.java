@@ -160,6 +160,39 @@ class BackupAdminRequestsTest {
     assertThat(fixture.cluster.image().backup().restore()).isEmpty();
   }
 
+  private static RestoreBackup dryRun(RestoreOptions options) {
+    return new RestoreBackup(POINT, options, true);
+  }
+
+  private static RestoreOptions selecting(List<String> topics, String... excluded) {
+    Optional<String> none = Optional.empty();
+    return new RestoreOptions(
+        none, none, Map.of(), false, topics, List.of(excluded), Optional.of(true), false);
+  }
+
+  @Test
+  void ambiguousOrMisspelledSelectionIsRejected() {
+    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
+
+    assertRejected(dryRun(selecting(List.of("saved", "b")).as("copy")), "exactly one --topic");
+    assertRejected(dryRun(selecting(List.of("saved"), "b")), "cannot be combined");
+    assertRejected(dryRun(selecting(List.of("saved", "b"))), "has no topic 'b'");
+    assertRejected(dryRun(selecting(List.of(), "saved")), "already has topics");
+    assertRejected(
+        dryRun(selecting(List.of(), AuthorizationFixture.TOPIC, "svaed")), "has no topic 'svaed'");
+  }
+
+  @Test
+  void unfinalizedClusterRestoresOnlyWhatThePreviousReleaseDoes() {
+    RestoreOptions one = RestoreOptions.of(List.of("saved"));
+
+    assertThat(((RestoreBackup.Response) call(dryRun(one))).options())
+        .contains(one.withoutGroups());
+    assertRejected(dryRun(selecting(List.of("saved", "b"))), "dure.version=2");
+    assertRejected(dryRun(selecting(List.of(), AuthorizationFixture.TOPIC)), "dure.version=2");
+    assertRejected(dryRun(RestoreOptions.CLUSTER.withoutGroups()), "dure.version=2");
+  }
+
   @Test
   void onlyAStartedRestoreIsAudited() {
     RestoreBackup request = restore(POINT, "saved", "copy");

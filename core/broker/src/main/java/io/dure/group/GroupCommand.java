@@ -126,6 +126,14 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
     }
   }
 
+  /** Stores those offsets from a backup that the group does not have, even if it has members. */
+  record RestoreOffsets(String groupId, List<OffsetToCommit> offsets)
+      implements GroupCommand<GroupResponse.Copied> {
+    public RestoreOffsets {
+      offsets = List.copyOf(offsets);
+    }
+  }
+
   /** Determines whether a mirror may copy a group of this type; see {@link GroupTopics}. */
   record DescribeUse(String groupId, boolean isShare, ClusterImage image)
       implements GroupCommand<GroupResponse.Used> {}

@@ -184,6 +184,8 @@ public final class GroupShard {
       case GroupCommand.FetchAllOffsets c -> offsets.fetchAll(ticket, c, decision);
       case GroupCommand.DeleteOffsets c -> offsets.delete(ticket, c, decision);
       case GroupCommand.CopyOffsets c -> decision.reply(ticket, offsetCopies.copy(c, decision));
+      case GroupCommand.RestoreOffsets c ->
+          decision.reply(ticket, offsetCopies.restore(c, decision));
       case GroupCommand.DescribeUse c ->
           decision.reply(ticket, new GroupResponse.Used(GroupTopics.use(table, c)));
       case GroupCommand.ForgetMissingTopics c -> {

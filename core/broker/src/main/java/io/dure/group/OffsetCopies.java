@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Stores the offsets that a mirror copies from its source. Requests may be late or duplicated, so a
@@ -31,6 +32,11 @@ final class OffsetCopies {
     CONFLICT
   }
 
+  private static final GroupResponse.Copied IS_SHARE_GROUP =
+      rejected(
+          WireError.GROUP_ID_NOT_FOUND,
+          "A share group in this cluster has the same ID. Delete the share group.");
+
   private final GroupTable table;
   private final GroupSettings settings;
   private final Offsets offsets;
@@ -44,9 +50,7 @@ final class OffsetCopies {
   GroupResponse.Copied copy(GroupCommand.CopyOffsets copy, GroupDecisionBuilder decision) {
     Optional<Group> group = table.find(copy.groupId());
     if (group.isEmpty() && table.shares().contains(copy.groupId())) {
-      return rejected(
-          WireError.GROUP_ID_NOT_FOUND,
-          "A share group in this cluster has the same ID. Delete the share group.");
+      return IS_SHARE_GROUP;
     }
     List<GroupCommand.OffsetToCommit> writes = new ArrayList<>();
     boolean keptLater = false;
@@ -79,6 +83,19 @@ final class OffsetCopies {
                             + " have yet to move here, delete the group in this cluster, or they will"
                             + " skip records.")
                     : Optional.empty()));
+  }
+
+  /** Stores offsets from a backup. It replaces none, so that a delayed request moves no group. */
+  GroupResponse.Copied restore(GroupCommand.RestoreOffsets restore, GroupDecisionBuilder decision) {
+    Optional<Group> group = table.find(restore.groupId());
+    if (group.isEmpty() && table.shares().contains(restore.groupId())) {
+      return IS_SHARE_GROUP;
+    }
+    List<GroupCommand.OffsetToCommit> missing =
+        restore.offsets().stream().filter(it -> stored(group, it.key()).isEmpty()).toList();
+    var copy = new GroupCommand.CopyOffsets(restore.groupId(), 0, missing, Set.of());
+    return store(copy, group, missing, decision)
+        .orElse(new GroupResponse.Copied(WireError.NONE, Optional.empty()));
   }
 
   private static Optional<StoredOffset> stored(Optional<Group> group, OffsetKey key) {

@@ -100,6 +100,19 @@ class OffsetCopiesTest {
   }
 
   @Test
+  void restoreAddsAnOffsetToAGroupWithMembersButReplacesNone() {
+    fixture.stableGroup(1);
+
+    for (long offset : List.of(10L, 11L)) {
+      var offsets = List.of(new GroupCommand.OffsetToCommit(KEY, offset, -1, ""));
+      var restore = new GroupCommand.RestoreOffsets(GroupShardFixture.GROUP, offsets);
+      assertThat(fixture.call(restore).error()).isEqualTo(WireError.NONE);
+    }
+
+    assertThat(offset()).isEqualTo(10);
+  }
+
+  @Test
   void pendingOffsetIsNotOverwritten() {
     copy(1, 10);
     fixture.call(fixture.commitInTransaction(7, "t", 0, 20));

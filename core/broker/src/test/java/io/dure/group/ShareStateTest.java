@@ -111,6 +111,18 @@ class ShareStateTest {
   }
 
   @Test
+  void restoredStartOffsetIsAcceptedUntilALeaderHasOpenedThePartition() {
+    shard.heartbeat("a", 0, "foo");
+    var restore = new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, 42L));
+    assertThat(shard.call(restore)).isInstanceOf(ShareResponse.OffsetsChanged.class);
+    assertThat(open(1).summary().orElseThrow().start()).isEqualTo(42);
+
+    shard.call(new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, 7L)));
+
+    assertThat(open(2).summary().orElseThrow().start()).isEqualTo(42);
+  }
+
+  @Test
   void onlyTheCurrentCoordinatorListsStartsForRetention() {
     shard.call(new ShareCommand.AlterOffsets(GROUP, Map.of(partition, 42L)));
 

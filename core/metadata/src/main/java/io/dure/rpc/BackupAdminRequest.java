@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
@@ -95,8 +96,13 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
       implements BackupAdminRequest<RestoreBackup.Response> {
     /**
      * @param id empty if the request was only validated
+     * @param options the options that apply. Empty from release 0.2.0, which ignores their tags
      */
-    public record Response(Optional<UUID> id, List<String> topics, List<String> notices) {}
+    public record Response(
+        Optional<UUID> id,
+        List<String> topics,
+        List<String> notices,
+        @Tag(0) Optional<RestoreOptions> options) {}
   }
 
   /** Ends the running restore, and erases its topics. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.ScopeType;
     mixinStandardHelpOptions = true,
     defaultValueProvider = DefaultTimeout.OfRequest.class,
     scope = ScopeType.INHERIT,
-    description = "Inspect the continuous backup, and restore a cluster or a topic from it.",
+    description = "Inspect the continuous backup, and restore a cluster or topics from it.",
     subcommands = {
       BackupCommand.Status.class,
       BackupCommand.Create.class,

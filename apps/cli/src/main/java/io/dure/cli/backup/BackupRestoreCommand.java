@@ -15,6 +15,7 @@ import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,21 +33,38 @@ import picocli.CommandLine.Option;
 /** {@code dure backup restore}: starts a restore, which the cluster completes, and follows it. */
 @Command(
     name = "restore",
-    description = "Fill an empty cluster, or restore one topic. Run it again to resume watching.")
+    description = "Fill an empty cluster, or restore some topics. Run it again to resume watching.")
 final class BackupRestoreCommand extends BackupClient {
   private static final String CONTINUES =
       "the cluster keeps retrying the restore. To cancel it: " + DURE + " backup restore --cancel";
 
   @Mixin PointOptions source = new PointOptions();
 
-  @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic.")
-  Optional<String> topic = Optional.empty();
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description = "Restore only these topics; repeatable.")
+  List<String> topics = new ArrayList<>();
 
-  @Option(names = "--as", paramLabel = "NEW", description = "New name for that topic.")
+  @Option(
+      names = "--exclude",
+      paramLabel = "TOPIC",
+      description = "Restore all other topics; repeatable.")
+  List<String> excluded = new ArrayList<>();
+
+  @Option(names = "--as", paramLabel = "NEW", description = "New name for a single --topic.")
   Optional<String> newName = Optional.empty();
 
   @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Topic setting.")
   Map<String, String> settings = new TreeMap<>();
+
+  @Option(names = "--without-groups", description = "Omit the offsets of groups and queues.")
+  boolean withoutGroups;
+
+  @Option(
+      names = "--with-metadata",
+      description = "With --topic, also restore settings, ACLs, quotas and users.")
+  boolean withMetadata;
 
   @Option(names = "--without-users", description = "Omit the users, which need backup.secret.")
   boolean withoutUsers;
@@ -63,7 +81,16 @@ final class BackupRestoreCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     settings.replaceAll(SettingText::parse);
-    var options = new RestoreOptions(topic, newName, settings, withoutUsers);
+    var options =
+        new RestoreOptions(
+            Optional.empty(),
+            newName,
+            settings,
+            withoutUsers,
+            topics,
+            excluded,
+            Optional.of(!withoutGroups),
+            withMetadata);
     Optional<Restore> last = status().restore();
     Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
     cluster.announceFallback();
@@ -78,21 +105,29 @@ final class BackupRestoreCommand extends BackupClient {
       cluster.print(object("canceled", id), "canceled the restore and erased its topics");
       return 0;
     }
-    var backup = source.backup(this, topic.isPresent());
+    var backup = source.backup(this, !topics.isEmpty());
     PointRef point = source.point(this, backup);
     // The newest point may have changed since the restore was started.
     Predicate<Restore> isSame =
         it ->
-            it.options().equals(options)
+            isEquivalent(it.options(), options)
                 && it.from()
                     .equals(new PointRef(point.url(), source.name.orElse(it.from().name())));
     Optional<UUID> id = running.filter(isSame).filter(_ -> !dryRun).map(Restore::id);
     if (id.isEmpty()) {
       var plan = send(new RestoreBackup(point, options, true));
+      RestoreOptions applied = plan.options().orElse(options.untagged());
+      if (!isEquivalent(applied, options)) {
+        throw failure(
+            "the broker runs release 0.2.0, which restores only the whole cluster or a single topic; upgrade all brokers");
+      }
       show("point", point.name() + " of " + point.url());
       show(
           "restores",
           plan.topics().isEmpty() ? "no topic" : Plural.shortList("topic", plan.topics()));
+      if (!applied.equals(options)) {
+        show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
+      }
       plan.notices().forEach(it -> show("notice", it));
       if (dryRun) {
         cluster.print(
@@ -104,7 +139,7 @@ final class BackupRestoreCommand extends BackupClient {
         Confirmation.require("Restore?");
       }
       try {
-        id = send(new RestoreBackup(point, options, false)).id();
+        id = send(new RestoreBackup(point, applied, false)).id();
       } catch (ApiException e) {
         // An attempt whose response was lost may have started the restore.
         var started = status().restore().filter(isSame).map(Restore::id);
@@ -115,6 +150,12 @@ final class BackupRestoreCommand extends BackupClient {
     }
     follow(id.orElseThrow());
     return 0;
+  }
+
+  /** Until an upgrade from release 0.2.0 is finalized, a single topic comes without its groups. */
+  private static boolean isEquivalent(RestoreOptions applied, RestoreOptions requested) {
+    return applied.equals(requested)
+        || (!applied.needsTags() && applied.equals(requested.withoutGroups()));
   }
 
   private void follow(UUID id) throws Exception {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * that a change requires in addition to ALTER_CONFIGS. Settings such as {@code retention.ms}, for
  * which Kafka defines the permission, keep Kafka's rule.
  */
-final class SettingPermissions {
+public final class SettingPermissions {
   /**
    * A request for one resource.
    *
@@ -75,6 +75,19 @@ final class SettingPermissions {
                   : List.of(alter));
     }
     return Map.copyOf(rules);
+  }
+
+  /** Returns the additional permissions that setting these values requires. */
+  public static List<ManualPermission> toSet(
+      Command.ConfigTarget target,
+      Map<String, String> values,
+      ClusterImage image,
+      Map<String, String> startup) {
+    List<Command.ConfigChange> changes =
+        values.entrySet().stream()
+            .map(it -> new Command.ConfigChange(it.getKey(), Command.Change.SET, it.getValue()))
+            .toList();
+    return of(new Command.Alteration(target, false, changes), image, startup);
   }
 
   /** Returns the additional permissions that the alteration requires. */

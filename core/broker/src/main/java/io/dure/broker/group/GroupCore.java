@@ -76,6 +76,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
     return command instanceof GroupCommand.FetchOffsets
         || command instanceof GroupCommand.FetchAllOffsets
         || command instanceof GroupCommand.CopyOffsets
+        || command instanceof GroupCommand.RestoreOffsets
         || command instanceof GroupCommand.DescribeUse
         || (command instanceof GroupCommand.OfShare<?> share
             && (share.command() instanceof ShareCommand.ListSummaries

@@ -59,6 +59,13 @@ public sealed interface ShareCommand<R> {
       implements ShareCommand<ShareResponse.OffsetChange> {}
 
   /**
+   * Like {@link AlterOffsets}, for start offsets from a backup. The group may have members, and a
+   * partition that has delivered records keeps its state.
+   */
+  record RestoreOffsets(String groupId, Map<PartitionId, Long> offsets)
+      implements ShareCommand<ShareResponse.OffsetChange> {}
+
+  /**
    * Stores the start offsets from a mirror's source.
    *
    * @param sealed the topics whose promotion makes its final copy in this step

@@ -58,6 +58,7 @@ public final class ShareGroups {
             membership.removeExpired(context);
             yield offsets.alter(c, context);
           }
+          case ShareCommand.RestoreOffsets c -> offsets.restore(c, context);
           case ShareCommand.CopyOffsets c -> {
             membership.removeExpired(context);
             yield new StartOffsetCopies(table, offsets).copy(c, context);

@@ -10,6 +10,7 @@ import io.dure.rpc.ShareRequest.ListStarts;
 import io.dure.rpc.ShareSummary;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,6 +99,27 @@ final class ShareOffsets {
 
   /** Resets start offsets. As in Kafka, this creates a missing group. */
   ShareResponse.OffsetChange alter(ShareCommand.AlterOffsets command, ShareContext context) {
+    return table.find(command.groupId()).filter(it -> !it.isEmpty()).isPresent()
+        ? new ShareResponse.Rejected(ShareRejection.NOT_EMPTY)
+        : reset(command, context);
+  }
+
+  /** Skips the partitions that a leader has opened, so that a delayed request moves no queue. */
+  ShareResponse.OffsetChange restore(ShareCommand.RestoreOffsets command, ShareContext context) {
+    var unopened = new HashMap<>(command.offsets());
+    unopened
+        .keySet()
+        .removeIf(partition ->
+            table
+                .find(new ShareKey(command.groupId(), partition))
+                .flatMap(StoredPartition::header)
+                .flatMap(StateHeader::owner)
+                .isPresent());
+    return reset(new ShareCommand.AlterOffsets(command.groupId(), unopened), context);
+  }
+
+  private ShareResponse.OffsetChange reset(
+      ShareCommand.AlterOffsets command, ShareContext context) {
     String groupId = command.groupId();
     Optional<ShareRejection> rejection = rejection(command, context);
     if (rejection.isPresent()) {
@@ -124,12 +146,8 @@ final class ShareOffsets {
             .filter(partition -> table.find(new ShareKey(groupId, partition)).isEmpty())
             .count();
     long bytes = added * ShareSize.ofPartition(groupId);
-    Optional<ShareGroup> group = table.find(groupId);
-    if (group.isEmpty()) {
+    if (!table.contains(groupId)) {
       return ShareRejection.ofNewGroup(groupId, bytes, table, context);
-    }
-    if (!group.get().isEmpty()) {
-      return Optional.of(ShareRejection.NOT_EMPTY);
     }
     return table.memory().admit(Growth.EXTENSION, bytes)
         ? Optional.empty()

@@ -11,6 +11,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.ProducerIdRange;
+import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.CopiedTopics;
@@ -288,6 +289,37 @@ class BackupChangesTest {
     reject(
         new BackupChange.RestoreRecords(FIRST, List.of(ByteBuffer.wrap(new byte[] {-1, -1}))),
         WireError.INVALID_REQUEST);
+  }
+
+  @Test
+  void everythingThatARestoreAddsIsAuditedWithoutSecrets() {
+    var entity = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("app")));
+    var group = ConfigResource.group("jobs");
+    accept(begin(FIRST, SOURCE));
+    accept(
+        records(
+            Stream.of(
+                setting("log.retention.ms", "4711"),
+                new MetadataRecord.ConfigChanged(
+                    group, "consumer.session.timeout.ms", Optional.of("50000")),
+                new MetadataRecord.QuotaChanged(entity, "producer_byte_rate", Optional.of(1e6)),
+                user("app", ScramMechanism.SHA_256),
+                user("app", ScramMechanism.SHA_512))));
+    accept(topic(FIRST, "t"));
+    accept(new BackupChange.EndRestore(FIRST, false));
+
+    assertThat(cluster.audited)
+        .map(it -> it.replace("restore from a backup: ", ""))
+        .filteredOn(it -> !it.startsWith("set feature"))
+        .containsExactly(
+            "reserved the producer IDs below 5000",
+            "the restore of point 20260101T000000.000Z is running",
+            "configured broker default: set log.retention.ms",
+            "configured group jobs: set consumer.session.timeout.ms=50000",
+            "changed the quotas of user app: set producer_byte_rate=1000000",
+            "set credentials of user app",
+            "created topic t with 2 partitions and the settings {}",
+            "the restore of point 20260101T000000.000Z is finished");
   }
 
   @Test

@@ -69,6 +69,7 @@ class FollowedAclsTest {
 
     assertThat(cluster.audited)
         .containsExactly(
+            "mirror old: set feature dure.security.version to level 1",
             "mirror old: added ACL: ALLOW User:ann from * to READ on LITERAL TOPIC a",
             "mirror old: created topic a with 1 partitions and the settings {retention.ms=5}",
             "mirror old: configured topic a: set retention.ms=6",

@@ -9,7 +9,6 @@ import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.restore.OpenedPoint;
-import io.dure.backup.restore.RestorePlan;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.BucketReader;
@@ -21,18 +20,12 @@ import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Denial;
 import io.dure.config.BackupKeys;
-import io.dure.controller.state.TopicNames;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
-import io.dure.metadata.TopicImage;
-import io.dure.metadata.backup.BackupChange;
-import io.dure.metadata.backup.RestoreImage;
+import io.dure.metadata.Access;
 import io.dure.model.BackupStatus;
 import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
-import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.CancelRestore;
 import io.dure.rpc.BackupAdminRequest.ClusterBackup;
@@ -47,8 +40,6 @@ import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
-import io.dure.text.PrintableText;
-import io.dure.text.ProgramName;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,7 +47,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -66,7 +56,6 @@ public final class BackupAdminRequests {
   private static final int MAX_CONCURRENT = 16;
 
   private static final int MAX_CLUSTERS = 100;
-  private static final int MAX_SETTINGS_CHARS = 10_000;
 
   /** A part of a verification ends after this time, so that the command can show progress. */
   private static final long VERIFY_MS = 500;
@@ -81,6 +70,7 @@ public final class BackupAdminRequests {
   /** The broker reads with its own credentials, so only an administrator may name a location. */
   public void addTo(Operations table) {
     Permission administrator = Permission.ADMINISTRATOR;
+    var restores = new RestoreRequests(services);
     table
         .read(
             DescribeBackup.class, Permission.cluster(AclOperation.DESCRIBE), handler(_ -> status()))
@@ -94,14 +84,16 @@ public final class BackupAdminRequests {
         .read(VerifyRestorePoint.class, administrator, limited(this::verify))
         .change(
             RestoreBackup.class,
-            administrator,
-            (it, _, _) -> Optional.of(auditText(it)).filter(_ -> !it.validateOnly()),
-            limited(this::restore))
+            RestorePermissions.TO_START,
+            (it, response, _) ->
+                Optional.of(RestoreRequests.auditText(it, response))
+                    .filter(_ -> !it.validateOnly()),
+            withAccess(access -> limited(it -> restores.restore(it, valid(it.point()), access))))
         .change(
             CancelRestore.class,
-            administrator,
+            RestorePermissions.TO_CANCEL,
             (_, _, _) -> Optional.of("canceled the restore and erased its topics"),
-            handler(this::cancel));
+            withAccess(access -> handler(it -> restores.cancel(it, access))));
   }
 
   /** Lets the console of this broker read the status. */
@@ -118,16 +110,6 @@ public final class BackupAdminRequests {
     return request.takeOver() ? text + ", taking over the backup" : text;
   }
 
-  private static String auditText(RestoreBackup request) {
-    RestoreOptions options = request.options();
-    return "started to restore %.300s%.300s from point %.100s of %.1000s"
-        .formatted(
-            options.topic().map(it -> "topic " + it).orElse("the cluster"),
-            options.newName().map(it -> " as " + it).orElse(""),
-            request.point().name(),
-            request.point().url().replaceFirst("//[^/]*@", "//"));
-  }
-
   private <Q, R> AdminHandler<Q, R> handler(Function<Q, Async<R>> step) {
     return (request, _, done, rejected) -> {
       Async<R> response = Async.defer(() -> step.apply(request));
@@ -135,7 +117,16 @@ public final class BackupAdminRequests {
     };
   }
 
+  private static <Q, R> AdminHandler<Q, R> withAccess(
+      Function<Access, AdminHandler<Q, R>> handler) {
+    return (request, context, done, rejected) ->
+        handler.apply(context.access()).handle(request, context, done, rejected);
+  }
+
   private static Denial denial(StepException e) {
+    if (e instanceof DeniedException denied) {
+      return denied.denial();
+    }
     return new Denial(
         BackupException.of(e).isPermanent()
             ? WireError.INVALID_REQUEST
@@ -298,68 +289,5 @@ public final class BackupAdminRequests {
       return new VerifyRestorePoint.Response(after, bytes, Optional.of(e.text()));
     }
     return new VerifyRestorePoint.Response(next, bytes, Optional.empty());
-  }
-
-  private Async<RestoreBackup.Response> restore(RestoreBackup request) {
-    ClusterImage image = services.image();
-    RestoreOptions options = request.options();
-    Optional<String> rejection = rejection(image, options);
-    if (rejection.isPresent()) {
-      throw permanent(rejection.get());
-    }
-    UUID id = services.newId();
-    PointRef ref = valid(request.point());
-    Optional<UUID> previous = image.backup().restore().map(RestoreImage::id);
-    return services
-        .work(
-            Lane.CONTROL,
-            () -> RestorePlan.of(services, image, OpenedPoint.open(services, ref), id, options))
-        .then(plan -> {
-          List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
-          var source = plan.opened().point().source();
-          var begin =
-              new BackupChange.BeginRestore(id, previous, ref, options, source, plan.notices());
-          Optional<UUID> started = Optional.of(id).filter(_ -> !request.validateOnly());
-          return (started.isEmpty() ? Async.DONE : services.change(begin))
-              .map(_ -> new RestoreBackup.Response(started, names, plan.notices()));
-        });
-  }
-
-  private static Optional<String> rejection(ClusterImage image, RestoreOptions options) {
-    Optional<String> name = options.newName().or(options::topic);
-    if (image.backup().runningRestore().isPresent()) {
-      return Optional.of("Another restore is running. See: " + ProgramName.DURE + " backup status");
-    }
-    if (options.newName().isPresent() && options.topic().isEmpty()) {
-      return Optional.of("--as requires --topic.");
-    }
-    if (options.settings().toString().length() > MAX_SETTINGS_CHARS) {
-      return Optional.of("The settings are too long.");
-    }
-    if (name.isEmpty() && !image.forClients().topics().stream().allMatch(TopicImage::internal)) {
-      return Optional.of(
-          "The cluster already has topics; backup status shows whether a restore has finished. Restore into a new cluster, or restore one topic with --topic and --as.");
-    }
-    return FeatureLevel.RELEASE_0_2
-        .rejection(image)
-        .or(() ->
-            name.flatMap(TopicNames::validationError)
-                .map(why -> "The topic name is invalid: " + PrintableText.escape(why) + "."))
-        .or(() ->
-            name.filter(TopicNames::isInternal)
-                .map(it -> "'" + it + "' is the name of an internal topic."))
-        .or(() ->
-            name.flatMap(image::topic)
-                .map(it ->
-                    "Topic '%s' exists. Restore it under another name with --as, or delete it first."
-                        .formatted(it.name())));
-  }
-
-  private Async<CancelRestore.Response> cancel(CancelRestore request) {
-    return services
-        .change(
-            new BackupChange.EndRestore(request.id(), true),
-            it -> it.runningRestore().filter(other -> other.id().equals(request.id())).isEmpty())
-        .map(_ -> new CancelRestore.Response());
   }
 }

@@ -35,27 +35,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /**
  * Restores the offsets of groups and the start offsets of queues, from one partition of the point's
  * {@code __consumer_offsets} at a time. Confined to the home event loop.
  */
-final class GroupRestore {
+public final class GroupRestore {
   private static final int OFFSETS_PER_REQUEST = 1_000;
   private static final int CONCURRENT_REQUESTS = 32;
 
   private final BackupServices services;
   private final UUID restore;
   private final OpenedPoint opened;
+  private final List<RestorePoint.Topic> offsetTopics;
   private final Map<TopicId, TopicCopy> bySourceId = new HashMap<>();
   private final Map<String, TopicCopy> byStorageName = new HashMap<>();
   private final Set<PartitionId> complete = new HashSet<>();
 
-  GroupRestore(BackupServices services, UUID restore, RestorePlan plan) {
+  public GroupRestore(BackupServices services, UUID restore, RestorePlan plan) {
     this.services = services;
     this.restore = restore;
     this.opened = plan.opened();
+    this.offsetTopics = plan.offsets();
     plan.topics().forEach(it -> bySourceId.put(it.sourceId(), it));
     for (RestorePoint.Topic topic : opened.point().topics()) {
       Optional.ofNullable(bySourceId.get(topic.id()))
@@ -65,8 +68,13 @@ final class GroupRestore {
 
   /** Can be repeated after a failure. */
   Async<Unit> run() {
+    return read(requests -> Async.each(requests, CONCURRENT_REQUESTS, this::send));
+  }
+
+  /** Passes the requests for the groups of each partition to a step. */
+  public Async<Unit> read(Function<List<RestoreGroup>, Async<Unit>> step) {
     Map<PartitionId, PartitionBackup> shards = new LinkedHashMap<>();
-    for (RestorePoint.Topic topic : opened.topics(RestorePoint.Kind.GROUP_OFFSETS)) {
+    for (RestorePoint.Topic topic : offsetTopics) {
       for (int i = 0; i < topic.partitions().size(); i++) {
         shards.put(new PartitionId(topic.id(), i), topic.partitions().get(i));
       }
@@ -79,7 +87,7 @@ final class GroupRestore {
         1,
         shard ->
             replay(shard.getKey(), shard.getValue())
-                .then(requests -> Async.each(requests, CONCURRENT_REQUESTS, this::send))
+                .then(step)
                 .accept(_ -> complete.add(shard.getKey())));
   }
 

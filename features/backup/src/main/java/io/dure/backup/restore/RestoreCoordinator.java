@@ -88,9 +88,7 @@ public final class RestoreCoordinator {
     prepared
         .map(Async::of)
         .orElseGet(this::prepare)
-        .then(it ->
-            (hasTopics ? Async.DONE : createTopics(it.plan()))
-                .then(_ -> restoreGroups(it.groups())))
+        .then(it -> (hasTopics ? Async.DONE : createTopics(it.plan())).then(_ -> restoreGroups(it)))
         .run(
             _ -> {
               hasGroups = true;
@@ -143,8 +141,8 @@ public final class RestoreCoordinator {
     return services.change(change, image -> image.restoring(topics.getLast().id()).isPresent());
   }
 
-  private Async<Unit> restoreGroups(GroupRestore groups) {
-    if (restore.options().topic().isPresent()) {
+  private Async<Unit> restoreGroups(Prepared steps) {
+    if (steps.plan().offsets().isEmpty()) {
       return Async.DONE;
     }
     Cluster cluster = services.cluster();
@@ -156,7 +154,7 @@ public final class RestoreCoordinator {
                 services.rng(),
                 services.home(),
                 () -> done.accept(Unit.UNIT));
-    return created.then(_ -> groups.run());
+    return created.then(_ -> steps.groups().run());
   }
 
   private void poll() {

@@ -4,7 +4,9 @@ import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.metadata.format.MetadataCodec.decode;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
+import io.dure.backup.core.RestoreSelection;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.TopicId;
@@ -14,23 +16,26 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.metadata.backup.TieredTopics;
+import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.RestoreOptions;
-import io.dure.text.PrintableText;
-import io.dure.text.ProgramName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -39,13 +44,19 @@ import java.util.function.Consumer;
  * What a restore creates. It follows from the point and the options, so each controller derives it
  * again.
  *
+ * @param sources the originals of {@code topics}, by their IDs in the point
+ * @param offsets the point's {@code __consumer_offsets}, if groups are restored from it
  * @param records the encoded settings, ACLs, quotas and users, in units that a request must not
  *     divide: the controller adds credentials only for a user who has none
+ * @param metadata the decoded {@code records}, without the users
  */
 public record RestorePlan(
     OpenedPoint opened,
     List<TopicCopy> topics,
+    Map<TopicId, RestorePoint.Topic> sources,
+    List<RestorePoint.Topic> offsets,
     List<List<ByteBuffer>> records,
+    List<MetadataRecord> metadata,
     List<String> notices) {
 
   /** Derives the plan. Blocks while it decrypts the users. */
@@ -56,30 +67,32 @@ public record RestorePlan(
       UUID restore,
       RestoreOptions options) {
     RestorePoint point = opened.point();
-    List<RestorePoint.Topic> selected =
-        opened.topics(RestorePoint.Kind.USER).stream()
-            .filter(it -> options.topic().map(it.name()::equals).orElse(true))
-            .toList();
+    List<RestorePoint.Topic> all = opened.topics(RestorePoint.Kind.USER);
+    Set<String> available = all.stream().map(RestorePoint.Topic::name).collect(toSet());
+    Optional<String> unknown = RestoreSelection.unknown(options.topics(), available, point.name());
+    if (unknown.isPresent()) {
+      throw permanent(unknown.get());
+    }
+    Set<String> selected = RestoreSelection.of(options, available);
     List<String> notices = new ArrayList<>();
     List<List<ByteBuffer>> records = new ArrayList<>();
-    if (options.topic().isEmpty()) {
+    List<MetadataRecord> metadata = new ArrayList<>();
+    if (options.hasMetadata()) {
       notices.addAll(opened.notices());
       point.records().forEach(it -> records.add(List.of(it)));
+      point.records().forEach(it -> metadata.add(decoded(it)));
       if (!services.settings().values().get(SecurityKeys.AUTHORIZER)
-          && point.records().stream()
-              .anyMatch(it -> decode(it.duplicate()) instanceof AclCreated)) {
+          && metadata.stream().anyMatch(AclCreated.class::isInstance)) {
         notices.add("This cluster has no authorizer, so the restored ACLs protect nothing.");
       }
       point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
-    } else if (selected.isEmpty()) {
-      throw permanent(
-          "The restore point %s has no topic '%.250s', or it was excluded or purged. See: %s backup list --point NAME"
-              .formatted(
-                  point.name(), PrintableText.escape(options.topic().get()), ProgramName.DURE));
     }
     Map<String, List<String>> byNotice = new LinkedHashMap<>();
     List<TopicCopy> topics = new ArrayList<>();
-    for (RestorePoint.Topic topic : selected) {
+    Map<TopicId, RestorePoint.Topic> sources = new HashMap<>();
+    for (RestorePoint.Topic topic :
+        all.stream().filter(it -> selected.contains(it.name())).toList()) {
+      sources.put(topic.id(), topic);
       String name = options.newName().orElse(topic.name());
       Consumer<String> notice =
           text -> byNotice.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
@@ -87,7 +100,21 @@ public record RestorePlan(
           copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice));
     }
     byNotice.forEach((text, names) -> notices.add(text + ": " + RestorePoint.listed(names) + "."));
-    return new RestorePlan(opened, topics, records, notices);
+    List<RestorePoint.Topic> offsets =
+        options.hasGroups() ? opened.topics(RestorePoint.Kind.GROUP_OFFSETS) : List.of();
+    return new RestorePlan(opened, topics, sources, offsets, records, metadata, notices);
+  }
+
+  public RestorePoint.Topic sourceOf(TopicCopy topic) {
+    return Objects.requireNonNull(sources.get(topic.sourceId()));
+  }
+
+  private static MetadataRecord decoded(ByteBuffer record) {
+    try {
+      return decode(record.duplicate());
+    } catch (MetadataFormatException e) {
+      throw permanent("The point has unreadable metadata: " + e.getMessage());
+    }
   }
 
   private static Collection<List<ByteBuffer>> users(

@@ -25,9 +25,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/** Stores the positions of a restored group at its coordinator. Runs on the home event loop. */
+/**
+ * Stores the positions of a restored group at its coordinator. The group may have members, because
+ * none of them can read the topics yet. Runs on the home event loop.
+ */
 public record RestoredGroups(BackupServices services, GroupShards groups) {
   public void registerWith(RequestHandlers peers) {
     services.serve(peers, RestoreGroup.class, this::store);
@@ -54,15 +56,19 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
         request.isShare()
             ? submit(
                     group,
-                    new GroupCommand.OfShare<>(new ShareCommand.AlterOffsets(group, starts), image))
+                    new GroupCommand.OfShare<>(
+                        new ShareCommand.RestoreOffsets(group, starts), image))
                 .map(it ->
                     it.response() instanceof ShareResponse.Rejected(ShareRejection rejection)
                         ? Optional.of(rejection.message())
                         : Optional.empty())
-            : submit(group, new GroupCommand.CopyOffsets(group, 0, offsets, Set.of()))
+            : submit(group, new GroupCommand.RestoreOffsets(group, offsets))
                 .map(it -> it.message().filter(_ -> it.error() != WireError.NONE));
-    String start = "Group '%.200s' cannot be restored: ".formatted(PrintableText.escape(group));
-    return problem.accept(it -> BackupServices.require(it.map(text -> start + text)));
+    String format =
+        "Group '%.200s' cannot be restored: %s Otherwise, cancel the restore, and repeat it with --without-groups.";
+    return problem.accept(it ->
+        BackupServices.require(
+            it.map(text -> format.formatted(PrintableText.escape(group), text))));
   }
 
   private <R extends GroupResponse> Async<R> submit(String group, GroupCommand<R> command) {

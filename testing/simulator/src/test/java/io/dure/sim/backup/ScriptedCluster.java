@@ -13,6 +13,7 @@ import io.dure.controller.api.Command;
 import io.dure.controller.state.TopicNames;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
@@ -288,8 +289,11 @@ final class ScriptedCluster {
   }
 
   void restore(StoredPoint point, RestoreOptions options) {
-    call(() -> brokers.call(new BackupAdminRequest.RestoreBackup(point.ref(), options, false)));
-    await("the start of the restore", () -> image().backup().restore().isPresent());
+    var request = new BackupAdminRequest.RestoreBackup(point.ref(), options, false);
+    Optional<UUID> id = call(() -> brokers.call(request)).id();
+    await(
+        "the start of the restore",
+        () -> image().backup().restore().map(RestoreImage::id).equals(id));
   }
 
   void awaitRestore() {

@@ -1,0 +1,175 @@
+package io.dure.backup.admin;
+
+import static io.dure.backup.store.BackupException.permanent;
+
+import io.dure.backup.core.RestoreSelection;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.restore.GroupRestore;
+import io.dure.backup.restore.OpenedPoint;
+import io.dure.backup.restore.RestorePlan;
+import io.dure.backup.store.Workers.Lane;
+import io.dure.broker.request.Denial;
+import io.dure.broker.request.ManualPermission;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.Access;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest.CancelRestore;
+import io.dure.rpc.BackupAdminRequest.RestoreBackup;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
+import io.dure.text.PrintableText;
+import io.dure.text.ProgramName;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Plans, starts and cancels restores for clients. Runs on the home event loop. */
+record RestoreRequests(BackupServices services) {
+  private static final int MAX_SETTINGS_CHARS = 10_000;
+
+  static String auditText(RestoreBackup request, Optional<RestoreBackup.Response> response) {
+    RestoreOptions options =
+        response.flatMap(RestoreBackup.Response::options).orElse(request.options());
+    List<String> topics = options.topics();
+    String subject =
+        topics.isEmpty()
+            ? "the cluster"
+            : (topics.size() == 1 ? "topic " : "topics ") + String.join(", ", topics);
+    return "started to restore %s%s%.300s%s from point %.100s of %.1000s"
+        .formatted(
+            subject,
+            options.excluded().isEmpty() ? "" : " except " + String.join(", ", options.excluded()),
+            options.newName().map(it -> " as " + it).orElse(""),
+            options.hasGroups() ? " with the offsets of groups" : "",
+            request.point().name(),
+            request.point().url().replaceFirst("//[^/]*@", "//"));
+  }
+
+  /**
+   * @param ref the request's point, with a valid URL
+   */
+  Async<RestoreBackup.Response> restore(RestoreBackup request, PointRef ref, Access access) {
+    ClusterImage image = services.image();
+    RestoreOptions options = supported(request.options(), image);
+    Set<String> existing =
+        image.forClients().topics().stream()
+            .filter(it -> !it.internal())
+            .map(TopicImage::name)
+            .collect(Collectors.toSet());
+    reject(rejection(image, options).or(() -> RestoreSelection.conflict(options, existing)));
+    UUID id = services.newId();
+    Optional<UUID> previous = image.backup().restore().map(RestoreImage::id);
+    return services
+        .work(Lane.CONTROL, () -> plan(image, ref, id, options, existing))
+        .then(plan -> authorize(plan, id, access).map(_ -> plan))
+        .then(plan -> {
+          List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
+          var source = plan.opened().point().source();
+          var begin =
+              new BackupChange.BeginRestore(id, previous, ref, options, source, plan.notices());
+          Optional<UUID> started = Optional.of(id).filter(_ -> !request.validateOnly());
+          var response =
+              new RestoreBackup.Response(started, names, plan.notices(), Optional.of(options));
+          return (started.isEmpty() ? Async.DONE : services.change(begin)).map(_ -> response);
+        });
+  }
+
+  /** Until the upgrade is finalized, a single topic is restored as in release 0.2.0. */
+  private static RestoreOptions supported(RestoreOptions options, ClusterImage image) {
+    return FeatureLevel.RELEASE_0_3.isReached(image) || options.withoutGroups().needsTags()
+        ? options
+        : options.withoutGroups();
+  }
+
+  private static Optional<String> rejection(ClusterImage image, RestoreOptions options) {
+    if (image.backup().runningRestore().isPresent()) {
+      return Optional.of("Another restore is running. See: " + ProgramName.DURE + " backup status");
+    }
+    if (options.settings().toString().length() > MAX_SETTINGS_CHARS) {
+      return Optional.of("The settings are too long.");
+    }
+    return FeatureLevel.RELEASE_0_2
+        .rejection(image)
+        .or(() ->
+            FeatureLevel.RELEASE_0_3
+                .rejection(image)
+                .filter(_ -> options.needsTags())
+                .map(
+                    it -> "Release 0.2.0 restores only the whole cluster or a single topic. " + it))
+        .or(() ->
+            RestoreSelection.selectedNames(options).stream()
+                .flatMap(it -> nameRejection(it).stream())
+                .findFirst());
+  }
+
+  private static Optional<String> nameRejection(String name) {
+    return TopicNames.isInternal(name)
+        ? Optional.of("'" + name + "' is the name of an internal topic.")
+        : TopicNames.validationError(name)
+            .map(why -> "The topic name is invalid: " + PrintableText.escape(why) + ".");
+  }
+
+  private static void reject(Optional<String> reason) {
+    if (reason.isPresent()) {
+      throw permanent(reason.get());
+    }
+  }
+
+  /** Blocks. */
+  private RestorePlan plan(
+      ClusterImage image, PointRef ref, UUID id, RestoreOptions options, Set<String> existing) {
+    OpenedPoint opened = OpenedPoint.open(services, ref);
+    Set<String> known = new HashSet<>(existing);
+    opened.point().topics().forEach(it -> known.add(it.name()));
+    reject(RestoreSelection.unknown(options.excluded(), known, ref.name()));
+    return RestorePlan.of(services, image, opened, id, options);
+  }
+
+  private Async<Unit> authorize(RestorePlan plan, UUID id, Access access) {
+    ClusterImage image = services.image();
+    require(RestorePermissions.of(plan, image, services.broker().staticDefaults()), access);
+    return RestorePermissions.coversAllGroups(plan, access, image)
+        ? Async.DONE
+        : new GroupRestore(services, id, plan)
+            .read(groups -> {
+              require(RestorePermissions.of(plan, groups), access);
+              return Async.DONE;
+            });
+  }
+
+  private void require(List<ManualPermission> permissions, Access access) {
+    Optional<Denial> denial = ManualPermission.denial(permissions, access, services.image().acls());
+    if (denial.isPresent()) {
+      throw new DeniedException(denial.get());
+    }
+  }
+
+  Async<CancelRestore.Response> cancel(CancelRestore request, Access access) {
+    require(RestorePermissions.toCancel(imageWith(request.id())), access);
+    return services
+        .change(
+            new BackupChange.EndRestore(request.id(), true),
+            it -> it.runningRestore().filter(other -> other.id().equals(request.id())).isEmpty())
+        .map(_ -> new CancelRestore.Response());
+  }
+
+  /** An image without the restore has none of its topics, whose permissions would be skipped. */
+  private ClusterImage imageWith(UUID restore) {
+    ClusterImage image = services.image();
+    if (image.backup().restore().filter(it -> it.id().equals(restore)).isEmpty()) {
+      throw permanent(
+          "The restore has already ended, or has not reached this broker yet. See: %s backup status"
+              .formatted(ProgramName.DURE));
+    }
+    return image;
+  }
+}
