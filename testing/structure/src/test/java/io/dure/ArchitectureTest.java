@@ -243,10 +243,11 @@ class ArchitectureTest {
     allowedDependencies.put("backup.store", Set.of("base", "text", "config", "backup.core"));
     allowedDependencies.put(
         "backup.format", union(DATA, Set.of("metadata", "backup.core", "backup.store")));
-    String backup = "backup.core backup.store backup.format backup.host ";
+    String backup = "backup.core backup.store backup.format backup.host backup.read ";
     feature.accept("backup.host", backup);
     feature.accept("backup.upload", backup + "backup.tier txn broker.txn broker.coordinator");
     feature.accept("backup.tier", backup + "backup.cache");
+    feature.accept("backup.read", backup);
     feature.accept("backup.cache", backup);
     feature.accept("backup.point", backup);
     feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
@@ -285,6 +286,7 @@ class ArchitectureTest {
             "security",
             "doctor",
             "pki",
+            "metadata.backup",
             "search",
             "schema"));
     // Not part of DATA, because event loops share its counters.

@@ -216,7 +216,8 @@ final class AdminExamples {
                     POINT.url(),
                     new PartitionId(TopicId.METADATA, 0),
                     new PartitionBackup(
-                        0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100))))),
+                        0, 1, Optional.of(new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 100))),
+                    Optional.empty())),
             alter),
         of(
             withPoint(RESTORE),

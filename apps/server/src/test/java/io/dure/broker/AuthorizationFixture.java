@@ -2,6 +2,7 @@ package io.dure.broker;
 
 import io.dure.backup.BackupFeature;
 import io.dure.backup.MemoryBuckets;
+import io.dure.backup.MemoryScratch;
 import io.dure.backup.store.TestSettings;
 import io.dure.backup.store.Workers;
 import io.dure.base.Clock;
@@ -13,6 +14,7 @@ import io.dure.broker.produce.ValidationThreads;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.Denial;
 import io.dure.broker.request.FakeAccess;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeReply;
@@ -130,7 +132,7 @@ final class AuthorizationFixture {
     new Features(
             new ShareFeature(services, handlers),
             new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),
-            new BackupFeature(services, handlers, backup, buckets, inline))
+            new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))
         .forEach(it -> it.register(handlers.operations(), cluster.handlersOf(cluster.self())));
     new CheckupRequests(AdminExamples.doctor(), Runnable::run).addTo(handlers.operations());
     handlers.registerWith(cluster.handlersOf(cluster.self()));

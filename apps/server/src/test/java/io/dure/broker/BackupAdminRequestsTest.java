@@ -141,10 +141,13 @@ class BackupAdminRequestsTest {
             new PartitionBackup(-1, 5, last),
             new PartitionBackup(2, 6, last),
             new PartitionBackup(5, 5, Optional.empty()))) {
-      assertRejected(new VerifyRestorePoint(POINT.url(), partition, rest), "no such");
+      assertRejected(
+          new VerifyRestorePoint(POINT.url(), partition, rest, Optional.empty()), "no such");
     }
 
-    var request = new VerifyRestorePoint(POINT.url(), partition, new PartitionBackup(2, 5, last));
+    var request =
+        new VerifyRestorePoint(
+            POINT.url(), partition, new PartitionBackup(2, 5, last), Optional.empty());
     var response = (VerifyRestorePoint.Response) call(request);
     assertThat(response.damage().orElseThrow()).contains(POINT.url() + "/log/", "is missing");
     assertThat(response.nextOffset()).isEqualTo(5);

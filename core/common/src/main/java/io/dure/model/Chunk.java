@@ -10,4 +10,9 @@ package io.dure.model;
  * @param sizeBytes the size of the object
  */
 public record Chunk(
-    ChunkSeries series, long from, long end, int epoch, long maxTimestampMs, long sizeBytes) {}
+    ChunkSeries series, long from, long end, int epoch, long maxTimestampMs, long sizeBytes) {
+  /** Returns the copy of this chunk in another series. */
+  public Chunk in(ChunkSeries other) {
+    return new Chunk(other, from, end, epoch, maxTimestampMs, sizeBytes);
+  }
+}

@@ -65,10 +65,6 @@ public final class WireRecords {
     into.setRecords(new FileRegion(file, position, sizeBytes));
   }
 
-  public static void put(FetchResponseData.PartitionData into, ByteBuffer batches) {
-    into.setRecords(MemoryRecords.readableRecords(batches));
-  }
-
   /**
    * Sets the records of a fetch response to an empty field, which every client supports, rather
    * than to null.
@@ -84,15 +80,6 @@ public final class WireRecords {
 
   /** Returns the size of the copies in a response, which Kafka's classes count as zero-copy. */
   public static long copiedBytes(ApiMessage response) {
-    if (response instanceof FetchResponseData fetch) {
-      long bytes = 0;
-      for (var topic : fetch.responses()) {
-        for (var partition : topic.partitions()) {
-          bytes += partition.records() instanceof MemoryRecords copy ? copy.sizeInBytes() : 0;
-        }
-      }
-      return bytes;
-    }
     return response instanceof ShareFetchResponseData fetch
         ? fetch.responses().stream()
             .flatMap(topic -> topic.partitions().stream())

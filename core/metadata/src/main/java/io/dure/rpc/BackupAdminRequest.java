@@ -5,6 +5,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
 import io.dure.codec.Tag;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
@@ -67,22 +68,29 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
 
   /**
    * @param remote the tiered records before those of {@code partitions}, by partition
+   * @param spans the same records, with all locations that may have them. Empty from release 0.2.0
    */
   record PointTopic(
       TopicId id,
       String name,
       boolean isInternal,
       List<PartitionBackup> partitions,
-      Map<Integer, List<PartitionBackup.Part>> remote) {}
+      Map<Integer, List<PartitionBackup.Part>> remote,
+      @Tag(0) Map<Integer, List<RemoteRange.Span>> spans) {}
 
   /**
    * Reads and checks the next part of a partition's objects.
    *
    * @param url the backup of the point's cluster
    * @param rest the partition in the point, from the offset that the previous request has reached
+   * @param span the span of the point that has these offsets, if they are tiered
    */
   @Id(174)
-  record VerifyRestorePoint(String url, PartitionId partition, PartitionBackup rest)
+  record VerifyRestorePoint(
+      String url,
+      PartitionId partition,
+      PartitionBackup rest,
+      @Tag(0) Optional<RemoteRange.Span> span)
       implements BackupAdminRequest<VerifyRestorePoint.Response> {
     /**
      * @param damage names a missing or damaged object, which {@code nextOffset} skips

@@ -2,6 +2,7 @@ package io.dure.rpc;
 
 import io.dure.base.PartitionId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.model.BackupFloor;
 import io.dure.model.BackupStatus;
@@ -115,9 +116,13 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
       Map<PartitionId, MirrorRequest.CopiedOffset> offsets)
       implements BackupRequest<Step> {}
 
-  /** Tells the active controller that no further restore point may use a series. */
+  /**
+   * Notifies the active controller of offsets in a series that cannot be read. Release 0.2.0 sends
+   * no offsets, and both are then 0.
+   */
   @Id(92)
-  record Damaged(PartitionId partition, ChunkSeries series) implements BackupRequest<Step> {}
+  record Damaged(PartitionId partition, ChunkSeries series, @Tag(0) long from, @Tag(1) long end)
+      implements BackupRequest<Step> {}
 
   /** Requests the usage of the tiered partitions of these topics that the node leads. */
   @Id(99)

@@ -3,6 +3,9 @@ package io.dure.backup;
 import io.dure.backup.admin.BackupAdminRequests;
 import io.dure.backup.admin.Backups;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
+import io.dure.backup.read.ScratchFiles;
+import io.dure.backup.read.UnlinkedFiles;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.StoreThreads;
@@ -13,6 +16,7 @@ import io.dure.broker.BrokerFeature;
 import io.dure.broker.BrokerServices;
 import io.dure.broker.operation.Operations;
 import io.dure.runtime.peer.RequestHandlers;
+import java.nio.file.Path;
 
 /** Assembles backups and restores on one broker. */
 public final class BackupFeature implements BrokerFeature {
@@ -20,7 +24,13 @@ public final class BackupFeature implements BrokerFeature {
   private final BackupAdminRequests admin;
 
   public BackupFeature(BrokerServices broker, ApiHandlers handlers, BackupSettings settings) {
-    this(broker, handlers, settings, new Stores(settings), new StoreThreads());
+    this(
+        broker,
+        handlers,
+        settings,
+        new Stores(settings),
+        new StoreThreads(),
+        new UnlinkedFiles(Path.of(broker.volume().path()), broker.volume()::usableBytes));
   }
 
   public BackupFeature(
@@ -28,7 +38,8 @@ public final class BackupFeature implements BrokerFeature {
       ApiHandlers handlers,
       BackupSettings settings,
       Bucket.Factory buckets,
-      Workers workers) {
+      Workers workers,
+      ScratchFiles scratch) {
     var services =
         new BackupServices(
             broker.cluster(),
@@ -41,8 +52,9 @@ public final class BackupFeature implements BrokerFeature {
             broker.clock(),
             broker.rng(),
             broker.home());
-    backups = new Backups(services, handlers.groups(), handlers.transactions());
-    admin = new BackupAdminRequests(services);
+    Downloads downloads = Downloads.of(services, scratch);
+    backups = new Backups(services, downloads, handlers.groups(), handlers.transactions());
+    admin = new BackupAdminRequests(services, downloads);
   }
 
   @Override

@@ -18,6 +18,9 @@ public final class MemoryBuckets implements Bucket.Factory {
   /** The objects by their URLs. */
   public final NavigableMap<String, byte[]> objects = new TreeMap<>();
 
+  /** The number of requests that have read an object or listed keys. */
+  public long reads;
+
   public static byte[] bytesOf(Content content) {
     var bytes = new ByteArrayOutputStream();
     try {
@@ -48,6 +51,7 @@ public final class MemoryBuckets implements Bucket.Factory {
 
       @Override
       public ByteBuffer get(String key, long position, int length) {
+        reads++;
         byte[] object = objects.get(urlOf(key));
         if (object == null) {
           throw BackupException.missing(urlOf(key));
@@ -60,6 +64,7 @@ public final class MemoryBuckets implements Bucket.Factory {
 
       @Override
       public List<Entry> list(String prefix, String after, int limit) {
+        reads++;
         String from = urlOf(prefix.compareTo(after) > 0 ? prefix : after);
         return objects.tailMap(from, false).entrySet().stream()
             .takeWhile(it -> it.getKey().startsWith(urlOf(prefix)))

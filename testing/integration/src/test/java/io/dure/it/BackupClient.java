@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dure.base.PartitionId;
 import io.dure.cli.client.DureAdmin;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
@@ -148,21 +149,28 @@ final class BackupClient implements AutoCloseable {
     for (var topic : call(new BackupAdminRequest.DescribeRestorePoint(point)).topics()) {
       for (int i = 0; i < topic.partitions().size(); i++) {
         var id = new PartitionId(topic.id(), i);
-        List<PartitionBackup.Part> parts =
-            new ArrayList<>(topic.remote().getOrDefault(i, List.of()));
-        parts.add(new PartitionBackup.Part(point.url(), topic.partitions().get(i)));
-        for (PartitionBackup.Part part : parts) {
-          PartitionBackup range = part.offsets();
-          for (long offset = range.start(); offset < range.end(); ) {
-            var rest = new PartitionBackup(offset, range.end(), range.last());
-            var read = call(new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest));
-            read.damage().ifPresent(damage::add);
-            offset = read.damage().isPresent() ? range.end() : read.nextOffset();
-          }
+        for (RemoteRange.Span span : topic.spans().getOrDefault(i, List.of())) {
+          var offsets = new PartitionBackup(span.from(), span.end(), Optional.of(span.last()));
+          firstDamage(point, id, offsets, Optional.of(span)).ifPresent(damage::add);
         }
+        firstDamage(point, id, topic.partitions().get(i), Optional.empty()).ifPresent(damage::add);
       }
     }
     return damage;
+  }
+
+  private Optional<String> firstDamage(
+      PointRef point, PartitionId id, PartitionBackup range, Optional<RemoteRange.Span> span)
+      throws Exception {
+    for (long offset = range.start(); offset < range.end(); ) {
+      var rest = new PartitionBackup(offset, range.end(), range.last());
+      var read = call(new BackupAdminRequest.VerifyRestorePoint(point.url(), id, rest, span));
+      if (read.damage().isPresent()) {
+        return read.damage();
+      }
+      offset = read.nextOffset();
+    }
+    return Optional.empty();
   }
 
   void create(String topic, int partitions, Map<String, String> configs) throws Exception {

@@ -5,6 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.base.PartitionId;
 import io.dure.cli.terminal.Bytes;
 import io.dure.cli.terminal.ProgressLines;
+import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Mixin;
 /** {@code dure backup verify}: has a broker read all objects of a restore point. */
 @Command(name = "verify", description = "Read a whole point. Fails if it has damaged objects.")
 final class BackupVerifyCommand extends BackupClient {
-  private static final int CONCURRENT_PARTITIONS = 4;
+  private static final int CONCURRENT_PARTITIONS = 8;
 
   @Mixin PointOptions source = new PointOptions();
 
@@ -69,21 +70,34 @@ final class BackupVerifyCommand extends BackupClient {
   private long read(
       PointRef ref, PartitionId id, PointTopic topic, String label, ProgressLines progress)
       throws Exception {
-    for (Part part : topic.remote().getOrDefault(id.index(), List.of())) {
-      read(part, id, topic, label, progress);
+    List<Span> spans = topic.spans().getOrDefault(id.index(), List.of());
+    for (Span span : spans) {
+      var offsets = new PartitionBackup(span.from(), span.end(), Optional.of(span.last()));
+      read(new Part(ref.url(), offsets), Optional.of(span), id, topic, label, progress);
     }
-    return read(
-        new Part(ref.url(), topic.partitions().get(id.index())), id, topic, label, progress);
+    if (spans.isEmpty()) {
+      // A broker of release 0.2.0 describes tiered records only in this form.
+      for (Part part : topic.remote().getOrDefault(id.index(), List.of())) {
+        read(part, Optional.empty(), id, topic, label, progress);
+      }
+    }
+    var local = new Part(ref.url(), topic.partitions().get(id.index()));
+    return read(local, Optional.empty(), id, topic, label, progress);
   }
 
   private long read(
-      Part part, PartitionId id, PointTopic topic, String label, ProgressLines progress)
+      Part part,
+      Optional<Span> span,
+      PartitionId id,
+      PointTopic topic,
+      String label,
+      ProgressLines progress)
       throws Exception {
     PartitionBackup partition = part.offsets();
     long offset = partition.start();
     while (offset < partition.end()) {
       var rest = new PartitionBackup(offset, partition.end(), partition.last());
-      var request = new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest);
+      var request = new BackupAdminRequest.VerifyRestorePoint(part.url(), id, rest, span);
       var response = await(progress, () -> Optional.of(send(request)));
       progress.print(List.of(label + "; " + Bytes.text(bytes.addAndGet(response.bytes()))));
       response.damage().ifPresent(it -> damage.add(topic.name() + "-" + id.index() + ": " + it));

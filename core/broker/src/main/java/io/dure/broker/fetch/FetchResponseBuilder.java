@@ -136,11 +136,7 @@ final class FetchResponseBuilder {
           data.setAbortedTransactions(records ? aborted(f) : List.of());
         }
         if (records) {
-          slice
-              .remoteBytes()
-              .ifPresentOrElse(
-                  bytes -> WireRecords.put(data, bytes),
-                  () -> WireRecords.put(data, slice.file(), slice.position(), slice.sizeBytes()));
+          WireRecords.put(data, slice.file(), slice.position(), slice.sizeBytes());
         }
         yield data;
       }

@@ -8,6 +8,7 @@ import io.dure.model.ChunkSeries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +60,14 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
       return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, origins);
     }
 
+    /** Returns the backups that the span names, other than that of its restore point. */
+    public List<String> urls() {
+      return Stream.concat(Stream.of(url), origins.stream().map(Origin::url))
+          .filter(it -> !it.isEmpty())
+          .distinct()
+          .toList();
+    }
+
     /** Returns whether the backup at this URL is known to have all chunks. */
     public boolean isCompleteAt(String ownUrl) {
       return url.equals(ownUrl) && origins.isEmpty();
@@ -75,6 +84,16 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
       long stop = Math.clamp(limit, start, end);
       long bytes = (long) ((double) sizeBytes * (stop - start) / Math.max(1, end - from));
       return new Span(url, last, start, stop, bytes, maxTimestampMs, isRestored, origins);
+    }
+
+    /** Returns this span with the batches that follow it up to {@code nextEnd}. */
+    public Span plus(long nextEnd, long bytes, long timestampMs) {
+      long maxMs = Math.max(maxTimestampMs, timestampMs);
+      return new Span(url, last, from, nextEnd, sizeBytes + bytes, maxMs, isRestored, origins);
+    }
+
+    Span emptyAt(long offset) {
+      return new Span(url, last, offset, offset, 0, -1, isRestored, origins);
     }
 
     Span withSize(long bytes) {
@@ -161,8 +180,32 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
 
   /** Returns the next version, without the offsets from {@code end} on. */
   public RemoteRange endAt(long end) {
+    List<Span> kept =
+        spans.stream().filter(it -> it.from() < end).map(it -> it.within(0, end)).toList();
+    return next(endingAt(kept, Math.min(end, end())), epochs);
+  }
+
+  /** Returns the next version, with a gap from {@code from} (inclusive) to {@code end}. */
+  public RemoteRange without(long from, long end) {
+    List<Span> kept =
+        spans.stream()
+            .flatMap(it -> Stream.of(it.within(0, from), it.within(end, it.end())))
+            .filter(it -> it.from() < it.end())
+            .toList();
     return next(
-        spans.stream().filter(it -> it.from() < end).map(it -> it.within(0, end)).toList(), epochs);
+        kept.isEmpty() ? List.of(spans.getLast().emptyAt(end())) : endingAt(kept, end()), epochs);
+  }
+
+  /** After a gap at the end, an empty span lets the range reach the local records. */
+  private List<Span> endingAt(List<Span> kept, long end) {
+    return kept.isEmpty() || kept.getLast().end() == end
+        ? kept
+        : Stream.concat(kept.stream(), Stream.of(spans.getLast().emptyAt(end))).toList();
+  }
+
+  /** Returns the next version, with each span replaced. */
+  public RemoteRange map(UnaryOperator<Span> change) {
+    return next(spans.stream().map(change).toList(), epochs);
   }
 
   /** Returns the next version, with a span that begins at the end of this one. */

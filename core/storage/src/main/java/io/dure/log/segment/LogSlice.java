@@ -3,7 +3,6 @@ package io.dure.log.segment;
 import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /**
  * A range of complete batches in a segment file; empty if {@code sizeBytes} is 0. The file stays
@@ -25,18 +24,13 @@ public record LogSlice(
     return new LogSlice(NoFile.INSTANCE, 0, 0, offset, offset);
   }
 
-  /** Returns an empty slice in place of remote records that are not in memory yet. */
+  /** Returns an empty slice in place of remote records that have not been downloaded yet. */
   public static LogSlice loadingAt(long offset) {
     return new LogSlice(NoFile.LOADING, 0, 0, offset, offset);
   }
 
   public boolean isLoading() {
     return NoFile.LOADING.equals(file);
-  }
-
-  /** Returns a copy of remote batches, which a response can keep within its own budget. */
-  public Optional<ByteBuffer> remoteBytes() {
-    return file instanceof BufferFile ? Optional.of(bytes()) : Optional.empty();
   }
 
   /** Copies the batches to the heap. */

@@ -2,6 +2,7 @@ package io.dure.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.log.PartitionLog;
 import io.dure.log.compaction.Compaction;
@@ -246,7 +247,9 @@ class ConsumerBatchesTest {
       }
       bytes.flip();
       long from = BatchFormat.baseOffset(bytes, 0);
-      return new LogSlice(new BufferFile(bytes), 0, bytes.limit(), from, reached);
+      DiskFile file = new SimDisk(new SimRng(1)).open("piece");
+      file.write(0, bytes.duplicate());
+      return new LogSlice(file, 0, bytes.limit(), from, reached);
     }
   }
 }

@@ -3,11 +3,11 @@ package io.dure.backup.admin;
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
-import io.dure.backup.format.ChunkReader;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
@@ -22,8 +22,6 @@ import io.dure.broker.request.Denial;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.Access;
 import io.dure.model.BackupStatus;
-import io.dure.model.Chunk;
-import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
@@ -57,14 +55,13 @@ public final class BackupAdminRequests {
 
   private static final int MAX_CLUSTERS = 100;
 
-  /** A part of a verification ends after this time, so that the command can show progress. */
-  private static final long VERIFY_MS = 500;
-
   private final BackupServices services;
+  private final Verification verification;
   private int running;
 
-  public BackupAdminRequests(BackupServices services) {
+  public BackupAdminRequests(BackupServices services, Downloads downloads) {
     this.services = services;
+    this.verification = new Verification(services, downloads);
   }
 
   /** The broker reads with its own credentials, so only an administrator may name a location. */
@@ -220,12 +217,18 @@ public final class BackupAdminRequests {
 
   private DescribeRestorePoint.Response describe(OpenedPoint opened, String url) {
     var parts = opened.parts(url);
+    var ranges = opened.point().ranges();
     List<PointTopic> topics =
         Stream.of(Kind.USER, Kind.GROUP_OFFSETS)
             .flatMap(kind -> opened.topics(kind).stream())
             .map(it ->
                 new PointTopic(
-                    it.id(), it.name(), it.kind() != Kind.USER, it.partitions(), remote(it, parts)))
+                    it.id(),
+                    it.name(),
+                    it.kind() != Kind.USER,
+                    it.partitions(),
+                    remote(it, parts),
+                    Verification.spans(it, ranges)))
             .toList();
     RestorePoint point = opened.point();
     List<String> notices = opened.notices();
@@ -249,45 +252,7 @@ public final class BackupAdminRequests {
   }
 
   private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {
-    String url = valid(request.url());
-    PartitionId id = request.partition();
-    PartitionBackup rest = request.rest();
-    Chunk last =
-        rest.last()
-            .filter(it -> 0 <= rest.start() && rest.start() < rest.end() && rest.end() <= it.end())
-            .orElseThrow(() -> permanent("A restore point has no such offsets."));
-    var read =
-        services.work(
-            Lane.READ, () -> verify(services.reader(url), id, last, rest.start(), rest.end()));
-    return services
-        .withMemory(1, read)
-        .then(it ->
-            it.damage().isPresent() && services.ownUrl().equals(Optional.of(url))
-                ? services.reportDamage(id, last.series()).map(_ -> it)
-                : Async.of(it));
-  }
-
-  private VerifyRestorePoint.Response verify(
-      BucketReader bucket, PartitionId id, Chunk last, long from, long end) {
-    long deadlineMs = services.nowMs() + VERIFY_MS;
-    long next = from;
-    long bytes = 0;
-    ChunkReader reader = null;
-    try {
-      reader = ChunkReader.open(bucket, id, last);
-      do {
-        ChunkReader.Batches batches = reader.read(next, services.readBytes()).upTo(end);
-        reader = batches.reader();
-        next = batches.end();
-        bytes += batches.bytes().remaining();
-      } while (next < end && services.nowMs() < deadlineMs);
-    } catch (BackupException e) {
-      if (!e.isDamage()) {
-        throw e;
-      }
-      long after = reader == null ? last.end() : reader.boundaryAfter(next);
-      return new VerifyRestorePoint.Response(after, bytes, Optional.of(e.text()));
-    }
-    return new VerifyRestorePoint.Response(next, bytes, Optional.empty());
+    request.span().ifPresent(span -> span.urls().forEach(BackupAdminRequests::valid));
+    return verification.step(valid(request.url()), request);
   }
 }

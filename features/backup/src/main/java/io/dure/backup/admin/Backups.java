@@ -2,6 +2,7 @@ package io.dure.backup.admin;
 
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.point.PointSchedule;
+import io.dure.backup.read.Downloads;
 import io.dure.backup.restore.RestoreCoordinator;
 import io.dure.backup.restore.RestoreCopies;
 import io.dure.backup.restore.RestoredGroups;
@@ -38,9 +39,10 @@ public final class Backups {
   private Optional<RestoreCopies> copies = Optional.empty();
   private boolean isTicking;
 
-  public Backups(BackupServices services, GroupShards groups, TxnShards transactions) {
+  public Backups(
+      BackupServices services, Downloads downloads, GroupShards groups, TxnShards transactions) {
     this.services = services;
-    this.uploader = new Uploader(services, transactions);
+    this.uploader = new Uploader(services, downloads, transactions);
     this.groups = new RestoredGroups(services, groups);
     services.partitions().setRemoteLogs(new Tiers(services, uploader.offloader()));
   }

@@ -3,7 +3,7 @@ package io.dure.backup.admin;
 import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.backup.host.BackupServices;
-import io.dure.backup.host.RecentProblems;
+import io.dure.backup.tier.RecentProblems;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.operation.Operations;

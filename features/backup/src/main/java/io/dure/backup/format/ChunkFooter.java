@@ -30,6 +30,9 @@ public record ChunkFooter(
   /** Consecutive batches, the first of which contains {@code offset}. */
   public record Block(long offset, int position, long maxTimestampMs) {}
 
+  /** Consecutive blocks, with the offsets from {@code from} (inclusive) to {@code end}. */
+  public record Range(long from, long end, int position, int sizeBytes, long maxTimestampMs) {}
+
   /**
    * The state of a series up to the end of a chunk, from which any leader can continue it.
    *
@@ -45,13 +48,21 @@ public record ChunkFooter(
     return Trailer.append(Schema.of(ChunkFooter.class).encode(this));
   }
 
+  /** Reads the footer of a chunk that the partition's own leader has uploaded. */
   public static ChunkFooter read(BucketReader bucket, PartitionId partition, Chunk chunk) {
     String key = Keys.ofChunk(partition, chunk);
     ChunkFooter footer =
-        Trailer.read(bucket, key, chunk.sizeBytes(), Schema.of(ChunkFooter.class)::decode);
+        read(bucket.urlOf(key), chunk, (position, length) -> bucket.get(key, position, length));
+    footer.requireOf(partition, bucket.urlOf(key));
+    return footer;
+  }
+
+  /** Reads a footer, and checks it against the chunk's key. */
+  public static ChunkFooter read(String url, Chunk chunk, ObjectRanges object) {
+    ChunkFooter footer =
+        Trailer.read(url, chunk.sizeBytes(), object, Schema.of(ChunkFooter.class)::decode);
     EpochHistory history = footer.series.history();
-    if (!footer.partition.equals(partition)
-        || footer.from != chunk.from()
+    if (footer.from != chunk.from()
         || history.end() != chunk.end()
         || !history.isWellFormed()
         || history.entries().isEmpty()
@@ -60,8 +71,50 @@ public record ChunkFooter(
         || footer.blocks.isEmpty()
         || footer.blocks.getFirst().offset() != chunk.from()
         || footer.batchBytes > chunk.sizeBytes()) {
-      throw BackupException.damaged(bucket.urlOf(key), "its footer describes another chunk");
+      throw BackupException.damaged(url, "its footer describes another chunk");
+    }
+    for (int i = 0; i < footer.blocks.size(); i++) {
+      if (footer.positionOf(i) < 0
+          || footer.positionOf(i) >= footer.positionOf(i + 1)
+          || footer.offsetOf(i) >= footer.offsetOf(i + 1)) {
+        throw BackupException.damaged(url, "its index is invalid");
+      }
     }
     return footer;
+  }
+
+  public void requireOf(PartitionId expected, String url) {
+    if (!partition.equals(expected)) {
+      throw BackupException.damaged(url, "its footer describes another partition");
+    }
+  }
+
+  /**
+   * Returns whole blocks: the one that contains the offset, and as many more as begin before {@code
+   * end} and fit into {@code maxBytes}.
+   */
+  public Range range(long offset, long end, int maxBytes) {
+    int first = 0;
+    while (first + 1 < blocks.size() && offsetOf(first + 1) <= offset) {
+      first++;
+    }
+    long maxTimestampMs = blocks.get(first).maxTimestampMs();
+    int next = first + 1;
+    while (next < blocks.size()
+        && offsetOf(next) < end
+        && positionOf(next + 1) - positionOf(first) <= maxBytes) {
+      maxTimestampMs = Math.max(maxTimestampMs, blocks.get(next++).maxTimestampMs());
+    }
+    int position = positionOf(first);
+    return new Range(
+        offsetOf(first), offsetOf(next), position, positionOf(next) - position, maxTimestampMs);
+  }
+
+  private int positionOf(int block) {
+    return block < blocks.size() ? blocks.get(block).position() : batchBytes;
+  }
+
+  private long offsetOf(int block) {
+    return block < blocks.size() ? blocks.get(block).offset() : series.history().end();
   }
 }

@@ -8,8 +8,6 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.AbortedTxn;
-import io.dure.log.segment.BufferFile;
-import io.dure.log.segment.LogSlice;
 import io.dure.model.Chunk;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -53,31 +51,6 @@ public record ChunkReader(
 
     private int sizeAt(int at) {
       return (int) BatchFormat.sizeBytes(bytes, at);
-    }
-
-    /** Returns the batch that contains this offset, and as many more as fit. */
-    public LogSlice slice(long offset, int maxBytes) {
-      int first = 0;
-      while (first + sizeAt(first) < bytes.limit()
-          && BatchFormat.endOffset(bytes, first) <= offset) {
-        first += sizeAt(first);
-      }
-      int last = first;
-      boolean hasEmptyBatches = BatchFormat.count(bytes, first) == 0;
-      for (int at = first + sizeAt(first);
-          at < bytes.limit() && at + sizeAt(at) - first <= maxBytes;
-          at += sizeAt(at)) {
-        last = at;
-        hasEmptyBatches |= BatchFormat.count(bytes, at) == 0;
-      }
-      int size = last + sizeAt(last) - first;
-      return new LogSlice(
-          new BufferFile(bytes),
-          first,
-          size,
-          BatchFormat.baseOffset(bytes, first),
-          BatchFormat.endOffset(bytes, last),
-          hasEmptyBatches);
     }
 
     public long maxTimestampMs() {

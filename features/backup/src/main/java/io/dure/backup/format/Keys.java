@@ -3,6 +3,7 @@ package io.dure.backup.format;
 import static java.util.HexFormat.fromHexDigits;
 import static java.util.HexFormat.fromHexDigitsToLong;
 
+import io.dure.backup.core.Gap;
 import io.dure.backup.store.BucketReader;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,7 @@ import java.util.stream.IntStream;
  */
 public final class Keys {
   public static final String CLAIMS = "claims/";
+  public static final String DAMAGE = "damage/";
   public static final String LOGS = "log/";
   public static final String POINTS = "points/";
   public static final String PURGED = "purged/";
@@ -36,6 +39,7 @@ public final class Keys {
   /** Appended to a prefix, follows all of its keys. */
   public static final String LAST = "~";
 
+  private static final int MAX_MARKER_PAGES = 10;
   private static final HexFormat HEX = HexFormat.of();
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -44,9 +48,19 @@ public final class Keys {
       Pattern.compile(
           "log/([0-9a-f-]{36})/(\\d{1,9})/([0-9a-f]{16})-([0-9a-f]{8})/(\\d{19})_(\\d{19})_(\\d{1,10})_(-1|\\d{1,19})_(\\d{1,10})");
 
+  private static final Pattern MARKER =
+      Pattern.compile(
+          "damage/([0-9a-f-]{36})/(\\d{1,9})/([0-9a-f]{16})-([0-9a-f]{8})/(\\d{19})_(\\d{19})(_accepted)?");
   private static final Pattern CLAIM = Pattern.compile("claims/([0-9a-f]{16})_([0-9a-f-]{36})");
 
   public record ChunkKey(PartitionId partition, Chunk chunk) {}
+
+  /**
+   * A marker for offsets that could not be read.
+   *
+   * @param isAccepted whether it says that an operator has given them up
+   */
+  public record DamageKey(Gap gap, boolean isAccepted) {}
 
   public record ClaimKey(long sequence, UUID token) {}
 
@@ -80,7 +94,8 @@ public final class Keys {
   }
 
   private static String digits(long offset) {
-    return String.format(Locale.ROOT, "%019d", offset);
+    String text = Long.toString(offset);
+    return "0".repeat(Math.max(0, 19 - text.length())) + text;
   }
 
   /** Returns empty for an object that is not a chunk, which the backup then leaves alone. */
@@ -88,12 +103,54 @@ public final class Keys {
     return parse(CHUNK, key, Keys::chunkOf);
   }
 
+  /** Like {@link #chunk}, but also empty if the object does not have the size in its key. */
+  public static Optional<ChunkKey> completeChunk(BucketReader.Entry entry) {
+    return chunk(entry.key())
+        .filter(it -> it.chunk().sizeBytes() == entry.sizeBytes())
+        .filter(it -> it.chunk().from() < it.chunk().end());
+  }
+
   private static ChunkKey chunkOf(Matcher it) {
-    var topic = new TopicId(UUID.fromString(it.group(1)));
-    var series = new ChunkSeries(~fromHexDigitsToLong(it.group(3)), ~fromHexDigits(it.group(4)));
     long[] n = IntStream.rangeClosed(5, 9).mapToLong(i -> Long.parseLong(it.group(i))).toArray();
-    var chunk = new Chunk(series, n[1], n[0] + 1, Integer.parseInt(it.group(7)), n[3], n[4]);
-    return new ChunkKey(new PartitionId(topic, Integer.parseInt(it.group(2))), chunk);
+    var chunk = new Chunk(seriesOf(it), n[1], n[0] + 1, Integer.parseInt(it.group(7)), n[3], n[4]);
+    return new ChunkKey(partitionOf(it), chunk);
+  }
+
+  public static String ofDamage(DamageKey marker) {
+    Gap gap = marker.gap();
+    String series = ofSeries(gap.partition(), gap.series()).substring(LOGS.length());
+    String offsets = digits(gap.from()) + "_" + digits(gap.end());
+    return DAMAGE + series + offsets + (marker.isAccepted() ? "_accepted" : "");
+  }
+
+  /** Returns the first markers of damage in a backup. */
+  public static List<DamageKey> damage(BucketReader bucket) {
+    List<DamageKey> markers = new ArrayList<>();
+    String after = "";
+    for (int pages = 0; pages < MAX_MARKER_PAGES; pages++) {
+      List<BucketReader.Entry> page = bucket.list(DAMAGE, after, BucketReader.PAGE);
+      page.forEach(it -> parse(MARKER, it.key(), Keys::damageOf).ifPresent(markers::add));
+      if (page.size() < BucketReader.PAGE) {
+        break;
+      }
+      after = page.getLast().key();
+    }
+    return markers;
+  }
+
+  private static DamageKey damageOf(Matcher it) {
+    long from = Long.parseLong(it.group(5));
+    long end = Long.parseLong(it.group(6));
+    return new DamageKey(new Gap(partitionOf(it), seriesOf(it), from, end), it.group(7) != null);
+  }
+
+  private static PartitionId partitionOf(Matcher it) {
+    return new PartitionId(
+        new TopicId(UUID.fromString(it.group(1))), Integer.parseInt(it.group(2)));
+  }
+
+  private static ChunkSeries seriesOf(Matcher it) {
+    return new ChunkSeries(~fromHexDigitsToLong(it.group(3)), ~fromHexDigits(it.group(4)));
   }
 
   public static String ofClaim(long sequence, UUID token) {

@@ -148,7 +148,12 @@ public record RestorePoint(
     var found = page.stream().filter(it -> it.key().equals(key)).findFirst();
     long sizeBytes =
         found.orElseThrow(() -> BackupException.missing(bucket.urlOf(key))).sizeBytes();
-    RestorePoint point = Trailer.read(bucket, key, sizeBytes, RestorePoint::decode);
+    RestorePoint point =
+        Trailer.read(
+            bucket.urlOf(key),
+            sizeBytes,
+            (at, length) -> bucket.get(key, at, length),
+            RestorePoint::decode);
     if (point.timeMs != timeMs
         || point.source.nextProducerId() > Long.MAX_VALUE / 2
         || point.topics.stream().anyMatch(it -> it.partitions().isEmpty())

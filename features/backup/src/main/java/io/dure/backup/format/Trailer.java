@@ -1,7 +1,6 @@
 package io.dure.backup.format;
 
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BucketReader;
 import io.dure.codec.MalformedData;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
@@ -32,38 +31,39 @@ final class Trailer {
 
   /** Reads and decodes the payload of an object. */
   static <T> T read(
-      BucketReader bucket, String key, long sizeBytes, Function<ByteBuffer, T> decode) {
-    ByteBuffer end = last(bucket, key, sizeBytes, (int) Math.min(sizeBytes, FIRST_READ_BYTES));
-    if (end.limit() < BYTES || end.getInt(end.limit() - 4) != MAGIC) {
-      throw BackupException.damaged(bucket.urlOf(key), "it has no trailer");
+      String url, long sizeBytes, ObjectRanges object, Function<ByteBuffer, T> decode) {
+    if (sizeBytes < BYTES || sizeBytes > Integer.MAX_VALUE) {
+      throw BackupException.damaged(url, "it has no trailer");
+    }
+    int size = (int) sizeBytes;
+    ByteBuffer end = last(object, size, Math.min(size, FIRST_READ_BYTES));
+    if (end.getInt(end.limit() - 4) != MAGIC) {
+      throw BackupException.damaged(url, "it has no trailer");
     }
     int length = end.getInt(end.limit() - BYTES);
     if (length < 0 || length > Math.min(sizeBytes - BYTES, MAX_BYTES)) {
-      throw BackupException.damaged(bucket.urlOf(key), "its length exceeds the object or the heap");
+      throw BackupException.damaged(url, "its length exceeds the object or the heap");
     }
     int total = length + BYTES;
     ByteBuffer all =
-        total <= end.limit()
-            ? end.slice(end.limit() - total, total)
-            : last(bucket, key, sizeBytes, total);
+        total <= end.limit() ? end.slice(end.limit() - total, total) : last(object, size, total);
     if (crc(all.slice(0, length + 5)) != all.getInt(length + 5)) {
-      throw BackupException.damaged(
-          bucket.urlOf(key), "the checksum of its trailer does not match");
+      throw BackupException.damaged(url, "the checksum of its trailer does not match");
     }
     if (all.get(length + 4) != VERSION) {
       throw BackupException.permanent(
           "The object %s has format version %d, which a later release has written. Upgrade the brokers."
-              .formatted(bucket.urlOf(key), all.get(length + 4)));
+              .formatted(url, all.get(length + 4)));
     }
     try {
       return decode.apply(all.slice(0, length));
     } catch (MalformedData e) {
-      throw BackupException.damaged(bucket.urlOf(key), String.valueOf(e.getMessage()));
+      throw BackupException.damaged(url, String.valueOf(e.getMessage()));
     }
   }
 
-  private static ByteBuffer last(BucketReader bucket, String key, long sizeBytes, int length) {
-    return length == 0 ? ByteBuffer.allocate(0) : bucket.get(key, sizeBytes - length, length);
+  private static ByteBuffer last(ObjectRanges object, int sizeBytes, int length) {
+    return object.get(sizeBytes - length, length);
   }
 
   private static int crc(ByteBuffer bytes) {

@@ -4,6 +4,7 @@ import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 import static io.dure.runtime.loop.Async.failure;
 
+import io.dure.backup.core.Gap;
 import io.dure.backup.format.Secrets;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
@@ -29,7 +30,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupImage;
-import io.dure.model.ChunkSeries;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Step;
 import io.dure.rpc.PeerRequest.Outcome;
@@ -262,9 +263,10 @@ public record BackupServices(
         .then(controller -> request(controller, request));
   }
 
-  /** Has the partition uploaded again, in a new series. */
-  public Async<Step> reportDamage(PartitionId id, ChunkSeries series) {
-    return toController(new BackupRequest.Damaged(id, series));
+  /** Has the controller record the gap, and upload the partition again if it has the records. */
+  public Async<Step> reportDamage(Gap gap) {
+    return toController(
+        new BackupRequest.Damaged(gap.partition(), gap.series(), gap.from(), gap.end()));
   }
 
   /** Sends a request whose response only reports a problem. */
@@ -320,6 +322,17 @@ public record BackupServices(
   /** Like {@link #change(BackupChange)}, and waits until this broker's image shows it. */
   public Async<Unit> change(BackupChange change, Predicate<BackupImage> isApplied) {
     return change(change).then(_ -> until(() -> isApplied.test(image().backup()), "the metadata"));
+  }
+
+  /**
+   * Has the controller replace a range on behalf of this leader epoch.
+   *
+   * @param claim the token that must still be the cluster's
+   */
+  public Async<Unit> setRange(PartitionId id, int epoch, RemoteRange next, Optional<UUID> claim) {
+    return change(
+        new BackupChange.SetRange(id, epoch, next, claim),
+        it -> it.remoteOf(id).version() >= next.version());
   }
 
   public Async<Unit> pause(long ms) {

@@ -5,7 +5,7 @@ import io.dure.base.StepException;
 /**
  * A failed step of a backup or restore. Its message is a sentence for operators, without secrets.
  */
-public final class BackupException extends StepException {
+public class BackupException extends StepException {
   private static final long serialVersionUID = 1;
 
   public enum Kind {

@@ -80,7 +80,7 @@ public final class Tiers implements RemoteLogs {
   /** Changes even an empty range, so that a delayed extension cannot bring the records back. */
   private Async<Async.Unit> delete(PartitionId id, int leaderEpoch, long offset, int attempts) {
     return Async.defer(() ->
-            offloader.commit(
+            services.setRange(
                 id,
                 leaderEpoch,
                 services.image().backup().remoteOf(id).startAt(offset),

@@ -1,7 +1,10 @@
 package io.dure.backup.tier;
 
-import io.dure.backup.format.ChunkReader;
+import io.dure.backup.format.ChunkFooter;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Series;
+import io.dure.backup.read.SeriesCursor;
+import io.dure.backup.read.StoredChunk;
 import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
@@ -15,6 +18,9 @@ import java.util.List;
  */
 record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
   private static final TimedOffset NONE = new TimedOffset(-1, -1);
+
+  /** The result for one chunk, with the offset at which the search continues. */
+  private record Searched(TimedOffset found, long end) {}
 
   /** Returns the first record with the largest timestamp, if that is at least {@code minMs}. */
   TimedOffset largest(long minMs) {
@@ -40,24 +46,35 @@ record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
       if (span.maxTimestampMs() < timestampMs) {
         continue;
       }
-      ChunkReader reader = ChunkReader.open(services.reader(span.url()), id, span.last());
-      for (long next = reader.skipOlder(span.from(), timestampMs); next < span.end(); ) {
-        reader = reader.at(next);
-        ChunkReader.Part block = reader.blockAt(next);
-        TimedOffset found =
-            block.maxTimestampMs() < timestampMs
-                ? NONE
-                : firstIn(reader.read(next, 0).upTo(span.end()).bytes(), next, timestampMs);
-        if (found.offset() >= 0) {
-          return found;
+      var cursor = new SeriesCursor(Series.of(services::reader, services.ownUrl(), id, span));
+      for (long next = span.from(); next < span.end(); ) {
+        long from = next;
+        Searched chunk = cursor.read(from, it -> search(cursor, it, from, span.end(), timestampMs));
+        if (chunk.found().offset() >= 0) {
+          return chunk.found();
         }
-        next =
-            block.end() < reader.chunk().end()
-                ? block.end()
-                : reader.skipOlder(block.end(), timestampMs);
+        next = chunk.end();
       }
     }
     return NONE;
+  }
+
+  private static Searched search(
+      SeriesCursor cursor, StoredChunk stored, long from, long end, long timestampMs) {
+    long limit = Math.min(end, stored.chunk().end());
+    if (stored.chunk().maxTimestampMs() < timestampMs) {
+      return new Searched(NONE, limit);
+    }
+    SeriesCursor.Opened chunk = cursor.open(stored);
+    TimedOffset found = NONE;
+    for (long next = from; next < limit && found.offset() < 0; ) {
+      ChunkFooter.Range block = chunk.footer().range(next, next, 0);
+      if (block.maxTimestampMs() >= timestampMs) {
+        found = firstIn(chunk.block(next, limit), next, timestampMs);
+      }
+      next = block.end();
+    }
+    return new Searched(found, limit);
   }
 
   private static TimedOffset firstIn(ByteBuffer batches, long from, long timestampMs) {

@@ -5,6 +5,7 @@ import static io.dure.backup.store.BackupException.retriable;
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
+import io.dure.backup.read.Downloads;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers;
 import io.dure.backup.tier.Offloader;
@@ -65,12 +66,14 @@ public final class Uploader {
   private ClusterImage image = ClusterImage.EMPTY;
   private List<PartitionId> led = List.of();
 
-  public Uploader(BackupServices services, TxnShards transactions) {
+  public Uploader(BackupServices services, Downloads downloads, TxnShards transactions) {
     this.services = services;
     this.transactions = transactions;
     this.offloader =
         new Offloader(
-            services, id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));
+            services,
+            downloads,
+            id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));
   }
 
   public Offloader offloader() {

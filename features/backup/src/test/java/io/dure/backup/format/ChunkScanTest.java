@@ -41,11 +41,10 @@ class ChunkScanTest {
     assertThat(chunk.maxTimestampMs()).isEqualTo(1_008);
     assertThat(chunk.sizeBytes()).isEqualTo(chunks.store.objects.get(chunks.urlOf(chunk)).length);
     for (int from = 0; from < log.size(); from++) {
-      assertThat(chunks.read(chunk, from, 1)).isEqualTo(log.subList(from, 9));
-      assertThat(chunks.read(chunk, from, 400_000)).isEqualTo(log.subList(from, 9));
+      assertThat(chunks.read(chunk, from)).isEqualTo(log.subList(from, 9));
     }
-    ChunkReader reader = ChunkReader.open(chunks.bucket, Chunks.PARTITION, chunk);
-    assertThat(reader.read(3, 200_000).end()).as("one block").isEqualTo(6);
+    ChunkFooter footer = ChunkFooter.read(chunks.bucket, Chunks.PARTITION, chunk);
+    assertThat(footer.range(3, 9, 200_000).end()).as("one block").isEqualTo(6);
   }
 
   @Test

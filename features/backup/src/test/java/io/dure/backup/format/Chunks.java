@@ -1,6 +1,8 @@
 package io.dure.backup.format;
 
 import io.dure.backup.MemoryBuckets;
+import io.dure.backup.SteppedDownloads;
+import io.dure.backup.read.Series;
 import io.dure.backup.store.Bucket;
 import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
@@ -10,6 +12,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.LogFixture;
+import io.dure.log.segment.AbortedTxn;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.sim.SimDisk;
@@ -20,37 +23,38 @@ import java.util.List;
 import java.util.UUID;
 
 /** Writes and reads the chunks of one series. */
-final class Chunks {
-  static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(3, 4)), 7);
-  static final ChunkSeries SERIES = new ChunkSeries(90, 1);
+public final class Chunks {
+  public static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(3, 4)), 7);
+  public static final ChunkSeries SERIES = new ChunkSeries(90, 1);
 
-  final MemoryBuckets store = new MemoryBuckets();
-  final Bucket bucket = store.open("file:///backup");
-  final SimDisk disk = new SimDisk(new SimRng(1));
+  public final MemoryBuckets store = new MemoryBuckets();
+  public final Bucket bucket = store.open("file:///backup");
+  public final SteppedDownloads reads = new SteppedDownloads();
+  public final SimDisk disk = new SimDisk(new SimRng(1));
 
-  Chunks() {
+  public Chunks() {
     disk.createDirectory("log");
   }
 
-  static ByteBuffer batch(long from, long end, int epoch, int valueBytes) {
+  public static ByteBuffer batch(long from, long end, int epoch, int valueBytes) {
     ByteBuffer batch = LogFixture.batch((int) (end - from), valueBytes, 1_000 + from);
     BatchFormat.stamp(batch, 0, from, epoch);
     return batch;
   }
 
-  static ByteBuffer batch(long from, long end, int epoch) {
+  public static ByteBuffer batch(long from, long end, int epoch) {
     return batch(from, end, epoch, 1);
   }
 
-  static ByteBuffer empty(long from, long end, int epoch) {
+  public static ByteBuffer empty(long from, long end, int epoch) {
     return EmptyBatch.of(from, end, epoch);
   }
 
-  static long endOf(ByteBuffer batch) {
+  public static long endOf(ByteBuffer batch) {
     return BatchFormat.endOffset(batch, 0);
   }
 
-  static EpochHistory historyOf(List<ByteBuffer> batches) {
+  public static EpochHistory historyOf(List<ByteBuffer> batches) {
     var history = EpochHistory.emptyAt(BatchFormat.baseOffset(batches.getFirst(), 0));
     for (ByteBuffer batch : batches) {
       history = history.append(BatchFormat.leaderEpoch(batch, 0), endOf(batch));
@@ -69,38 +73,46 @@ final class Chunks {
     return new LogView.Extent(file, 0, size, endOf(batches.getLast()));
   }
 
-  Chunk upload(ChunkScan scan, EpochHistory history) {
+  public Chunk upload(ChunkScan scan, EpochHistory history) {
     var state = new ChunkFooter.SeriesState(history.truncateTo(scan.end()), 0, scan.batchBytes());
     return scan.upload(bucket, PARTITION, SERIES, state, scan.end(), List.of());
   }
 
   /** Stores the offsets of a log from {@code from} up to {@code end} as one chunk. */
-  Chunk upload(List<ByteBuffer> log, long from, long end) {
+  public Chunk upload(List<ByteBuffer> log, long from, long end) {
     EpochHistory history = historyOf(log).truncateTo(end);
     return upload(new ChunkScan(List.of(extent(log)), from, history, Integer.MAX_VALUE), history);
   }
 
-  String urlOf(Chunk chunk) {
+  /** Like {@link #upload(List, long, long)}, with the state of transactions at that time. */
+  public Chunk upload(
+      List<ByteBuffer> log, long from, long end, long lastStable, List<AbortedTxn> aborted) {
+    EpochHistory history = historyOf(log).truncateTo(end);
+    var scan = new ChunkScan(List.of(extent(log)), from, history, Integer.MAX_VALUE);
+    var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes());
+    return scan.upload(bucket, PARTITION, SERIES, state, lastStable, aborted);
+  }
+
+  public Series series(Chunk last) {
+    return Series.of(bucket, PARTITION, last, false);
+  }
+
+  public String urlOf(Chunk chunk) {
     return bucket.urlOf(Keys.ofChunk(PARTITION, chunk));
   }
 
   /** Returns the batches from the one that contains the offset. */
-  List<ByteBuffer> read(Chunk last, long from, int maxBytes) {
+  public List<ByteBuffer> read(Chunk last, long from) {
+    return read(series(last), from, last.end());
+  }
+
+  public List<ByteBuffer> read(Series series, long from, long end) {
     List<ByteBuffer> batches = new ArrayList<>();
-    ChunkReader reader = ChunkReader.open(bucket, PARTITION, last);
-    for (long next = from; next < last.end(); ) {
-      ChunkReader.Batches read = reader.read(next, maxBytes);
-      ByteBuffer bytes = read.bytes();
+    for (ByteBuffer bytes : reads.read(series, from, end)) {
       for (int at = 0; at < bytes.limit(); at += batches.getLast().limit()) {
         batches.add(bytes.slice(at, (int) BatchFormat.sizeBytes(bytes, at)));
       }
-      reader = read.reader();
-      next = read.end();
     }
     return batches;
-  }
-
-  List<ByteBuffer> read(Chunk last, long from) {
-    return read(last, from, Integer.MAX_VALUE);
   }
 }

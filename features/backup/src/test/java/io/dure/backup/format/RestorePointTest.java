@@ -1,8 +1,8 @@
 package io.dure.backup.format;
 
-import static io.dure.backup.format.ChunkReaderTest.assertDamage;
 import static io.dure.backup.format.Chunks.PARTITION;
 import static io.dure.backup.format.Chunks.SERIES;
+import static io.dure.backup.format.DamagedChunkTest.assertDamage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

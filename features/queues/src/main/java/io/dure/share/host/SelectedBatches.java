@@ -60,9 +60,7 @@ final class SelectedBatches {
       LogSlice slice = batch.get().slice();
       if (selection.take(batch.get().records() == 0 ? slice.end() : slice.from(), slice.end())) {
         bytes += slice.sizeBytes();
-        copy(batch.get(), selection)
-            .or(() -> slice.remoteBytes().map(Copy::new))
-            .ifPresentOrElse(parts::add, () -> append(slice));
+        copy(batch.get(), selection).ifPresentOrElse(parts::add, () -> append(slice));
       }
     }
     return parts;

@@ -1,6 +1,7 @@
 package io.dure.sim.backup;
 
 import io.dure.backup.BackupFeature;
+import io.dure.backup.MemoryScratch;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Modified;
@@ -51,7 +52,8 @@ record BackupProfile(
         scheduler,
         rng,
         (sim, services, handlers) ->
-            new BackupFeature(services, handlers, settings, store, store.workersOf(sim)));
+            new BackupFeature(
+                services, handlers, settings, store, store.workersOf(sim), new MemoryScratch()));
   }
 
   /** Returns the settings of a topic whose tombstones and markers are purged soon. */

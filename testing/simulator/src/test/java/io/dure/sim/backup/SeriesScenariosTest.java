@@ -167,7 +167,7 @@ class SeriesScenariosTest {
     StoredPoint point = site.point();
     var request =
         new BackupAdminRequest.VerifyRestorePoint(
-            site.url(), site.partition("t"), point.range("t", 0));
+            site.url(), site.partition("t"), point.range("t", 0), Optional.empty());
     site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.LOGS));
     long verifiedMs = site.wallMs();
 

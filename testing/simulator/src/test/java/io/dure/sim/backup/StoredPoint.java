@@ -1,9 +1,10 @@
 package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
-import io.dure.backup.format.ChunkReader;
+import io.dure.backup.SteppedDownloads;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
+import io.dure.backup.read.Series;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -65,16 +66,9 @@ record StoredPoint(MemoryBuckets objects, String url, RestorePoint point) {
       return log;
     }
     try {
-      ChunkReader reader =
-          ChunkReader.open(
-              objects.open(url),
-              new PartitionId(topic.id(), partition),
-              range.last().orElseThrow());
-      for (long next = range.start(); next < range.end(); next = log.end()) {
-        ChunkReader.Batches batches = reader.read(next, 1 << 20);
-        log.append(batches.bytes());
-        reader = batches.reader();
-      }
+      var id = new PartitionId(topic.id(), partition);
+      Series series = Series.of(objects.open(url), id, range.last().orElseThrow(), false);
+      new SteppedDownloads().read(series, range.start(), range.end()).forEach(log::append);
     } catch (BackupException e) {
       throw new Violation(
           "every point is readable: %s-%d of %s: %s"

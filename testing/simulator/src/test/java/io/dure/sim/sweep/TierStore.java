@@ -2,6 +2,7 @@ package io.dure.sim.sweep;
 
 import io.dure.backup.BackupFeature;
 import io.dure.backup.MemoryBuckets;
+import io.dure.backup.MemoryScratch;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Modified;
@@ -34,7 +35,13 @@ final class TierStore {
             cluster.scheduler(),
             rng.split(),
             (sim, services, handlers) ->
-                new BackupFeature(services, handlers, settings, store, store.workersOf(sim)));
+                new BackupFeature(
+                    services,
+                    handlers,
+                    settings,
+                    store,
+                    store.workersOf(sim),
+                    new MemoryScratch()));
     cluster.withSetup(sim ->
         brokers.onStart(
             sim,

@@ -15,10 +15,10 @@ public interface RemoteLogs {
   record Batches(LogSlice slice, List<AbortedTxn> aborted) {}
 
   /**
-   * Returns batches from the one that contains the offset. If they are not in memory, begins to
-   * load them, and returns a slice that {@linkplain LogSlice#isLoading is loading}.
+   * Returns batches from the one that contains the offset. If they have not been downloaded, begins
+   * to load them, and returns a slice that {@linkplain LogSlice#isLoading is loading}.
    *
-   * @param spans the partition's remote records, one of which has the offset
+   * @param spans the partition's remote records, the last of which ends after the offset
    * @throws io.dure.base.DiskException once for each load that has failed
    */
   Batches read(PartitionId id, List<RemoteRange.Span> spans, long offset, int maxBytes);

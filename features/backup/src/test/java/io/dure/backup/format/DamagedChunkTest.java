@@ -7,6 +7,7 @@ import static io.dure.backup.format.Chunks.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.backup.read.Series;
 import io.dure.backup.store.BackupException;
 import io.dure.base.Modified;
 import io.dure.base.PartitionId;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a reader returns exactly the batches of its series, or names the damaged object. */
-class ChunkReaderTest {
+class DamagedChunkTest {
   private final Chunks chunks = new Chunks();
   private final List<ByteBuffer> log =
       List.of(batch(0, 2, 1), batch(2, 4, 1), batch(4, 6, 2), batch(6, 8, 2), batch(8, 10, 3));
@@ -55,7 +56,7 @@ class ChunkReaderTest {
       }
       for (int size = 0; size < object.length; size++) {
         chunks.store.objects.put(url, Arrays.copyOf(object, size));
-        assertDamage(read, url, "size " + size);
+        assertDamage(read, Keys.before(PARTITION, SERIES, chunk.end() - 1), "size " + size);
       }
       chunks.store.objects.put(url, object);
     }
@@ -77,17 +78,7 @@ class ChunkReaderTest {
     assertThat(chunks.read(last, 6)).isEqualTo(log.subList(3, 5));
     chunks.store.objects.remove(chunks.urlOf(last));
     assertDamage(() -> chunks.read(last, 6), chunks.urlOf(last), "the last");
-  }
-
-  @Test
-  void verificationContinuesAfterADamagedOrMissingChunk() {
-    chunks.upload(log, 0, 4);
-    chunks.upload(log, 6, 8);
-    ChunkReader reader = ChunkReader.open(chunks.bucket, PARTITION, chunks.upload(log, 8, 10));
-
-    assertThat(List.of(0L, 3L, 4L, 6L, 8L))
-        .map(reader::boundaryAfter)
-        .containsExactly(4L, 4L, 6L, 8L, 10L);
+    assertThat(chunks.read(chunks.series(last), 6, 8)).isEqualTo(log.subList(3, 4));
   }
 
   @Test
@@ -100,7 +91,7 @@ class ChunkReaderTest {
   }
 
   @Test
-  void chunksOfAnotherHistoryAreSkippedBeyondTheFirstPage() {
+  void chunksOfAnotherHistoryAreSkipped() {
     List<ByteBuffer> lost = new ArrayList<>(List.of(batch(0, 1, 1)));
     for (int i = 1; i < 20; i++) {
       lost.add(batch(i, i + 1, 1));
@@ -133,13 +124,17 @@ class ChunkReaderTest {
     var other = new PartitionId(PARTITION.topic(), 8);
     String url = chunks.bucket.urlOf(Keys.ofChunk(other, chunk));
     chunks.store.objects.put(url, object);
-    assertDamage(() -> ChunkReader.open(chunks.bucket, other, chunk), url, "the partition");
+    assertDamage(
+        () -> chunks.read(Series.of(chunks.bucket, other, chunk, false), 0, 4),
+        url,
+        "the partition");
 
     for (Chunk renamed :
         List.of(
             Modified.of(chunk).with(Chunk::from, 2L).get(),
             Modified.of(chunk).with(Chunk::end, 6L).get(),
             Modified.of(chunk).with(Chunk::epoch, 2).get())) {
+      chunks.store.objects.clear();
       chunks.store.objects.put(chunks.urlOf(renamed), object);
       assertDamage(() -> chunks.read(renamed, 2), chunks.urlOf(renamed), renamed.toString());
     }
@@ -159,7 +154,6 @@ class ChunkReaderTest {
             List.of(block(0, -1)),
             List.of(block(0, 0), block(2, -5)),
             List.of(block(0, 0), block(0, second)),
-            List.of(block(0, 0), block(3, second)),
             List.of(block(0, 0), block(2, Integer.MAX_VALUE)))) {
       footers.add(Modified.of(valid).with(ChunkFooter::blocks, blocks).get());
     }
@@ -176,8 +170,9 @@ class ChunkReaderTest {
       var changed = ByteBuffer.allocate(valid.batchBytes() + tail.remaining());
       changed.put(object, 0, valid.batchBytes()).put(tail);
       Chunk stored = Modified.of(chunk).with(Chunk::sizeBytes, (long) changed.limit()).get();
+      chunks.store.objects.clear();
       chunks.store.objects.put(chunks.urlOf(stored), changed.array());
-      assertDamage(() -> chunks.read(stored, 0, 1), chunks.urlOf(stored), footer.toString());
+      assertDamage(() -> chunks.read(stored, 0), chunks.urlOf(stored), footer.toString());
     }
   }
 

@@ -1,0 +1,38 @@
+package io.dure.backup.core;
+
+import io.dure.model.Chunk;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Selects the chunks that a reader uses, where those of a series overlap. */
+public final class Chain {
+  /** Reaching further saves requests. Beginning later omits records that have been deleted. */
+  private static final Comparator<Chunk> BETTER =
+      Comparator.comparingLong(Chunk::end).thenComparingLong(Chunk::from);
+
+  private Chain() {}
+
+  /**
+   * Returns the fewest chunks that hold the offsets from this one on, up to the first gap. The
+   * result is empty if no chunk contains the offset.
+   */
+  public static List<Chunk> from(List<Chunk> chunks, long offset) {
+    List<Chunk> byStart = chunks.stream().sorted(Comparator.comparingLong(Chunk::from)).toList();
+    List<Chunk> chain = new ArrayList<>();
+    int index = 0;
+    for (long next = offset; ; next = chain.getLast().end()) {
+      Chunk best = null;
+      for (; index < byStart.size() && byStart.get(index).from() <= next; index++) {
+        Chunk each = byStart.get(index);
+        if (each.end() > next && (best == null || BETTER.compare(each, best) > 0)) {
+          best = each;
+        }
+      }
+      if (best == null) {
+        return chain;
+      }
+      chain.add(best);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.dure.backup.core;
+
+import io.dure.base.Check;
+import io.dure.log.format.EpochHistory;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.Chunk;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how a leader changes the {@link RemoteRange} of its partition. It asserts the first
+ * invariant of tiered storage: a record leaves the disks only after it has been read back.
+ *
+ * <p>A restore point keeps all chunks from the first span of a range on. That span is therefore
+ * committed, empty, while the claim of the cut that has used its series is the newest. Only then
+ * are records verified and added.
+ */
+public final class RangeRules {
+  /** Gaps divide spans, so a range can have more spans than series. */
+  public static final int MAX_SPANS = 1_000;
+
+  private static final int MAX_SERIES = 100;
+
+  /**
+   * A partition as of one task of its event loop.
+   *
+   * @param ownUrl the cluster's backup, if this broker has one
+   * @param matches whether the range ends with the log's records
+   * @param wanted the local start offset that local retention requires
+   * @param history the epochs of the committed local records
+   */
+  public record Readings(
+      Optional<String> ownUrl,
+      RemoteRange range,
+      boolean matches,
+      long localStart,
+      long wanted,
+      EpochHistory history) {
+    boolean endsInOwnBackup() {
+      return !range.spans().isEmpty() && ownUrl.equals(Optional.of(range.spans().getLast().url()));
+    }
+  }
+
+  /** What the leader does next. */
+  public sealed interface Step {
+    record Wait() implements Step {}
+
+    record Commit(RemoteRange range) implements Step {}
+
+    /** Reads back the records that follow the range, and adds them to this empty span. */
+    record Verify(Span begun) implements Step {}
+
+    /** No further span fits into the range. */
+    record Reject() implements Step {}
+  }
+
+  private RangeRules() {}
+
+  /**
+   * Returns the range with an empty span, if records are due to leave the disks and no span keeps
+   * their chunks yet.
+   *
+   * @param uploaded the last chunk of the partition in a cut
+   */
+  public static Optional<RemoteRange> begin(Readings now, Chunk uploaded) {
+    RemoteRange range = now.range();
+    long from = Math.max(range.end(), now.localStart());
+    boolean isVoid = range.end() < now.localStart();
+    if (now.wanted() <= from || (!isVoid && (now.endsInOwnBackup() || !now.matches()))) {
+      return Optional.empty();
+    }
+    Span empty = Span.of(now.ownUrl().orElseThrow(), uploaded, from, from, 0, -1);
+    RemoteRange kept = isVoid ? new RemoteRange(range.version(), List.of(), List.of()) : range;
+    return Optional.of(keepingRecords(now, kept.plus(empty, List.of())));
+  }
+
+  /**
+   * @param tip the last chunk that the leader knows
+   */
+  public static Step next(Readings now, Optional<Chunk> tip) {
+    RemoteRange range = now.range();
+    if (range.spans().isEmpty()) {
+      return new Step.Wait();
+    } else if (range.end() < now.localStart()) {
+      return new Step.Commit(keepingRecords(now, range.startAt(now.localStart())));
+    }
+    Span last = range.spans().getLast();
+    if (!now.matches()
+        || !now.endsInOwnBackup()
+        || tip.isEmpty()
+        || tip.get().series().compareTo(last.last().series()) < 0
+        || Math.min(now.wanted(), tip.get().end()) <= range.end()) {
+      return new Step.Wait();
+    }
+    boolean isFull =
+        range.spans().size() >= MAX_SPANS
+            || range.spans().stream().map(it -> it.last().series()).distinct().count()
+                >= MAX_SERIES;
+    return isFull && !tip.get().series().equals(last.last().series())
+        ? new Step.Reject()
+        : new Step.Verify(Span.of(last.url(), tip.get(), range.end(), range.end(), 0, -1));
+  }
+
+  /**
+   * Returns the offset up to which a span may be extended, or its start if it may not. The records
+   * must be the log's, and their transactions must have ended in the series, because a reader finds
+   * the aborted ones there.
+   *
+   * @param stored the epochs in the footer of the span's last chunk
+   * @param lastStable the last stable offset in that footer
+   */
+  public static long verifiableEnd(Readings now, Span begun, EpochHistory stored, long lastStable) {
+    long end = Math.min(now.wanted(), Math.min(begun.last().end(), lastStable));
+    boolean isSame =
+        stored.epochAt(end - 1) == now.history().epochAt(end - 1) && stored.start() <= begun.from();
+    return isSame ? Math.max(end, begun.from()) : begun.from();
+  }
+
+  /** Returns the range with a span whose records have been read back. */
+  public static RemoteRange extend(Readings now, Span verified) {
+    Check.that(
+        verified.from() == now.range().end() && verified.sizeBytes() > 0,
+        "tiers invariant 1: the offsets from %d to %d have not been read back",
+        now.range().end(),
+        verified.end());
+    List<RemoteRange.Epoch> epochs =
+        now.history().entries().stream()
+            .map(it -> new RemoteRange.Epoch(it.epoch(), it.start()))
+            .toList();
+    return keepingRecords(now, now.range().plus(verified, epochs));
+  }
+
+  /** Only retention, DeleteRecords and an operator's acceptance of a gap remove remote records. */
+  private static RemoteRange keepingRecords(Readings now, RemoteRange next) {
+    long start = now.range().logStart(now.localStart());
+    Check.that(
+        next.logStart(now.localStart()) <= start,
+        "tiers invariant 2: the log start offset would move from %d to %d",
+        start,
+        next.logStart(now.localStart()));
+    return next;
+  }
+}

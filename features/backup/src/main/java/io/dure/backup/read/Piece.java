@@ -1,0 +1,69 @@
+package io.dure.backup.read;
+
+import io.dure.base.DiskFile;
+import io.dure.log.segment.AbortedTxn;
+import io.dure.log.segment.LogSlice;
+import java.util.List;
+
+/**
+ * Verified batches in a scratch file, which stays readable until the piece is closed. Any thread
+ * may read them.
+ */
+public final class Piece {
+  private final Downloads.Download download;
+  private final DiskFile file;
+  private final VerifiedBatches batches;
+  private final Outcomes outcomes;
+
+  Piece(Downloads.Download download, DiskFile file, VerifiedBatches batches, Outcomes outcomes) {
+    this.download = download;
+    this.file = file;
+    this.batches = batches;
+    this.outcomes = outcomes;
+  }
+
+  /** Returns the base offset of the first batch, which may precede the requested offset. */
+  public long from() {
+    return batches.from();
+  }
+
+  /** Returns the offset after the last batch. */
+  public long end() {
+    return batches.end();
+  }
+
+  public int sizeBytes() {
+    return batches.limit() - batches.position();
+  }
+
+  public long maxTimestampMs() {
+    return batches.maxTimestampMs();
+  }
+
+  /** Returns the aborted transactions that may have records here, by their first offsets. */
+  public List<AbortedTxn> aborted() {
+    return outcomes.aborted();
+  }
+
+  /**
+   * Returns an offset below which every transaction had ended when a chunk of the series was
+   * written. It is below {@link #end} only if a transaction is open at the end of the series.
+   */
+  public long lastStable() {
+    return outcomes.lastStable();
+  }
+
+  public DiskFile file() {
+    return file;
+  }
+
+  /** Returns the batch that contains this offset, and as many more as fit. */
+  public LogSlice slice(long offset, int maxBytes) {
+    return batches.slice(file, offset, maxBytes);
+  }
+
+  /** Deletes the file and releases its budget. Must be called on the home event loop. */
+  public void close() {
+    download.release();
+  }
+}

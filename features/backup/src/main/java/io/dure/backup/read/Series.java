@@ -1,0 +1,268 @@
+package io.dure.backup.read;
+
+import io.dure.backup.core.Chain;
+import io.dure.backup.core.Gap;
+import io.dure.backup.format.ChunkFooter;
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.ObjectRanges;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.base.PartitionId;
+import io.dure.log.format.EpochHistory;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.Chunk;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The chunks of a series up to the end of a named one, in the locations that may have them.
+ * Thread-safe. The methods that read the store block.
+ *
+ * <p>A backup is identified by its contents: the first location that has a usable chunk serves it,
+ * whichever URL the chunk was written to.
+ */
+public final class Series {
+  private static final int MAX_SUMMARY_ENTRIES = 1_000;
+
+  private final Map<StoredChunk, Outcomes.Summary> summaries = new ConcurrentHashMap<>();
+  private final AtomicInteger summaryEntries = new AtomicInteger();
+  private final List<Directory> directories;
+  private final Chunk last;
+  private final boolean isRestored;
+  private volatile @Nullable EpochHistory history;
+
+  private Series(List<Directory> directories, Chunk last, boolean isRestored) {
+    this.directories = directories;
+    this.last = last;
+    this.isRestored = isRestored;
+  }
+
+  /**
+   * Returns a series in a single backup.
+   *
+   * @param isRestored see {@link Span#isRestored}
+   */
+  public static Series of(
+      BucketReader bucket, PartitionId partition, Chunk last, boolean isRestored) {
+    return new Series(List.of(new Directory(bucket, partition, last.series())), last, isRestored);
+  }
+
+  /**
+   * Returns the series of a span.
+   *
+   * @param homeUrl the backup to try first: the cluster's own, or that of the point with the span.
+   *     It also stands for an empty URL in the span
+   */
+  public static Series of(
+      Function<String, BucketReader> buckets,
+      Optional<String> homeUrl,
+      PartitionId partition,
+      Span span) {
+    Set<RemoteRange.Origin> places = new LinkedHashSet<>();
+    Consumer<RemoteRange.Origin> add =
+        it ->
+            places.add(
+                it.url().isEmpty()
+                    ? new RemoteRange.Origin(homeUrl.orElseThrow(), it.topic(), it.series())
+                    : it);
+    Stream.concat(homeUrl.stream(), Stream.of(span.url()))
+        .forEach(url ->
+            add.accept(new RemoteRange.Origin(url, partition.topic(), span.last().series())));
+    span.origins().forEach(add);
+    List<Directory> directories = new ArrayList<>();
+    for (RemoteRange.Origin it : places) {
+      var id = new PartitionId(it.topic(), partition.index());
+      directories.add(new Directory(buckets.apply(it.url()), id, it.series()));
+    }
+    return new Series(directories, span.last(), span.isRestored());
+  }
+
+  /** Returns the location that is tried first. */
+  public Directory home() {
+    return directories.getFirst();
+  }
+
+  public Chunk last() {
+    return last;
+  }
+
+  boolean isRestored() {
+    return isRestored;
+  }
+
+  /**
+   * Returns consecutive chunks, the first of which contains the offset.
+   *
+   * @param rejected the chunks that have failed, with the reasons
+   * @throws GapException if there is none
+   */
+  List<StoredChunk> chain(long offset, Map<StoredChunk, String> rejected) {
+    return rejected.isEmpty() && last.from() <= offset
+        ? List.of(new StoredChunk(home(), last))
+        : listedChain(offset, rejected);
+  }
+
+  /** Like {@link #chain}, but does not assume that the named chunk exists. */
+  List<StoredChunk> listedChain(long offset, Map<StoredChunk, String> rejected) {
+    long[] gapEnd = {last.end()};
+    List<BackupException> failures = new ArrayList<>();
+    for (Directory directory : directories) {
+      try {
+        List<Chunk> chain =
+            chainIn(directory, offset, rejected, from -> gapEnd[0] = Math.min(gapEnd[0], from));
+        if (!chain.isEmpty()) {
+          return chain.stream().map(it -> new StoredChunk(directory, it)).toList();
+        }
+      } catch (BackupException e) {
+        failures.add(e);
+      }
+    }
+    // The offsets may be intact in a location that does not respond.
+    throw failures.isEmpty() ? gap(offset, gapEnd[0], rejected) : failures.getFirst();
+  }
+
+  private List<Chunk> chainIn(
+      Directory directory, long offset, Map<StoredChunk, String> rejected, LongConsumer later) {
+    for (Directory.Page page = directory.listFrom(offset); ; ) {
+      List<Chunk> usable = new ArrayList<>(usable(directory, page.chunks()));
+      usable.removeIf(it -> rejected.containsKey(new StoredChunk(directory, it)));
+      List<Chunk> chain = Chain.from(usable, offset);
+      boolean isLastPage =
+          page.after().isEmpty() || page.chunks().stream().anyMatch(it -> it.end() > last.end());
+      if (!chain.isEmpty() && !isLastPage) {
+        // The next page may have a chunk into which those near the end of this one are merged.
+        long limit = page.chunks().get(page.chunks().size() / 2).end();
+        return chain.stream().takeWhile(it -> it.from() < limit).toList();
+      } else if (!chain.isEmpty()) {
+        return chain;
+      }
+      usable.forEach(it -> later.accept(it.from()));
+      if (isLastPage) {
+        return List.of();
+      }
+      page = directory.listAfter(page.after().orElseThrow());
+    }
+  }
+
+  private GapException gap(long from, long end, Map<StoredChunk, String> rejected) {
+    Directory source = directories.getLast();
+    String url = source.bucket().urlOf(Keys.before(source.partition(), source.series(), end - 1));
+    String reason =
+        rejected.entrySet().stream()
+            .filter(it -> it.getKey().contains(from))
+            .map(Map.Entry::getValue)
+            .reduce((_, later) -> later)
+            .orElse("The object " + url + "_* is missing or incomplete.");
+    return new GapException(new Gap(home().partition(), last.series(), from, end), reason);
+  }
+
+  /** Returns whether a reader of this series would use a chunk in the home location. */
+  public boolean accepts(Chunk chunk) {
+    return (chunk.epoch() == last.epoch() || historyOfLast().isPresent())
+        && !usable(home(), List.of(chunk)).isEmpty();
+  }
+
+  /**
+   * Omits the chunks of another history, and those that end later, because compaction may have
+   * removed records from them that the named chunk still needs.
+   */
+  private List<Chunk> usable(Directory directory, List<Chunk> listed) {
+    List<Chunk> earlier =
+        listed.stream().filter(it -> it.end() <= last.end() && it.epoch() <= last.epoch()).toList();
+    if (earlier.stream().allMatch(it -> it.epoch() == last.epoch())) {
+      return earlier; // an epoch has only one history
+    }
+    EpochHistory epochs = historyOfLast().orElseGet(() -> historyAmong(directory, earlier));
+    return earlier.stream()
+        .filter(it -> it.epoch() == last.epoch() || epochs.epochAt(it.end() - 1) == it.epoch())
+        .toList();
+  }
+
+  private Optional<EpochHistory> historyOfLast() {
+    if (history == null) {
+      history =
+          firstHistory(directories.stream().map(it -> new StoredChunk(it, last)).toList())
+              .orElse(null);
+    }
+    return Optional.ofNullable(history);
+  }
+
+  /** Without the named chunk, the newest one that it can have continued decides. */
+  private EpochHistory historyAmong(Directory directory, List<Chunk> chunks) {
+    return firstHistory(
+            chunks.stream()
+                .filter(it -> it.epoch() == last.epoch() || it.end() <= last.from())
+                .sorted(
+                    Comparator.comparingInt(Chunk::epoch).thenComparingLong(Chunk::end).reversed())
+                .map(it -> new StoredChunk(directory, it))
+                .toList())
+        .orElse(EpochHistory.EMPTY);
+  }
+
+  private Optional<EpochHistory> firstHistory(List<StoredChunk> candidates) {
+    List<BackupException> failures = new ArrayList<>();
+    for (StoredChunk each : candidates) {
+      try {
+        return Optional.of(footer(each).series().history());
+      } catch (BackupException e) {
+        if (!e.isDamage()) {
+          failures.add(e);
+        }
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Reads a footer for the outcomes of the transactions below {@code end}. The footers within a
+   * long transaction are kept, because each of its pieces needs them all.
+   */
+  Outcomes.Summary summary(StoredChunk stored, long end) {
+    Outcomes.Summary known = summaries.get(stored);
+    if (known != null) {
+      return known;
+    }
+    ChunkFooter footer = footer(stored);
+    var summary = new Outcomes.Summary(stored.chunk().end(), footer.lastStable(), footer.aborted());
+    if (summary.lastStable() < end) {
+      if (summaryEntries.addAndGet(1 + summary.aborted().size()) > MAX_SUMMARY_ENTRIES) {
+        summaries.clear();
+        summaryEntries.set(0);
+      }
+      summaries.put(stored, summary);
+    }
+    return summary;
+  }
+
+  ChunkFooter footer(StoredChunk stored) {
+    return footer(stored, stored::get);
+  }
+
+  /**
+   * @param object returns ranges of the chunk's object
+   */
+  ChunkFooter footer(StoredChunk stored, ObjectRanges object) {
+    ChunkFooter footer = ChunkFooter.read(stored.url(), stored.chunk(), object);
+    PartitionId expected = stored.directory().partition();
+    footer.requireOf(
+        isRestored ? new PartitionId(footer.partition().topic(), expected.index()) : expected,
+        stored.url());
+    return footer;
+  }
+}

@@ -1,0 +1,58 @@
+package io.dure.backup.tier;
+
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.GapException;
+import io.dure.base.PartitionId;
+import io.dure.base.StepException;
+import io.dure.metadata.backup.RemoteRange;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The last failure of each tiered partition, for operators. It also reports gaps to the controller,
+ * which keeps them until they are resolved. Confined to the home event loop.
+ */
+public final class RecentProblems {
+  /** Longer than the backoff between attempts, so that a lasting failure is always reported. */
+  private static final long KEPT_MS = 60_000;
+
+  /** A consumer retries every second, and a report can be lost. */
+  private static final long REPORT_MS = 5_000;
+
+  private record Entry(StepException failure, long untilMs) {}
+
+  private final BackupServices services;
+  private final Map<PartitionId, Entry> entries = new HashMap<>();
+  private final Map<PartitionId, Long> reportDueMs = new HashMap<>();
+
+  RecentProblems(BackupServices services) {
+    this.services = services;
+  }
+
+  void add(PartitionId id, StepException e) {
+    long nowMs = services.nowMs();
+    entries.put(id, new Entry(e, nowMs + KEPT_MS));
+    if (e instanceof GapException found && reportDueMs.getOrDefault(id, nowMs) <= nowMs) {
+      reportDueMs.put(id, nowMs + Math.min(REPORT_MS, services.settings().intervalMs()));
+      services.reportDamage(found.gap()).start();
+    }
+  }
+
+  void expire() {
+    entries.values().removeIf(it -> it.untilMs() <= services.nowMs());
+    reportDueMs.keySet().retainAll(entries.keySet());
+  }
+
+  /** Omits a gap that has been accepted or deleted since. */
+  public Optional<String> of(PartitionId id) {
+    RemoteRange range = services.image().backup().remoteOf(id);
+    return Optional.ofNullable(entries.get(id))
+        .map(Entry::failure)
+        .filter(it ->
+            !(it instanceof GapException e)
+                || e.gap().end() > range.end()
+                || range.spans().stream().anyMatch(span -> e.gap().isIn(span)))
+        .map(StepException::text);
+  }
+}

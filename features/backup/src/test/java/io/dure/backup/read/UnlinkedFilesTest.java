@@ -1,0 +1,39 @@
+package io.dure.backup.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.DiskException;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnlinkedFilesTest {
+  @TempDir Path directory;
+
+  @Test
+  void fileHasNoNameAndKeepsTheChangesOfAView() {
+    ScratchFiles.File file = new UnlinkedFiles(directory, () -> 0).create();
+    file.write(0, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+
+    int size = file.view(bytes -> bytes.put(1, (byte) 9).limit());
+
+    var sent = new ByteArrayOutputStream();
+    assertThat(file.transferTo(0, size, Channels.newChannel(sent))).isEqualTo(3);
+    assertThat(sent.toByteArray()).containsExactly(1, 9, 3);
+    assertThat(file.read(1, ByteBuffer.allocate(10))).isEqualTo(2);
+    assertThat(directory).isEmptyDirectory();
+    file.close();
+    assertThatThrownBy(() -> file.read(0, ByteBuffer.allocate(1)))
+        .isInstanceOf(DiskException.class);
+  }
+
+  @Test
+  void limitLeavesANearlyFullDiskToTheLogs() {
+    assertThat(new UnlinkedFiles(directory, () -> 80 << 20).limitBytes()).isEqualTo(10 << 20);
+    assertThat(new UnlinkedFiles(directory, () -> 1L << 40).limitBytes()).isEqualTo(256 << 20);
+  }
+}
