@@ -240,7 +240,7 @@ class ArchitectureTest {
     allowedDependencies.put(
         "backup.core",
         Set.of("base", "text", "model", "codec", "config", "log", "metadata", "rpc"));
-    allowedDependencies.put("backup.store", Set.of("base", "text", "config", "backup.core"));
+    allowedDependencies.put("backup.store", Set.of("base", "text", "config", "pki", "backup.core"));
     allowedDependencies.put(
         "backup.format", union(DATA, Set.of("metadata", "backup.core", "backup.store")));
     String backup = "backup.core backup.store backup.format backup.host backup.read ";

@@ -52,13 +52,32 @@ public final class BackupKeys {
   public static final Setting<String> S3_REGION =
       KEYS.node("backup.s3.region", string("a region"))
           .text(
-              "The bucket's region. By default, the AWS SDK determines it; with an endpoint, it is"
-                  + " us-east-1 unless AWS_REGION is set.");
+              "The region in which a bucket is tried first. By default, the AWS SDK determines it;"
+                  + " with an endpoint, it is us-east-1 unless AWS_REGION is set.");
 
   public static final Setting<String> S3_PATH_STYLE =
       KEYS.node("backup.s3.path.style.access.enabled", choice("auto", "true", "false"), "auto")
           .text(
               "Puts the bucket's name in the path. With auto, this applies if an endpoint is set.");
+
+  public static final Setting<String> S3_SSE_ALGORITHM =
+      KEYS.node(
+              "backup.s3.sse.algorithm",
+              choice("auto", "aes256", "aws:kms", "aws:kms:dsse"),
+              "auto")
+          .text(
+              "The server-side encryption that uploads request. With auto, it is aws:kms if a key"
+                  + " is set, and otherwise the bucket's default applies.");
+
+  public static final Setting<String> S3_KMS_KEY =
+      KEYS.node(
+              "backup.s3.sse.kms.key.id",
+              string("a key's ARN, ID or alias").matching("\\s*[!-~]*\\s*", "not a KMS key"))
+          .text("The KMS key with which the store encrypts uploads.");
+
+  public static final Setting<String> S3_TRUSTSTORE =
+      KEYS.node("backup.s3.ssl.truststore.location", string("a path"))
+          .text("A PEM file with the CAs that are trusted for the store, instead of Java's.");
 
   public static final Setting<Long> COPY_RATE =
       KEYS.broker(

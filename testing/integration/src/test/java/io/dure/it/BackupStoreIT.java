@@ -138,7 +138,7 @@ class BackupStoreIT {
     outage(Fault.DISCONNECT, "Check backup.s3.endpoint.url", false);
     outage(Fault.STALL, "within \\d+ ms", false);
     outage(Fault.UNAVAILABLE, "503 SlowDown", false);
-    outage(new S3Proxy.Rejection(403, "AccessDenied"), "s3:ListBucket", true);
+    outage(new S3Proxy.Rejection(403, "AccessDenied"), "the permission s3:", true);
 
     assertVerifies();
     assertQuietLogs();

@@ -166,7 +166,7 @@ class S3FailuresIT {
     "301, PermanentRedirect, true, Set backup.s3.region",
     "400, AuthorizationHeaderMalformed, true, Set backup.s3.region",
     "400, ExpiredToken, true, renew the broker's credentials",
-    "403, AccessDenied, true, clock.*s3:ListBucket",
+    "403, AccessDenied, true, the permission s3:",
     "403, RequestTimeTooSkewed, true, clock",
     "404, NoSuchBucket, true, bucket exists",
     "400, RequestTimeout, false, check the store",

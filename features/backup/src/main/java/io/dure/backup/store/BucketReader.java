@@ -13,6 +13,9 @@ public interface BucketReader {
   /** The largest page of {@link #list}. */
   int PAGE = 1_000;
 
+  /** The heap that one {@link #download} from a real store uses. */
+  int DOWNLOAD_STEP_BYTES = 128 << 10;
+
   record Entry(String key, long sizeBytes) {}
 
   /** Returns the location of an object, for messages. */
@@ -24,7 +27,12 @@ public interface BucketReader {
    */
   ByteBuffer get(String key, long position, int length);
 
-  /** Like {@link #get}, but writes the bytes to the start of a file. */
+  /**
+   * Like {@link #get}, but writes the bytes to the start of a file, on the calling thread. After a
+   * failure, the file may have a part of them.
+   *
+   * @throws io.dure.base.DiskException if the file cannot be written
+   */
   default void download(String key, long position, int length, DiskFile target) {
     target.write(0, get(key, position, length));
   }

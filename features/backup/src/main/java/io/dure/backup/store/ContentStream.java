@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
  * files, because an interrupt during a read would close the file for the whole broker.
  */
 final class ContentStream extends InputStream {
+  private static final int BUFFER_BYTES = 256 << 10;
   private static final Executor READERS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("backup-file-", 0).factory());
 
@@ -24,7 +25,10 @@ final class ContentStream extends InputStream {
   }
 
   static InputStream of(Content content) {
-    return new BufferedInputStream(new ContentStream(content), 256 << 10);
+    var stream = new ContentStream(content);
+    return content.parts().isEmpty()
+        ? stream
+        : new BufferedInputStream(stream, Math.clamp(content.sizeBytes(), 1, BUFFER_BYTES));
   }
 
   @Override
@@ -36,9 +40,13 @@ final class ContentStream extends InputStream {
   @Override
   public int read(byte[] target, int offset, int length) {
     var window = ByteBuffer.wrap(target, offset, length).slice();
-    int count = CompletableFuture.supplyAsync(() -> read(position, window), READERS).join();
+    boolean isInFiles = position < content.sizeBytes() - content.tail().remaining();
+    int count =
+        isInFiles
+            ? CompletableFuture.supplyAsync(() -> read(position, window), READERS).join()
+            : read(position, window);
     position += count;
-    return count > 0 ? count : -1;
+    return count > 0 || length == 0 ? count : -1;
   }
 
   private int read(long at, ByteBuffer window) {

@@ -2,6 +2,7 @@ package io.dure.backup.store;
 
 import static io.dure.backup.store.BackupException.permanent;
 
+import io.dure.base.DiskFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -96,18 +97,41 @@ record DirectoryBucket(String directory) implements Bucket {
   @Override
   public ByteBuffer get(String key, long position, int length) {
     try (var file = FileChannel.open(Path.of(directory, key))) {
-      ByteBuffer bytes = ByteBuffer.allocate(length);
-      while (bytes.hasRemaining()) {
-        if (file.read(bytes, position + bytes.position()) < 0) {
-          throw BackupException.damaged(urlOf(key), "it has only " + file.size() + " bytes");
-        }
-      }
-      return bytes.flip();
-    } catch (NoSuchFileException e) {
-      throw BackupException.missing(urlOf(key));
+      return fill(ByteBuffer.allocate(length), key, file, position);
     } catch (IOException | InvalidPathException e) {
-      throw failed("read", key, e);
+      throw unreadable(key, e);
     }
+  }
+
+  @Override
+  public void download(String key, long position, int length, DiskFile target) {
+    try (var file = FileChannel.open(Path.of(directory, key))) {
+      ByteBuffer buffer = ByteBuffer.allocate(Math.min(length, DOWNLOAD_STEP_BYTES));
+      for (int done = 0; done < length; ) {
+        int count = Math.min(buffer.capacity(), length - done);
+        target.write(done, fill(buffer.clear().limit(count), key, file, position + done));
+        done += count;
+      }
+    } catch (IOException | InvalidPathException e) {
+      throw unreadable(key, e);
+    }
+  }
+
+  /** Fills an empty buffer up to its limit, and flips it. */
+  private ByteBuffer fill(ByteBuffer bytes, String key, FileChannel file, long position)
+      throws IOException {
+    while (bytes.hasRemaining()) {
+      if (file.read(bytes, position + bytes.position()) < 0) {
+        throw BackupException.damaged(urlOf(key), "it has only " + file.size() + " bytes");
+      }
+    }
+    return bytes.flip();
+  }
+
+  private BackupException unreadable(String key, Exception e) {
+    return e instanceof NoSuchFileException
+        ? BackupException.missing(urlOf(key))
+        : failed("read", key, e);
   }
 
   @Override

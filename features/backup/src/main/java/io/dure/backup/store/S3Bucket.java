@@ -1,13 +1,11 @@
 package io.dure.backup.store;
 
+import io.dure.backup.store.S3Call.Operation;
+import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 import java.util.List;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
-import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.utils.Md5Utils;
 
 /** The objects of an S3 bucket below {@code root}, which is empty or ends with a slash. */
 record S3Bucket(Stores stores, String name, String root) implements Bucket {
@@ -18,25 +16,35 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
 
   @Override
   public void put(String key, Content content) {
-    var request = PutObjectRequest.builder().bucket(name).key(root + key);
-    ContentStreamProvider bytes = () -> ContentStream.of(content);
-    S3Requests.Request<?> put =
-        s3 ->
-            s3.putObject(
-                request.contentMD5(Md5Utils.md5AsBase64(bytes.newStream())).build(),
-                RequestBody.fromContentProvider(bytes, content.sizeBytes(), "binary/octet-stream"));
-    send("write", key, put);
+    new S3Upload(stores.s3(), begin(Operation.WRITE, key), name, root + key, content)
+        .run(stores.settings());
   }
 
   @Override
   public ByteBuffer get(String key, long position, int length) {
-    String range = "bytes=" + position + "-" + (position + Math.max(1, length) - 1);
-    var request = GetObjectRequest.builder().bucket(name).key(root + key).range(range).build();
-    ByteBuffer bytes = send("read", key, s3 -> s3.getObject(request, S3Requests.upTo(length)));
-    if (bytes.limit() < length) {
-      throw BackupException.damaged(urlOf(key), "it is too short");
+    try (S3Download range = open(key, position, length)) {
+      byte[] bytes = new byte[length];
+      range.read(bytes, length);
+      return ByteBuffer.wrap(bytes);
     }
-    return bytes;
+  }
+
+  @Override
+  public void download(String key, long position, int length, DiskFile target) {
+    try (S3Download range = open(key, position, length)) {
+      byte[] buffer = new byte[Math.min(length, DOWNLOAD_STEP_BYTES)];
+      for (int done = 0; done < length; ) {
+        int count = Math.min(buffer.length, length - done);
+        range.read(buffer, count);
+        target.write(done, ByteBuffer.wrap(buffer, 0, count));
+        done += count;
+      }
+    }
+  }
+
+  private S3Download open(String key, long position, int length) {
+    var object = GetObjectRequest.builder().bucket(name).key(root + key);
+    return new S3Download(stores.s3(), begin(Operation.READ, key), object, position, length);
   }
 
   /** Skips folders, and the keys beyond the prefix that SeaweedFS can return. */
@@ -45,7 +53,7 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
     var request = ListObjectsV2Request.builder().bucket(name).prefix(root + prefix).maxKeys(limit);
     request.startAfter(after.compareTo(prefix) > 0 ? root + after : null);
     return send(
-        "list",
+        Operation.LIST,
         prefix,
         s3 ->
             s3.listObjectsV2Paginator(request.build()).contents().stream()
@@ -58,7 +66,7 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
   @Override
   public void delete(String key) {
     try {
-      send("delete", key, s3 -> s3.deleteObject(it -> it.bucket(name).key(root + key)));
+      send(Operation.DELETE, key, s3 -> s3.deleteObject(it -> it.bucket(name).key(root + key)));
     } catch (BackupException e) {
       if (!e.isDamage()) { // some stores report that the object is missing
         throw e;
@@ -66,7 +74,11 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
     }
   }
 
-  private <T> T send(String verb, String key, S3Requests.Request<T> request) {
-    return stores.s3().send(verb, urlOf(key), request);
+  private <T> T send(Operation operation, String key, S3Requests.Request<T> request) {
+    return stores.s3().send(begin(operation, key), request);
+  }
+
+  private S3Call begin(Operation operation, String key) {
+    return stores.s3().begin(operation, urlOf(key));
   }
 }

@@ -9,11 +9,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**
- * A few threads for each lane, which exist only while there is work. They are never interrupted,
+ * The threads of each lane, which exist only while there is work. They are never interrupted,
  * because that would close the segment file that a task is reading.
  */
 public final class StoreThreads implements Workers {
   private static final long IDLE_SECONDS = 30;
+  private static final int OTHER_THREADS = 4;
+
+  /** Reads mostly wait for the store, so their rate depends on how many are in flight. */
+  private static final int READ_THREADS = 32;
 
   private final Map<Lane, ThreadPoolExecutor> pools = new EnumMap<>(Lane.class);
 
@@ -29,7 +33,7 @@ public final class StoreThreads implements Workers {
   }
 
   private static ThreadPoolExecutor newPool(Lane lane) {
-    int threads = lane == Lane.READ ? 8 : 4;
+    int threads = lane == Lane.READ ? READ_THREADS : OTHER_THREADS;
     String name = "backup-" + lane.name().toLowerCase(Locale.ROOT) + "-";
     var factory = Thread.ofPlatform().daemon().name(name, 0).factory();
     var queue = new LinkedBlockingQueue<Runnable>();

@@ -4,11 +4,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the bucket that a valid URL names. Thread-safe. */
 public final class Stores implements Bucket.Factory {
+  /** The idle connections that the JDK keeps to each host: more than all {@link StoreThreads}. */
+  private static final int IDLE_CONNECTIONS = 64;
+
   private final BackupSettings settings;
   private @Nullable S3Requests s3;
 
   public Stores(BackupSettings settings) {
     this.settings = settings;
+    // The default is 5. The JDK reads the property once, so it is set before any request is sent.
+    System.getProperties().putIfAbsent("http.maxConnections", String.valueOf(IDLE_CONNECTIONS));
+  }
+
+  BackupSettings settings() {
+    return settings;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.runtime.storage.FileDisk;
 import java.nio.ByteBuffer;
@@ -28,6 +29,18 @@ public abstract class BucketContract {
     BackupException failure = catchThrowableOfType(BackupException.class, request::run);
     assertThat(failure).as("the request's failure").isNotNull();
     return failure;
+  }
+
+  protected static ByteBuffer randomBytes(int count) {
+    byte[] bytes = new byte[count];
+    new Random(count).nextBytes(bytes);
+    return ByteBuffer.wrap(bytes);
+  }
+
+  protected static ByteBuffer contentOf(DiskFile file) {
+    ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+    file.read(0, bytes);
+    return bytes.flip();
   }
 
   private static List<String> keys(List<BucketReader.Entry> entries) {
@@ -120,6 +133,37 @@ public abstract class BucketContract {
           failureOf(() -> bucket.get(read.key(), read.position(), read.length()));
       assertThat(failure.isDamage()).as("%s: %s", read, failure).isTrue();
       assertThat(failure).hasMessageContaining(bucket.urlOf(read.key()));
+    }
+  }
+
+  @Test
+  void downloadWritesExactlyTheRangeToTheStartOfAFile(@TempDir Path directory) {
+    Bucket bucket = open("download");
+    ByteBuffer bytes = randomBytes(700_000);
+    bucket.put("a", Content.of(bytes));
+
+    try (FileDisk disk = FileDisk.open(directory);
+        DiskFile file = disk.open("range")) {
+      bucket.download("a", 7, 600_001, file);
+
+      assertThat(contentOf(file)).isEqualTo(bytes.slice(7, 600_001));
+      assertThat(failureOf(() -> bucket.download("a", 7, 700_000, file)).isDamage()).isTrue();
+      assertThat(failureOf(() -> bucket.download("a", 700_000, 1, file)).isDamage()).isTrue();
+      assertThat(failureOf(() -> bucket.download("absent", 0, 1, file)).isDamage()).isTrue();
+    }
+  }
+
+  @Test
+  void failureOfTheTargetFileIsNotAFailureOfTheStore(@TempDir Path directory) {
+    Bucket bucket = open("target");
+    bucket.put("a", text("0123456789"));
+
+    try (FileDisk disk = FileDisk.open(directory)) {
+      DiskFile closed = disk.open("range");
+      closed.close();
+
+      assertThatThrownBy(() -> bucket.download("a", 0, 10, closed))
+          .isInstanceOf(DiskException.class);
     }
   }
 

@@ -1,0 +1,84 @@
+package io.dure.backup.store;
+
+import io.dure.config.BackupKeys;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/** Stores one object in an S3 bucket. */
+record S3Upload(S3Requests requests, S3Call call, String bucket, String key, Content content) {
+  /** An upload up to this size is held in memory, and is sent before a rejection can cut it. */
+  private static final int SMALL_BYTES = 64 << 10;
+
+  /**
+   * A retry may find that an earlier attempt has stored the object, and a bucket with a retention
+   * lock rejects the replacement. A rejected upload therefore succeeds if the object is identical.
+   */
+  void run(BackupSettings settings) {
+    var request = PutObjectRequest.builder().bucket(bucket).key(key);
+    encrypt(request, settings);
+    try {
+      requests.send(call, s3 -> put(s3, request));
+    } catch (BackupException e) {
+      boolean mayBeRejected = e.isPermanent() || content.sizeBytes() > SMALL_BYTES;
+      if (!mayBeRejected || !isStored()) {
+        throw e;
+      }
+    }
+  }
+
+  private static void encrypt(PutObjectRequest.Builder request, BackupSettings settings) {
+    Optional<String> kmsKey = settings.text(BackupKeys.S3_KMS_KEY);
+    String algorithm = settings.values().get(BackupKeys.S3_SSE_ALGORITHM);
+    if (algorithm.equals("aes256") && kmsKey.isPresent()) {
+      throw BackupException.permanent(
+          "backup.s3.sse.kms.key.id cannot be used with backup.s3.sse.algorithm=aes256. Remove one"
+              + " of them.");
+    }
+    kmsKey.ifPresent(request::ssekmsKeyId);
+    switch (algorithm) {
+      case "auto" ->
+          kmsKey.ifPresent(_ -> request.serverSideEncryption(ServerSideEncryption.AWS_KMS));
+      case "aes256" -> request.serverSideEncryption(ServerSideEncryption.AES256);
+      default -> request.serverSideEncryption(algorithm);
+    }
+  }
+
+  /** The content is needed up to three times, so a small one is read from its files only once. */
+  private PutObjectResponse put(S3Client s3, PutObjectRequest.Builder request) throws IOException {
+    long size = content.sizeBytes();
+    ContentStreamProvider bytes =
+        size <= SMALL_BYTES
+            ? ContentStreamProvider.fromByteArrayUnsafe(
+                ContentStream.of(content).readNBytes((int) size))
+            : () -> ContentStream.of(content);
+    return s3.putObject(
+        request.contentMD5(Md5Utils.md5AsBase64(bytes.newStream())).build(),
+        RequestBody.fromContentProvider(bytes, size, "binary/octet-stream"));
+  }
+
+  /** Compares digests of the bytes, because the ETag of an encrypted object is not one. */
+  private boolean isStored() {
+    var request = GetObjectRequest.builder().bucket(bucket).key(key).build();
+    ResponseTransformer<GetObjectResponse, Boolean> comparison =
+        (response, body) ->
+            Objects.equals(response.contentLength(), content.sizeBytes())
+                && Md5Utils.md5AsBase64(body)
+                    .equals(Md5Utils.md5AsBase64(ContentStream.of(content)));
+    try {
+      return requests.send(call, s3 -> s3.getObject(request, comparison));
+    } catch (BackupException _) {
+      return false;
+    }
+  }
+}
