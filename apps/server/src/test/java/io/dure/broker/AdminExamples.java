@@ -254,6 +254,7 @@ final class AdminExamples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     fixture
         .cluster

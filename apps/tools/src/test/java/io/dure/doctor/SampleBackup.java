@@ -65,6 +65,7 @@ public final class SampleBackup {
             Optional.empty(),
             problem,
             expiryProblem,
-            restore));
+            restore,
+            Optional.empty()));
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.model;
 
 import io.dure.base.NodeId;
+import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,6 +18,7 @@ import java.util.UUID;
  * @param problem why the last attempt to take a point has failed, until one succeeds
  * @param expiryProblem why expired or purged objects could not be deleted
  * @param restore the current or most recent restore into this cluster
+ * @param health empty without a {@code backup.url}, or if the controller runs release 0.2.0
  */
 public record BackupStatus(
     NodeId controller,
@@ -32,7 +34,8 @@ public record BackupStatus(
     Optional<Attempt> attempt,
     Optional<Problem> problem,
     Optional<Problem> expiryProblem,
-    Optional<Restore> restore) {
+    Optional<Restore> restore,
+    @Tag(1) Optional<BackupHealth> health) {
   /**
    * @param holdMs the longest time for which a coordinator held commits
    * @param notices what the point omits

@@ -124,6 +124,19 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   record Damaged(PartitionId partition, ChunkSeries series, @Tag(0) long from, @Tag(1) long end)
       implements BackupRequest<Step> {}
 
+  /**
+   * Requests that the active controller give up the damaged offsets within a range that {@link
+   * io.dure.model.BackupHealth} lists. Offsets that can be read again are kept.
+   */
+  @Id(93)
+  record Accept(PartitionId partition, long from, long end)
+      implements BackupRequest<Accept.Response> {
+    /**
+     * @param offsets the number of offsets that this request has given up
+     */
+    public record Response(Optional<String> problem, boolean isPermanent, long offsets) {}
+  }
+
   /** Requests the usage of the tiered partitions of these topics that the node leads. */
   @Id(99)
   record MeasureTiers(List<String> topics)

@@ -269,6 +269,7 @@ public final class PointSchedule {
             .filter(_ -> isAttempting),
         failures.problem(),
         expiryFailures.problem(),
-        restore);
+        restore,
+        Optional.empty());
   }
 }

@@ -1,0 +1,52 @@
+package io.dure.model;
+
+import io.dure.base.TopicId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the controller knows about the objects of the cluster's backup.
+ *
+ * @param checkedMs the time at which the last complete check of the keys began; empty until this
+ *     controller has completed one, so that damage is unknown
+ * @param checkProblem why the last check has failed, until one succeeds
+ * @param damagedRanges the number of ranges of offsets that are neither repaired nor accepted
+ * @param unreadableRanges those of them that consumers cannot read
+ * @param damage the first of these ranges, beginning with the unreadable ones
+ * @param otherLocations the other backups from which tiered records are still read
+ * @param pendingPurges the IDs of the first purged topics that still have objects
+ */
+public record BackupHealth(
+    Optional<Long> checkedMs,
+    Optional<BackupStatus.Problem> checkProblem,
+    int damagedRanges,
+    int unreadableRanges,
+    List<Damage> damage,
+    List<Location> otherLocations,
+    List<TopicId> pendingPurges) {
+
+  /**
+   * Offsets whose objects are missing or damaged.
+   *
+   * @param topic the topic's name, or its ID if the cluster no longer has it
+   * @param end the offset from which reading can continue
+   * @param isUnreadable whether the store had the only copy. Otherwise only restore points are
+   *     affected, and the cluster uploads the records that it still has again
+   * @param cause a sentence that names the object
+   */
+  public record Damage(
+      TopicId topicId,
+      String topic,
+      int partition,
+      long from,
+      long end,
+      boolean isUnreadable,
+      String cause) {}
+
+  /**
+   * A backup that must be kept until its records have been copied.
+   *
+   * @param bytes the size of the spans whose copies are not complete
+   */
+  public record Location(String url, int partitions, long bytes) {}
+}
