@@ -255,6 +255,7 @@ final class AdminExamples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            List.of(),
             Optional.empty());
     fixture
         .cluster

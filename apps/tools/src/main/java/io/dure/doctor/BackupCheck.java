@@ -38,6 +38,10 @@ public final class BackupCheck {
         .ifPresent(age -> found.add(Finding.of(Code.BACKUP_OLD, Severity.MEDIUM, "time", age)));
     failure(Code.BACKUP_FAILING, status.problem(), status).ifPresent(found::add);
     failure(Code.BACKUP_EXPIRY_FAILING, status.expiryProblem(), status).ifPresent(found::add);
+    if (!status.settingNotices().isEmpty()) {
+      String detail = PrintableText.escape(String.join(" ", status.settingNotices()));
+      found.add(Finding.of(Code.BACKUP_SETTINGS_DIFFER, Severity.LOW, "detail", detail));
+    }
     if (status.newest().stream()
         .flatMap(it -> it.notices().stream())
         .anyMatch(it -> it.contains("backup.secret"))) {

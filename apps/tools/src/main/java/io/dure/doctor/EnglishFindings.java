@@ -371,6 +371,8 @@ final class EnglishFindings {
           new FindingText("Expired or purged data remains in the backup.", "{detail}");
       case BACKUP_WITHOUT_USERS ->
           new FindingText("The backup omits the users.", "Set backup.secret on all brokers.");
+      case BACKUP_SETTINGS_DIFFER ->
+          new FindingText("The brokers may not agree on the backup's settings.", "{detail}");
       case BACKUP_UNKNOWN ->
           new FindingText(
               "The backup was not checked, because its status could not be read.", SEE_BACKUP);

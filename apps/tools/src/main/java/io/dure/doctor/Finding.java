@@ -92,6 +92,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_OLD,
     BACKUP_EXPIRY_FAILING,
     BACKUP_WITHOUT_USERS,
+    BACKUP_SETTINGS_DIFFER,
     BACKUP_UNKNOWN,
     TIERS_FAILING,
     TIERS_UNKNOWN,

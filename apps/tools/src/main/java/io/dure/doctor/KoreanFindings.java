@@ -319,6 +319,7 @@ final class KoreanFindings {
       case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");
       case BACKUP_WITHOUT_USERS ->
           new FindingText("백업에 사용자가 포함되지 않습니다.", "모든 브로커에 backup.secret을 설정하세요.");
+      case BACKUP_SETTINGS_DIFFER -> new FindingText("브로커마다 백업 설정이 다를 수 있습니다.", "{detail}");
       case BACKUP_UNKNOWN -> new FindingText("상태를 읽을 수 없어 백업을 검사하지 못했습니다.", SEE_BACKUP);
       case TIERS_UNKNOWN ->
           new FindingText(

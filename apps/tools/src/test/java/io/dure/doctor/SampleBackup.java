@@ -66,6 +66,7 @@ public final class SampleBackup {
             problem,
             expiryProblem,
             restore,
+            List.of(),
             Optional.empty()));
   }
 }

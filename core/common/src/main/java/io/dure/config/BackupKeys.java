@@ -1,5 +1,6 @@
 package io.dure.config;
 
+import static io.dure.config.Setting.Trait.CLUSTER_WIDE;
 import static io.dure.config.Setting.Trait.EXACT;
 import static io.dure.config.Setting.Trait.INTERNAL;
 import static io.dure.config.ValueType.PASSWORD;
@@ -27,9 +28,12 @@ public final class BackupKeys {
           .text("The interval between restore points.");
 
   public static final Setting<Long> RETENTION_MS =
-      KEYS.node("backup.retention.ms", int64(1_000, Long.MAX_VALUE / 2).in("ms"), 604_800_000)
-          .with(EXACT)
-          .text("The time after which a restore point is deleted, unless it is the newest.");
+      KEYS.broker("backup.retention.ms", int64(1_000, Long.MAX_VALUE / 2).in("ms"), 604_800_000)
+          .with(EXACT, CLUSTER_WIDE)
+          .requires(Feature.DURE_VERSION, 2)
+          .text(
+              "The time after which a restore point is deleted, unless it is the newest. Without a"
+                  + " cluster-wide value, the longest startup value among the nodes applies.");
 
   public static final Setting<String> SECRET =
       KEYS.node("backup.secret", PASSWORD)

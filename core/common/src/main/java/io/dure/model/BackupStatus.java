@@ -18,6 +18,7 @@ import java.util.UUID;
  * @param problem why the last attempt to take a point has failed, until one succeeds
  * @param expiryProblem why expired or purged objects could not be deleted
  * @param restore the current or most recent restore into this cluster
+ * @param settingNotices the settings that differ between the nodes, each with its remedy
  * @param health empty without a {@code backup.url}, or if the controller runs release 0.2.0
  */
 public record BackupStatus(
@@ -35,6 +36,7 @@ public record BackupStatus(
     Optional<Problem> problem,
     Optional<Problem> expiryProblem,
     Optional<Restore> restore,
+    @Tag(0) List<String> settingNotices,
     @Tag(1) Optional<BackupHealth> health) {
   /**
    * @param holdMs the longest time for which a coordinator held commits

@@ -113,6 +113,10 @@ public enum FeatureLevel {
     return image.level(feature) >= number;
   }
 
+  public boolean isSupportedBy(BrokerImage broker) {
+    return FeatureMismatch.range(broker.features(), feature.featureName()).has(number);
+  }
+
   /** Returns the record that raises the cluster to this level. */
   public MetadataRecord record() {
     return new MetadataRecord.FeatureLevelSet(feature.featureName(), number);
@@ -138,7 +142,7 @@ public enum FeatureLevel {
               .formatted(enables, feature.featureName(), feature.max()));
     }
     return image.brokers().stream()
-        .filter(it -> !FeatureMismatch.range(it.features(), feature.featureName()).has(number))
+        .filter(it -> !isSupportedBy(it))
         .findFirst()
         .map(it ->
             "Broker %d at %s runs a release that does not support %s. Upgrade it or, if it is permanently offline, remove it: %s broker remove %1$d"

@@ -58,17 +58,23 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
    * The offsets of a partition in a cut.
    *
    * @param lastEpoch the leader epoch of the last record, or -1
+   * @param isCompacted whether compaction may have removed some of its records
    */
-  record Range(long start, long end, int lastEpoch) {}
+  record Range(long start, long end, int lastEpoch, @Tag(0) boolean isCompacted) {}
 
   /**
    * Uploads these partitions up to their ends in the cut, and unpins the others. The response is
    * sent when this is complete, or after a second.
    *
    * @param floors empty if the request only waits for more progress
+   * @param compared the partitions that begin a new series if that of this floor has records that
+   *     compaction has removed. One that is absent from {@code floors} is uploaded only then
    */
   @Id(86)
-  record Upload(UUID cut, Optional<Map<PartitionId, BackupFloor>> floors)
+  record Upload(
+      UUID cut,
+      Optional<Map<PartitionId, BackupFloor>> floors,
+      @Tag(0) Map<PartitionId, BackupFloor> compared)
       implements BackupRequest<Upload.Response> {
     /**
      * @param partitions empty until all are complete
@@ -135,6 +141,16 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
      * @param offsets the number of offsets that this request has given up
      */
     public record Response(Optional<String> problem, boolean isPermanent, long offsets) {}
+  }
+
+  /** Requests the startup settings that all nodes should share. */
+  @Id(96)
+  record DescribeSettings() implements BackupRequest<DescribeSettings.Response> {
+    /**
+     * @param secretDigest a part of a key that is derived from {@code backup.secret}, as slowly as
+     *     the key that encrypts the users
+     */
+    public record Response(long intervalMs, long retentionMs, Optional<Long> secretDigest) {}
   }
 
   /** Requests the usage of the tiered partitions of these topics that the node leads. */

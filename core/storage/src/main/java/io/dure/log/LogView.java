@@ -70,6 +70,11 @@ public final class LogView {
     return purgedEnd;
   }
 
+  /** Returns whether the log has offsets that have been compacted. */
+  public boolean hasCompactedOffsets() {
+    return Math.max(logState.cleanedEnd(), purgedEnd) > start;
+  }
+
   /** Pins this view instead of the log's previous one. */
   public void pin() {
     logState.pinned = Optional.of(this);
@@ -118,6 +123,17 @@ public final class LogView {
       bytes += extents.getLast().limit() - extents.getLast().position();
     }
     return extents;
+  }
+
+  /** Returns the whole segment that has an offset which the view still keeps. */
+  public Extent segmentAt(long offset) {
+    return removedAt(offset)
+        .map(Removed::extent)
+        .orElseGet(() -> {
+          int index = logState.indexOf(offset);
+          Segment segment = logState.segments.get(index);
+          return new Extent(segment.file(), 0, segment.sizeBytes(), logState.endOf(index));
+        });
   }
 
   private boolean isNeeded(long base, long end) {

@@ -67,6 +67,7 @@ public final class BackupCommand {
       status.problem().ifPresent(it -> show("failing", it.text()));
       status.expiryProblem().ifPresent(it -> show("expiry failing", it.text()));
       status.newest().ifPresent(it -> it.notices().forEach(text -> show("notice", text)));
+      status.settingNotices().forEach(it -> show("notice", it));
       status.restore().ifPresent(this::showRestore);
       return 0;
     }

@@ -21,6 +21,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.BackupRetention;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.rpc.AdminRequest.RestoreTopic;
@@ -204,7 +205,7 @@ public final class DeletedTopicRequests {
   private PurgeTopic.Response response(boolean leavesBackup, ClusterImage image) {
     return new PurgeTopic.Response(
         hasBackup(image) && leavesBackup,
-        Optional.of(settings.backup().retentionMs())
+        Optional.of(BackupRetention.of(image, settings.backup().retentionMs()))
             .filter(_ -> hasBackup(image) && !leavesBackup));
   }
 

@@ -3,6 +3,7 @@ package io.dure.broker.config;
 import static io.dure.broker.request.ManualPermission.onTopic;
 
 import io.dure.broker.request.ManualPermission;
+import io.dure.config.BackupKeys;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
 import io.dure.config.Setting;
@@ -55,11 +56,12 @@ public final class SettingPermissions {
     rules.put(TopicKeys.RESTORE_WINDOW_MS, SettingPermissions::restoreWindow);
     rules.put(
         TopicKeys.RESTORE_WINDOW_MS.synonym().orElseThrow(), SettingPermissions::restoreWindow);
-    // Reassignments and leader elections require ALTER.
+    // Reassignments, leader elections and erasures from the backup require ALTER.
     var alter =
         ManualPermission.of(AclOperation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
-    for (Setting<?> moving :
+    for (Setting<?> setting :
         List.of(
+            BackupKeys.RETENTION_MS,
             BalanceKeys.BALANCE,
             BalanceKeys.BALANCE_GRACE_MS,
             BalanceKeys.BALANCE_PLACED,
@@ -68,9 +70,9 @@ public final class SettingPermissions {
             BalanceKeys.DECOMMISSIONED,
             BalanceKeys.LEADER_RACKS)) {
       rules.put(
-          moving,
+          setting,
           it ->
-              Objects.equals(it.before.get(moving.key()), it.after.get(moving.key()))
+              Objects.equals(it.before.get(setting.key()), it.after.get(setting.key()))
                   ? List.of()
                   : List.of(alter));
     }

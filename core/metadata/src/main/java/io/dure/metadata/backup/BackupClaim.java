@@ -1,7 +1,9 @@
 package io.dure.metadata.backup;
 
+import io.dure.codec.Tag;
 import io.dure.model.ChunkSeries;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -14,6 +16,7 @@ import java.util.UUID;
  * @param firstSeries no point uses an earlier series. Raised when the objects may be lost or
  *     foreign
  * @param addresses the addresses of the brokers, which distinguish a copy from a restart
+ * @param history empty before {@code dure.version} 2
  */
 public record BackupClaim(
     long sequence,
@@ -21,9 +24,40 @@ public record BackupClaim(
     List<UUID> earlier,
     ChunkSeries firstSeries,
     Set<String> addresses,
-    long wallMs) {
-  public BackupClaim at(long timeMs) {
-    return new BackupClaim(sequence, token, earlier, firstSeries, addresses, timeMs);
+    long wallMs,
+    @Tag(0) Optional<History> history) {
+  /**
+   * What the controllers have learned with the earlier claims.
+   *
+   * @param terms the most recent terms, the newest first
+   * @param storedSequence the highest claim that is known to have reached a store
+   * @param urls the most recent locations of the backup, the newest first
+   * @param retentionMs the longest startup value of {@code backup.retention.ms} among the nodes
+   */
+  public record History(
+      List<Term> terms, long storedSequence, List<String> urls, Optional<Long> retentionMs) {
+    public static final History NONE = new History(List.of(), 0, List.of(), Optional.empty());
+  }
+
+  /**
+   * The claims of one controller's term. Their tokens begin with the same random ID, by which the
+   * cluster recognizes a claim of any age as its own.
+   */
+  public record Term(long id, long lastSequence) {
+    public static long idOf(UUID token) {
+      return token.getMostSignificantBits();
+    }
+  }
+
+  /** Creates a claim without a history. */
+  public BackupClaim(
+      long sequence,
+      UUID token,
+      List<UUID> earlier,
+      ChunkSeries firstSeries,
+      Set<String> addresses,
+      long wallMs) {
+    this(sequence, token, earlier, firstSeries, addresses, wallMs, Optional.empty());
   }
 
   public boolean knows(UUID other) {

@@ -39,6 +39,10 @@ public record BackupImage(
         : remote.get(id).map(RemoteRangeChanged::range).orElse(RemoteRange.NONE);
   }
 
+  public BackupClaim.History history() {
+    return claim.flatMap(BackupClaim::history).orElse(BackupClaim.History.NONE);
+  }
+
   public Optional<RestoreImage> runningRestore() {
     return restore.filter(RestoreImage::isRunning);
   }

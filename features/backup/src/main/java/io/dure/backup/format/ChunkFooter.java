@@ -4,11 +4,13 @@ import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
 import io.dure.base.PartitionId;
 import io.dure.codec.Schema;
+import io.dure.codec.Tag;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.model.Chunk;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The description that follows the batches of a chunk.
@@ -41,8 +43,15 @@ public record ChunkFooter(
    * @param purgedEnd the log's {@linkplain io.dure.log.PurgeGuard#purgedEnd purged end} when the
    *     series began
    * @param bytes the size of all batches of the series
+   * @param records the number of their records; empty if release 0.2.0 has written to the series
    */
-  public record SeriesState(EpochHistory history, long purgedEnd, long bytes) {}
+  public record SeriesState(
+      EpochHistory history, long purgedEnd, long bytes, @Tag(0) Optional<Long> records) {
+    /** Creates the state of a series whose number of records is unknown. */
+    public SeriesState(EpochHistory history, long purgedEnd, long bytes) {
+      this(history, purgedEnd, bytes, Optional.empty());
+    }
+  }
 
   ByteBuffer encode() {
     return Trailer.append(Schema.of(ChunkFooter.class).encode(this));

@@ -37,6 +37,7 @@ public final class ChunkScan {
   private long windowPosition;
   private long next;
   private int bytes;
+  private long records;
 
   /**
    * Scans from {@code from} to the end of the history or of the extents, or until the chunk has at
@@ -59,6 +60,10 @@ public final class ChunkScan {
 
   public int batchBytes() {
     return bytes;
+  }
+
+  public long records() {
+    return records;
   }
 
   /** Stores the chunk. */
@@ -118,6 +123,7 @@ public final class ChunkScan {
       blocks.set(
           blocks.size() - 1, new ChunkFooter.Block(block.offset(), block.position(), timestampMs));
     }
+    records += BatchFormat.count(window, at);
     long expected = BatchFormat.crcOf(window, at);
     crc.reset();
     for (long done = BatchFormat.COVERED_FROM; done < size; ) {

@@ -40,6 +40,7 @@ public final class Keys {
   public static final String LAST = "~";
 
   private static final int MAX_MARKER_PAGES = 10;
+  private static final int CLAIMS_PAGE = 10;
   private static final HexFormat HEX = HexFormat.of();
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -157,9 +158,16 @@ public final class Keys {
     return CLAIMS + HEX.toHexDigits(~sequence) + "_" + token;
   }
 
-  /** Returns the newest claim in a backup. */
+  /** Returns the newest claim in a backup. Further requests are needed only to skip other files. */
   public static Optional<ClaimKey> newestClaim(BucketReader bucket) {
-    return bucket.listAll(CLAIMS).stream().flatMap(it -> claim(it.key()).stream()).findFirst();
+    for (String after = ""; ; ) {
+      List<BucketReader.Entry> page = bucket.list(CLAIMS, after, CLAIMS_PAGE);
+      Optional<ClaimKey> newest = page.stream().flatMap(it -> claim(it.key()).stream()).findFirst();
+      if (newest.isPresent() || page.size() < CLAIMS_PAGE) {
+        return newest;
+      }
+      after = page.getLast().key();
+    }
   }
 
   public static Optional<ClaimKey> claim(String key) {

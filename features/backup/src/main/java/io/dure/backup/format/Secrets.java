@@ -3,6 +3,7 @@ package io.dure.backup.format;
 import io.dure.backup.store.BackupException;
 import io.dure.codec.Schema;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -55,12 +56,28 @@ public final class Secrets {
     return Optional.of(Schema.of(Plaintext.class).decode(plain.flip()).records());
   }
 
+  /**
+   * Returns a number by which the nodes of a cluster compare their secrets. Testing a guess against
+   * it takes as long as testing it against the encrypted users.
+   */
+  public static long digest(String secret, String clusterId) {
+    try {
+      return ByteBuffer.wrap(
+              key(secret, ("digest of " + clusterId).getBytes(StandardCharsets.UTF_8)))
+          .getInt();
+    } catch (GeneralSecurityException e) {
+      throw BackupException.permanent("Cannot use backup.secret: " + e.getMessage() + ".");
+    }
+  }
+
+  private static byte[] key(String secret, byte[] salt) throws GeneralSecurityException {
+    var spec = new PBEKeySpec(secret.toCharArray(), salt, ITERATIONS, 256);
+    return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded();
+  }
+
   private static Cipher cipher(int mode, byte[] head, String secret)
       throws GeneralSecurityException {
-    var spec =
-        new PBEKeySpec(secret.toCharArray(), Arrays.copyOf(head, SALT_BYTES), ITERATIONS, 256);
-    byte[] key =
-        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded();
+    byte[] key = key(secret, Arrays.copyOf(head, SALT_BYTES));
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
         mode,

@@ -30,6 +30,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupImage;
+import io.dure.metadata.backup.BackupRetention;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.Step;
@@ -367,6 +368,11 @@ public record BackupServices(
   /** Returns the current value of a dynamic setting of the backup. */
   public long dynamic(Setting<Long> key) {
     return image().configs().effective(self(), key, settings.values().get(key));
+  }
+
+  /** Returns the effective value of {@code backup.retention.ms}. */
+  public long retentionMs() {
+    return BackupRetention.of(image(), settings.retentionMs());
   }
 
   public boolean isTiered(PartitionId id) {

@@ -3,6 +3,8 @@ package io.dure.backup.point;
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.backup.store.BackupException.retriable;
 
+import io.dure.backup.core.ClaimRules;
+import io.dure.backup.core.SettingRules;
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.Bucket;
@@ -11,40 +13,53 @@ import io.dure.backup.store.Content;
 import io.dure.backup.store.Workers;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
-import io.dure.model.ChunkSeries;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.text.ProgramName;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Ensures that this cluster is the only writer of its backup; see {@link BackupClaim}. */
+/**
+ * Ensures that this cluster is the only writer of its backup, during one term of the controller;
+ * see {@link ClaimRules}. Confined to the home event loop.
+ */
 final class Claims {
-  /** Covers the claims whose requests have failed, but may still arrive. */
-  private static final int EARLIER_TOKENS = 16;
-
-  /** Exceeds any metadata offset, so that a new first series also follows those of a copy. */
-  private static final long SERIES_PER_CLAIM = 1L << 36;
-
+  private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
   private static final String REMEDY =
       " If this cluster is a copy, give it another backup.url. If it replaces the other, run: "
           + ProgramName.DURE
           + " backup create --take-over";
 
   private final BackupServices services;
+  private final ReportedSettings settings;
+  private final long termId;
 
   Claims(BackupServices services) {
     this.services = services;
+    this.settings = new ReportedSettings(services);
+    this.termId = services.rng().nextLong();
+  }
+
+  /** Returns the age at which points expire, or empty if it is unknown and none may expire. */
+  Optional<Long> retentionMs() {
+    return SettingRules.retentionMs(settings.readings());
+  }
+
+  /** Returns a sentence for each setting that differs between the nodes. */
+  List<String> notices() {
+    return SettingRules.notices(settings.readings());
   }
 
   /**
@@ -53,60 +68,79 @@ final class Claims {
    * @param image the metadata from before the backup was listed
    * @param restarts whether all partitions begin new series
    */
-  BackupClaim next(
+  Async<BackupClaim> next(
       ClusterImage image, Optional<Keys.ClaimKey> newest, boolean restarts, boolean takesOver) {
-    Optional<BackupClaim> own = image.backup().claim();
+    settings.refresh();
     Set<String> addresses = new TreeSet<>();
     image.brokers().forEach(it -> addresses.add(it.endpoint().toString()));
-    long wallMs = services.wallMs();
-    boolean isForeign =
-        newest.filter(it -> own.filter(claim -> claim.knows(it.token())).isEmpty()).isPresent();
-    if (isForeign && !takesOver) {
-      String url = services.own().urlOf("");
-      String text = "Another cluster with the same ID has written to " + url + "." + REMEDY;
-      throw services.image().backup().claim().equals(own) ? permanent(text) : retriable(text);
-    }
-    if (newest.isEmpty() && !takesOver && hasTieredRecords(image)) {
-      throw permanent(
-          ("The backup in %s has disappeared, and with it the remote records of tiered topics."
-                  + " Mount or restore it. To continue without these records, run: %s backup create"
-                  + " --take-over")
-              .formatted(services.own().urlOf(""), ProgramName.DURE));
-    }
-    // A running original advances its claim within this time, which the copy then finds.
-    long waitMs = 2 * services.settings().intervalMs();
-    var moved = own.filter(it -> Collections.disjoint(it.addresses(), addresses));
-    if (newest.isPresent()
-        && !takesOver
-        && moved.filter(it -> wallMs - it.wallMs() < waitMs).isPresent()) {
-      throw retriable(
-          "All brokers have new addresses, so the backup waits for two intervals in case the original cluster still runs."
-              + REMEDY);
-    }
-    List<UUID> earlier = new ArrayList<>();
-    newest.ifPresent(it -> earlier.add(it.token()));
-    own.ifPresent(it -> earlier.add(it.token()));
-    own.ifPresent(it -> earlier.addAll(it.earlier()));
-    boolean keepsSeries = newest.isPresent() && !isForeign && !restarts;
-    long stored = newest.map(Keys.ClaimKey::sequence).orElse(0L);
-    long sequence = Math.max(own.map(BackupClaim::sequence).orElse(0L), stored) + 1;
-    return new BackupClaim(
-        sequence,
-        services.newId(),
-        earlier.stream().distinct().limit(EARLIER_TOKENS).toList(),
-        own.filter(_ -> keepsSeries)
-            .map(BackupClaim::firstSeries)
-            .orElse(new ChunkSeries(sequence * SERIES_PER_CLAIM, 0)),
-        addresses,
-        wallMs);
+    Async<Optional<String>> lostLocation =
+        newest.isPresent() || takesOver ? Async.of(Optional.empty()) : lostLocation(image);
+    return lostLocation.map(lost ->
+        decide(
+            new ClaimRules.Readings(
+                image.backup().claim(),
+                newest.map(it -> new ClaimRules.Stored(it.sequence(), it.token())),
+                new UUID(termId, services.rng().nextLong()),
+                addresses,
+                services.wallMs(),
+                services.settings().intervalMs(),
+                lost.isPresent(),
+                restarts,
+                takesOver,
+                FeatureLevel.RELEASE_0_3.isReached(image)),
+            lost));
   }
 
-  private boolean hasTieredRecords(ClusterImage image) {
-    return image.topics().stream()
-        .filter(TopicImage::isTiered)
-        .flatMap(it -> it.partitions().stream())
-        .flatMap(it -> image.backup().remoteOf(it.id()).spans().stream())
-        .anyMatch(it -> services.ownUrl().equals(Optional.of(it.url())));
+  private BackupClaim decide(ClaimRules.Readings in, Optional<String> lostLocation) {
+    String url = services.own().urlOf("");
+    return switch (ClaimRules.decide(in)) {
+      case ClaimRules.Advance it -> {
+        if (ClaimRules.isBehind(in)) {
+          LOG.warn(
+              "the backup in {} is an earlier copy, so all partitions are uploaded again", url);
+        }
+        yield it.claim();
+      }
+      case ClaimRules.Stop.FOREIGN -> {
+        String text = "Another cluster with the same ID has written to " + url + "." + REMEDY;
+        throw services.image().backup().claim().equals(in.own())
+            ? permanent(text)
+            : retriable(text);
+      }
+      case ClaimRules.Stop.DISAPPEARED ->
+          throw permanent(
+              ("The backup in %s has disappeared, and with it the remote records of tiered topics."
+                      + " Mount or restore it, or set backup.url to its new location. To continue"
+                      + " without these records, run: %s backup create --take-over")
+                  .formatted(lostLocation.orElseThrow(), ProgramName.DURE));
+      case ClaimRules.Stop.NEW_ADDRESSES ->
+          throw retriable(
+              "All brokers have new addresses, so the backup waits for two intervals in case the original cluster still runs."
+                  + REMEDY);
+    };
+  }
+
+  /**
+   * Returns a location of remote records that has no claim. Its URL does not show whether it is the
+   * cluster's own, or whether its contents have moved there.
+   */
+  private Async<Optional<String>> lostLocation(ClusterImage image) {
+    List<BucketReader> locations =
+        image.topics().stream()
+            .filter(TopicImage::isTiered)
+            .flatMap(it -> it.partitions().stream())
+            .flatMap(it -> image.backup().remoteOf(it.id()).spans().stream())
+            .map(RemoteRange.Span::url)
+            .distinct()
+            .map(services::reader)
+            .toList();
+    return services.work(
+        Workers.Lane.CONTROL,
+        () ->
+            locations.stream()
+                .filter(it -> Keys.newestClaim(it).isEmpty())
+                .map(it -> it.urlOf(""))
+                .findFirst());
   }
 
   /** Commits a claim, stores it in the backup, and lets the brokers upload. */
@@ -128,11 +162,6 @@ final class Claims {
 
   private static Unit store(Bucket bucket, BackupClaim claim) {
     bucket.put(Keys.ofClaim(claim.sequence(), claim.token()), Content.EMPTY);
-    for (BucketReader.Entry entry : bucket.listAll(Keys.CLAIMS)) {
-      if (Keys.claim(entry.key()).filter(it -> it.sequence() < claim.sequence()).isPresent()) {
-        bucket.delete(entry.key());
-      }
-    }
     return Unit.UNIT;
   }
 
@@ -141,7 +170,10 @@ final class Claims {
    * call, and no other controller has begun a point.
    */
   Async<Unit> confirm(BackupClaim claim) {
-    return commit(Optional.of(claim.token()), claim.at(claim.wallMs() + 1));
+    Optional<Long> retentionMs = SettingRules.longestStartupMs(settings.readings());
+    return commit(
+        Optional.of(claim.token()),
+        ClaimRules.confirmed(claim, services.ownUrl().orElseThrow(), retentionMs));
   }
 
   private Async<Unit> commit(Optional<UUID> expected, BackupClaim claim) {

@@ -3,6 +3,7 @@ package io.dure.backup.point;
 import static io.dure.backup.store.BackupException.retriable;
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.backup.core.CutRules;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.NodeId;
@@ -13,13 +14,13 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupFloor;
 import io.dure.model.BackupStatus.Attempt;
-import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +54,8 @@ final class Cut {
   private final Map<PartitionId, BackupRequest.Range> ranges = new HashMap<>();
   private final Map<PartitionId, PartitionBackup> stored = new HashMap<>();
   private final Map<NodeId, BackupRequest.Upload.Response> progress = new HashMap<>();
+  private final Map<NodeId, Map<PartitionId, BackupFloor>> uploaded = new HashMap<>();
+  private final Map<NodeId, Map<PartitionId, BackupFloor>> compared = new HashMap<>();
   private long holdMs;
   private boolean isAbandoned;
 
@@ -72,9 +75,10 @@ final class Cut {
         progress.values().stream().mapToLong(BackupRequest.Upload.Response::pendingBytes).sum());
   }
 
+  /** Omits deleted topics, which no point restores, and whose partitions may have no leader. */
   private List<PartitionImage> partitionsOf(ClusterImage image) {
     return Stream.concat(
-            services.backedUpTopics(image).stream(),
+            services.backedUpTopics(image).stream().filter(it -> !it.isDeleted()),
             image.topic(InternalTopics.TRANSACTIONS).stream())
         .flatMap(topic -> topic.partitions().stream())
         .toList();
@@ -119,7 +123,7 @@ final class Cut {
   }
 
   /**
-   * Uploads the partitions that have changed since the previous point.
+   * Uploads the partitions that {@link CutRules} selects.
    *
    * @param image the metadata from after the cut. A transaction may have written to any of its
    *     partitions, so the cut must have them all
@@ -136,43 +140,68 @@ final class Cut {
         previous.map(RestorePoint::partitions).orElse(Map.of());
     Function<PartitionId, BackupFloor> floors =
         previous.map(RestorePoint::floors).orElse(_ -> BackupFloor.NONE);
-    Map<NodeId, Map<PartitionId, BackupFloor>> wanted = new HashMap<>();
+    long wallMs = services.wallMs();
+    long previousMs = previous.map(RestorePoint::timeMs).orElse(wallMs);
+    long retentionMs = services.retentionMs();
     for (TopicImage topic : services.backedUpTopics(image)) {
       for (PartitionImage partition : topic.partitions()) {
-        BackupRequest.Range range = Objects.requireNonNull(ranges.get(partition.id()));
-        BackupFloor floor =
-            floors
-                .apply(partition.id())
-                .atLeast(firstSeries)
-                .atLeast(afterDamage.getOrDefault(partition.id(), firstSeries));
-        Optional<Chunk> unchanged =
-            Optional.ofNullable(before.get(partition.id()))
-                .flatMap(PartitionBackup::last)
-                .filter(_ -> !services.isTiered(partition.id()))
-                .filter(it -> it.end() == range.end() && it.epoch() == range.lastEpoch())
-                .filter(
-                    it -> range.start() < range.end() && floor.admits(it.series(), range.start()));
-        if (range.start() == range.end() || unchanged.isPresent()) {
-          stored.put(partition.id(), new PartitionBackup(range.start(), range.end(), unchanged));
-        } else {
-          wanted
-              .computeIfAbsent(leaders.get(partition.id()), _ -> new LinkedHashMap<>())
-              .put(partition.id(), floor);
-        }
+        PartitionId it = partition.id();
+        var readings =
+            new CutRules.Readings(
+                topic.isDeleted()
+                    ? Optional.empty()
+                    : Optional.of(Objects.requireNonNull(ranges.get(it))),
+                Optional.ofNullable(before.get(it)),
+                floors.apply(it),
+                Collections.max(List.of(firstSeries, afterDamage.getOrDefault(it, firstSeries))),
+                services.isTiered(it),
+                CutRules.isComparisonDue(it, previousMs, wallMs, retentionMs));
+        apply(it, CutRules.decide(readings));
       }
     }
-    return onAll(node -> poll(node, Optional.of(wanted.getOrDefault(node, Map.of()))))
+    return onAll(node ->
+            poll(
+                node,
+                new BackupRequest.Upload(
+                    id,
+                    Optional.of(uploaded.getOrDefault(node, Map.of())),
+                    compared.getOrDefault(node, Map.of()))))
         .map(_ -> stored);
   }
 
-  private Async<Unit> poll(NodeId node, Optional<Map<PartitionId, BackupFloor>> floors) {
+  private void apply(PartitionId partition, CutRules.Decision decision) {
+    switch (decision) {
+      case CutRules.Reuse it -> stored.put(partition, it.offsets());
+      case CutRules.Compare it -> {
+        stored.put(partition, it.offsets());
+        add(compared, partition, it.floor());
+      }
+      case CutRules.Upload it -> {
+        add(uploaded, partition, it.floor());
+        if (it.compares()) {
+          add(compared, partition, it.floor());
+        }
+      }
+    }
+  }
+
+  private void add(
+      Map<NodeId, Map<PartitionId, BackupFloor>> floors, PartitionId partition, BackupFloor floor) {
+    floors
+        .computeIfAbsent(leaders.get(partition), _ -> new LinkedHashMap<>())
+        .put(partition, floor);
+  }
+
+  private Async<Unit> poll(NodeId node, BackupRequest.Upload request) {
     return services
-        .request(node, new BackupRequest.Upload(id, floors))
+        .request(node, request)
         .then(response -> {
           BackupServices.require(response.problem());
           progress.put(node, response);
           stored.putAll(response.partitions());
-          return response.isComplete() ? Async.DONE : poll(node, Optional.empty());
+          return response.isComplete()
+              ? Async.DONE
+              : poll(node, new BackupRequest.Upload(id, Optional.empty(), Map.of()));
         });
   }
 

@@ -74,11 +74,24 @@ final class Expiry {
             .orElse(Unit.UNIT, _ -> floors.clear());
   }
 
-  /** Deletes the chunks that neither a point nor a tiered partition needs. */
+  /** Deletes the chunks that neither a point nor a tiered partition needs, and old claims. */
   Async<Unit> sweep() {
     return work(() -> Keys.purged(bucket))
         .accept(purged::addAll)
-        .then(_ -> sweep(Keys.LOGS, "", this::isNeeded));
+        .then(_ -> sweep(Keys.LOGS, "", this::isNeeded))
+        .then(_ -> deleteOldClaims());
+  }
+
+  /** The newest claim is listed first. */
+  private Async<Unit> deleteOldClaims() {
+    return work(() -> bucket.list(Keys.CLAIMS, "", BucketReader.PAGE))
+        .then(page ->
+            delete(
+                page.stream()
+                    .map(BucketReader.Entry::key)
+                    .filter(it -> Keys.claim(it).isPresent())
+                    .skip(1)
+                    .toList()));
   }
 
   /**

@@ -149,10 +149,10 @@ public final class PointSchedule {
           newest = listing.newest();
           // The objects of a point that has disappeared may have disappeared too.
           boolean isErased = known.isPresent() && listing.points().isEmpty();
-          BackupClaim claim = claims.next(image, listing.claim(), full || isErased, takeOver);
           return claims
-              .advance(image, claim)
-              .then(_ -> {
+              .next(image, listing.claim(), full || isErased, takeOver)
+              .then(claim -> claims.advance(image, claim).map(_ -> claim))
+              .then(claim -> {
                 wantsFull &= !full;
                 wantsTakeOver &= !takeOver;
                 return take(bucket, claim, listing);
@@ -220,7 +220,7 @@ public final class PointSchedule {
       return;
     }
     long wallMs = services.wallMs();
-    long retentionMs = services.settings().retentionMs();
+    long retentionMs = claims.retentionMs().orElse(Long.MAX_VALUE);
     List<Long> all = points.orElseThrow();
     List<Long> expired =
         all.subList(0, all.size() - 1).stream()
@@ -238,7 +238,7 @@ public final class PointSchedule {
         .then(_ -> expiry.deletePoints(expired))
         .then(_ -> {
           points = points.map(times -> times.stream().filter(ms -> ms >= oldestMs).toList());
-          long nextMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, retentionMs / 10);
+          long nextMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, services.retentionMs() / 10);
           return nowMs < sweepDueMs ? Async.DONE : expiry.sweep().accept(_ -> sweepDueMs = nextMs);
         })
         .always(() -> isExpiring = false)
@@ -258,7 +258,7 @@ public final class PointSchedule {
         requestedMs,
         services.ownUrl(),
         settings.intervalMs(),
-        settings.retentionMs(),
+        claims.retentionMs().orElse(services.retentionMs()),
         points.isPresent(),
         points.map(List::size).orElse(0),
         points.flatMap(it -> it.stream().findFirst()),
@@ -270,6 +270,7 @@ public final class PointSchedule {
         failures.problem(),
         expiryFailures.problem(),
         restore,
+        services.ownUrl().map(_ -> claims.notices()).orElse(List.of()),
         Optional.empty());
   }
 }

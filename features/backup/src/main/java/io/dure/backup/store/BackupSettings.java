@@ -24,6 +24,7 @@ public record BackupSettings(Setting.Values values) {
     return values.get(BackupKeys.INTERVAL_MS);
   }
 
+  /** Returns this node's startup value, which applies only if no other takes precedence. */
   public long retentionMs() {
     return values.get(BackupKeys.RETENTION_MS);
   }

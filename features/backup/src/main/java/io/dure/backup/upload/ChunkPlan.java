@@ -1,7 +1,9 @@
 package io.dure.backup.upload;
 
+import io.dure.backup.core.SeriesRules;
 import io.dure.backup.format.ChunkFooter.SeriesState;
 import io.dure.backup.format.ChunkScan;
+import io.dure.backup.format.Keys;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.upload.UploadedEnd.Tip;
@@ -11,7 +13,6 @@ import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupFloor;
-import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.runtime.partition.api.BackupLog;
 import java.util.List;
@@ -56,30 +57,41 @@ record ChunkPlan(
     LogView view = target.view();
     EpochHistory local = view.history(log.epoch(), target.end());
     RemoteRange remote = log.remoteRange();
-    Optional<Tip> tip =
-        uploaded
-            .tip()
-            .filter(it -> canContinue(it, local, target, log.epoch(), remote))
-            .filter(it ->
-                !(target.mayRestart()
-                    && log.isCompacted()
-                    && it.state().bytes() > 2 * log.sizeBytes() + chunkBytes));
+    SeriesRules.Decision decision =
+        SeriesRules.decide(
+            new SeriesRules.Readings(
+                new SeriesRules.Log(log.epoch(), local, view.start(), view.purgedEnd(), remote),
+                uploaded.tip().map(ChunkPlan::readingsOf),
+                uploaded.highest(),
+                target.floor(),
+                minNumber,
+                target.mayRestart() && log.isCompacted()
+                    ? 2 * log.sizeBytes() + chunkBytes
+                    : Long.MAX_VALUE));
+    ChunkSeries series =
+        switch (decision) {
+          case SeriesRules.Continue _ -> uploaded.tip().orElseThrow().chunk().series();
+          case SeriesRules.Begin it -> it.series();
+          case SeriesRules.Exhausted _ ->
+              throw BackupException.permanent(
+                  "The backup has objects with an impossible series number in %s. Delete them."
+                      .formatted(Keys.ofPartition(id)));
+        };
+    Optional<Tip> tip = uploaded.tip().filter(_ -> decision instanceof SeriesRules.Continue);
     long from = tip.map(it -> it.chunk().end()).orElse(local.start());
     if (from == target.end()) {
       return Optional.empty();
     }
-    long number =
-        Math.max(
-            minNumber, Math.max(uploaded.highest().number(), target.floor().series().number()) + 1);
     SeriesState before =
         tip.map(Tip::state)
-            .map(it -> new SeriesState(extended(it.history(), local), it.purgedEnd(), it.bytes()))
-            .orElse(new SeriesState(local, view.purgedEnd(), 0));
+            .map(it ->
+                new SeriesState(
+                    extended(it.history(), local), it.purgedEnd(), it.bytes(), it.records()))
+            .orElse(new SeriesState(local, view.purgedEnd(), 0, Optional.of(0L)));
     List<LogView.Extent> extents = view.extents(from, target.end(), chunkBytes, usesIndex);
     if (extents.isEmpty()) {
       throw BackupException.retriable("Records have been removed before they were uploaded.");
     }
-    var series = tip.map(it -> it.chunk().series()).orElse(new ChunkSeries(number, log.epoch()));
     List<AbortedTxn> aborted = log.abortedIn(from, extents.getLast().end());
     return Optional.of(
         new ChunkPlan(
@@ -93,27 +105,10 @@ record ChunkPlan(
             aborted));
   }
 
-  /** Returns whether the series and the view together form the log, as a restore would need it. */
-  private static boolean canContinue(
-      Tip tip, EpochHistory local, Target target, int epoch, RemoteRange remote) {
-    Chunk chunk = tip.chunk();
-    LogView view = target.view();
-    // This fails as well if retention has left a gap.
-    boolean isSameHistory = local.epochAt(chunk.end() - 1) == chunk.epoch();
-    boolean isOffloaded =
-        chunk.end() == view.start()
-            && chunk.end() == remote.end()
-            && chunk.equals(remote.spans().getLast().last());
-    boolean hasStart = tip.state().history().start() <= view.start();
-    // A chunk that lacks a purged tombstone or marker must not follow one with the earlier records.
-    long purgedEnd = tip.state().purgedEnd();
-    boolean hasTombstones =
-        chunk.end() >= Math.max(purgedEnd, view.purgedEnd())
-            || (chunk.series().epoch() == epoch && purgedEnd == view.purgedEnd());
-    return (isSameHistory || isOffloaded)
-        && hasStart
-        && hasTombstones
-        && target.floor().admits(chunk.series(), view.start());
+  private static SeriesRules.Tip readingsOf(Tip tip) {
+    SeriesState state = tip.state();
+    return new SeriesRules.Tip(
+        tip.chunk(), state.history().start(), state.purgedEnd(), state.bytes());
   }
 
   private static EpochHistory extended(EpochHistory uploaded, EpochHistory local) {
@@ -137,7 +132,8 @@ record ChunkPlan(
         new SeriesState(
             before.history().truncateTo(scan.end()).startAt(logStart),
             before.purgedEnd(),
-            before.bytes() + scan.batchBytes());
+            before.bytes() + scan.batchBytes(),
+            before.records().map(it -> it + scan.records()));
     List<AbortedTxn> inChunk =
         aborted.stream().filter(it -> it.firstOffset() < scan.end()).toList();
     return new Tip(scan.upload(bucket, partition, series, state, lastStable, inChunk), state);

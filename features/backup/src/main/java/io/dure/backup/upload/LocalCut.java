@@ -2,6 +2,7 @@ package io.dure.backup.upload;
 
 import static java.util.Objects.requireNonNull;
 
+import io.dure.backup.core.SeriesRules;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.base.PartitionId;
@@ -29,6 +30,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** One broker's part of a cut; see {@link BackupRequest}. Confined to the home event loop. */
 final class LocalCut {
@@ -174,33 +176,54 @@ final class LocalCut {
    * chunks, and does not upload the same offsets from a log that is compacted further.
    */
   Async<Map<PartitionId, PartitionBackup>> upload(
-      Map<PartitionId, BackupFloor> floors, Function<PartitionId, PartitionUpload> uploads) {
-    requireAll(floors.keySet(), ends);
-    unpin(pins.keySet().stream().filter(it -> !floors.containsKey(it)).toList());
-    return Async.each(
-            floors.entrySet(),
-            CONCURRENT_UPLOADS,
-            it -> upload(it.getKey(), it.getValue(), uploads.apply(it.getKey()), UPLOAD_ATTEMPTS))
-        .then(_ -> Async.all(floors.keySet(), this::confirm))
+      Map<PartitionId, BackupFloor> floors,
+      Map<PartitionId, BackupFloor> compared,
+      Function<PartitionId, PartitionUpload> uploads) {
+    Set<PartitionId> wanted = new LinkedHashSet<>(floors.keySet());
+    wanted.addAll(compared.keySet());
+    requireAll(wanted, ends);
+    unpin(pins.keySet().stream().filter(it -> !wanted.contains(it)).toList());
+    Function<PartitionId, Async<?>> step =
+        partition -> {
+          PartitionUpload upload = uploads.apply(partition);
+          return raisedFloor(partition, Optional.ofNullable(compared.get(partition)), upload)
+              .map(raised -> raised.or(() -> Optional.ofNullable(floors.get(partition))))
+              .then(floor -> floor.map(it -> upload(partition, it, upload)).orElse(Async.DONE))
+              .accept(_ -> unpin(List.of(partition)));
+        };
+    return Async.each(wanted, CONCURRENT_UPLOADS, step)
+        .then(_ -> Async.all(complete.keySet(), this::confirm))
         .map(_ -> complete);
   }
 
-  private Async<Unit> upload(
-      PartitionId partition, BackupFloor floor, PartitionUpload upload, int attempts) {
+  /** Returns the floor after the compared one, if its series must be replaced. */
+  private Async<Optional<BackupFloor>> raisedFloor(
+      PartitionId partition, Optional<BackupFloor> compared, PartitionUpload upload) {
+    if (compared.isEmpty()) {
+      return Async.of(Optional.empty());
+    }
+    long end = requireNonNull(ends.get(partition));
+    return repeated(
+            () -> upload.isOutdated(pinOf(partition), end, compared.get().series()),
+            UPLOAD_ATTEMPTS)
+        .map(isOutdated -> compared.filter(_ -> isOutdated).map(SeriesRules::after));
+  }
+
+  private Async<Unit> upload(PartitionId partition, BackupFloor floor, PartitionUpload upload) {
     Pin pin = pinOf(partition);
     long end = requireNonNull(ends.get(partition));
-    Async<Unit> attempt =
-        upload
-            .uploadPinned(pin, end, floor)
-            .accept(last -> {
-              complete.put(
-                  partition, new PartitionBackup(pin.view().start(), end, Optional.of(last)));
-              unpin(List.of(partition));
-            });
-    return attempt.recover(e ->
-        attempts == 1 || BackupException.of(e).isPermanent() || isClosed
-            ? Async.failure(e)
-            : services.pause(RETRY_MS).then(_ -> upload(partition, floor, upload, attempts - 1)));
+    return repeated(() -> upload.uploadPinned(pin, end, floor), UPLOAD_ATTEMPTS)
+        .accept(last ->
+            complete.put(
+                partition, new PartitionBackup(pin.view().start(), end, Optional.of(last))));
+  }
+
+  private <T> Async<T> repeated(Supplier<Async<T>> step, int attempts) {
+    return step.get()
+        .recover(e ->
+            attempts == 1 || BackupException.of(e).isPermanent() || isClosed
+                ? Async.failure(e)
+                : services.pause(RETRY_MS).then(_ -> repeated(step, attempts - 1)));
   }
 
   BackupRequest.Upload.Response progress(Function<PartitionId, PartitionUpload> uploads) {

@@ -1,5 +1,6 @@
 package io.dure.backup.upload;
 
+import io.dure.backup.core.SeriesRules;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
@@ -86,8 +87,40 @@ final class PartitionUpload {
 
   /** Uploads a pinned view, for as long as it stays pinned, and returns its last chunk. */
   Async<Chunk> uploadPinned(Pin pin, long end, BackupFloor floor) {
-    Function<BackupLog, LogView> view = log -> pin.viewIn(log).orElseThrow(() -> lost(log, pin));
+    Function<BackupLog, LogView> view = viewOf(pin);
     return exclusively(load(view).then(_ -> continuePinned(view, end, floor, true)));
+  }
+
+  /**
+   * Returns whether a series has records that compaction has removed from a pinned view, or has
+   * been replaced already. A log without removed offsets needs no request to the store. A corrupt
+   * log keeps its series, which may be the only intact copy.
+   */
+  Async<Boolean> isOutdated(Pin pin, long end, ChunkSeries series) {
+    var records = new RecordCount(services, id, viewOf(pin));
+    long start = pin.view().batchStart();
+    return records
+        .between(start, end)
+        .then(all -> {
+          if (all.isEmpty() || all.get() == end - start) {
+            return Async.of(false);
+          }
+          return exclusively(load(viewOf(pin)))
+              .map(known -> known.tip().filter(it -> it.chunk().series().equals(series)))
+              .then(tip ->
+                  tip.isEmpty()
+                      ? Async.of(true)
+                      : records
+                          .between(Math.max(start, tip.get().chunk().end()), end)
+                          .map(later ->
+                              later.isPresent()
+                                  && SeriesRules.hasRemovedRecords(
+                                      tip.get().state().records(), all.get() - later.get())));
+        });
+  }
+
+  private Function<BackupLog, LogView> viewOf(Pin pin) {
+    return log -> pin.viewIn(log).orElseThrow(() -> lost(log, pin));
   }
 
   private BackupException lost(BackupLog log, Pin pin) {

@@ -5,17 +5,26 @@ import io.dure.rpc.BackupRequest;
 import io.dure.runtime.partition.api.BackupLog;
 import java.util.Optional;
 
-/** A partition's records as of the start of a cut. */
-record Pin(int epoch, LogView view, double bytesPerOffset) {
+/**
+ * A partition's records as of the start of a cut.
+ *
+ * @param isCompacted whether compaction may have removed records, also under an earlier policy
+ */
+record Pin(int epoch, LogView view, double bytesPerOffset, boolean isCompacted) {
   static Pin of(BackupLog log) {
     LogView view = log.view();
     view.pin();
     long offsets = Math.max(1, log.highWatermark() - view.start());
-    return new Pin(log.epoch(), view, (double) log.sizeBytes() / offsets);
+    return new Pin(
+        log.epoch(),
+        view,
+        (double) log.sizeBytes() / offsets,
+        log.isCompacted() || view.hasCompactedOffsets());
   }
 
   BackupRequest.Range rangeTo(long end) {
-    return new BackupRequest.Range(view.start(), end, view.history(epoch, end).epochAt(end - 1));
+    return new BackupRequest.Range(
+        view.start(), end, view.history(epoch, end).epochAt(end - 1), isCompacted);
   }
 
   /** Estimates the size of a range of offsets. */

@@ -81,6 +81,7 @@ public final class Uploader {
   }
 
   public void registerWith(RequestHandlers peers) {
+    new SettingsReport(services).registerWith(peers);
     services.serve(peers, BackupRequest.Authorize.class, this::authorize);
     services.serve(peers, BackupRequest.Pin.class, this::pin);
     services.serve(peers, BackupRequest.Hold.class, it -> cutOf(it.cut()).hold());
@@ -154,7 +155,7 @@ public final class Uploader {
     if (request.floors().isPresent()) {
       Optional<UUID> token = claimOfCut;
       current
-          .upload(request.floors().get(), this::uploadOf)
+          .upload(request.floors().get(), request.compared(), this::uploadOf)
           .then(all ->
               token.map(it -> offloader.onUploaded(it, all)).orElse(Async.DONE).map(_ -> all))
           .map(complete -> new Upload.Response(Optional.empty(), true, 0, 0, complete))

@@ -5,6 +5,7 @@ import io.dure.backup.MemoryScratch;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Modified;
+import io.dure.base.NodeId;
 import io.dure.config.BackupKeys;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
@@ -12,6 +13,7 @@ import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.store.FaultyStore;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * The settings of a run. Some are below the minimum that an operator can set.
@@ -40,12 +42,22 @@ record BackupProfile(
   }
 
   CompleteBrokers brokers(SimScheduler scheduler, FaultyStore store, SimRng rng) {
+    return brokers(scheduler, store, rng, (_, settings) -> settings);
+  }
+
+  /**
+   * @param ofNode returns the settings of a node, given those of the profile
+   */
+  CompleteBrokers brokers(
+      SimScheduler scheduler,
+      FaultyStore store,
+      SimRng rng,
+      BiFunction<NodeId, BackupSettings, BackupSettings> ofNode) {
     BackupSettings settings =
         Modified.of(TestSettings.of(Map.of(BackupKeys.URL.key(), URL)))
             .with(BackupKeys.INTERVAL_MS, intervalMs)
             .with(BackupKeys.RETENTION_MS, retentionMs)
             .with(BackupKeys.REQUEST_TIMEOUT_MS, requestTimeoutMs)
-            .with(BackupKeys.SECRET, "a passphrase")
             .with(BackupKeys.CHUNK_BYTES, chunkBytes)
             .get();
     return new CompleteBrokers(
@@ -53,7 +65,12 @@ record BackupProfile(
         rng,
         (sim, services, handlers) ->
             new BackupFeature(
-                services, handlers, settings, store, store.workersOf(sim), new MemoryScratch()));
+                services,
+                handlers,
+                ofNode.apply(sim.id(), settings),
+                store,
+                store.workersOf(sim),
+                new MemoryScratch()));
   }
 
   /** Returns the settings of a topic whose tombstones and markers are purged soon. */

@@ -161,7 +161,8 @@ final class PointRules {
   private static void checkTransactions(Deployment site, StoredPoint found) {
     Map<List<Number>, Boolean> visible = new HashMap<>();
     for (RestorePoint.Topic topic : found.point().topics()) {
-      if (site.image().backup().restored().get(topic.id()).isPresent()) {
+      if (topic.kind() == RestorePoint.Kind.HIDDEN
+          || site.image().backup().restored().get(topic.id()).isPresent()) {
         continue;
       }
       for (int i = 0; i < topic.partitions().size(); i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.InternalTopics;
+import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
 import io.dure.model.BackupStatus;
 import io.dure.model.RestoreOptions;
@@ -135,6 +136,7 @@ class RestoreScenariosTest {
   @Test
   @Tag("slow")
   void everyUserIsRestoredWithAllCredentials() {
+    source.restartWith(BackupKeys.SECRET, "a passphrase", source.cluster.voters());
     var credential = Optional.of(new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 8_192));
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       source.admin.execute(
@@ -146,6 +148,7 @@ class RestoreScenariosTest {
     }
     StoredPoint point = source.point();
     ScriptedCluster target = newCluster();
+    target.restartWith(BackupKeys.SECRET, "a passphrase", target.cluster.voters());
     target.restore(point, RestoreOptions.CLUSTER);
     target.awaitRestore();
 

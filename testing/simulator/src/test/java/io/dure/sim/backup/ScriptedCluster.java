@@ -2,12 +2,14 @@ package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
+import io.dure.backup.store.BackupSettings;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
+import io.dure.config.Setting;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.state.TopicNames;
@@ -29,6 +31,7 @@ import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +57,7 @@ final class ScriptedCluster {
   final SimClient admin;
 
   private final List<Runnable> paused = new ArrayList<>();
+  private final Map<NodeId, Map<String, String>> startupSettings = new HashMap<>();
   private BiPredicate<NodeId, TypedRequest<?>> pauses = (_, _) -> false;
 
   /** Creates a cluster whose nodes have not started. */
@@ -65,7 +69,7 @@ final class ScriptedCluster {
             objects, scheduler, cluster.rng().split(), new Trace(scheduler, Trace.DISCARD));
     brokers =
         new BackupProfile(3_600_000, RETENTION_MS, 60_000, 8_000, 0, 0, FaultyStore.Faults.NONE)
-            .brokers(scheduler, store, cluster.rng().split());
+            .brokers(scheduler, store, cluster.rng().split(), this::settingsOf);
     brokers.setDispatch((to, request, send) -> {
       if (pauses.test(to, request)) {
         paused.add(send);
@@ -102,6 +106,29 @@ final class ScriptedCluster {
     admin.awaitServing();
     await("the first point", () -> !points().isEmpty());
     return this;
+  }
+
+  private BackupSettings settingsOf(NodeId node, BackupSettings common) {
+    Map<String, String> own = Map.copyOf(startupSettings.getOrDefault(node, Map.of()));
+    return new BackupSettings(
+        new Setting.Values() {
+          @Override
+          public <V> V get(Setting<V> setting) {
+            return setting.in(own).orElseGet(() -> common.values().get(setting));
+          }
+        });
+  }
+
+  /** Restarts these nodes together, with another value of a startup setting. */
+  void restartWith(Setting<?> setting, Object value, List<NodeId> nodes) {
+    nodes.forEach(cluster::stop);
+    for (NodeId node : nodes) {
+      startupSettings
+          .computeIfAbsent(node, _ -> new HashMap<>())
+          .put(setting.key(), value.toString());
+      cluster.start(node);
+    }
+    admin.awaitServing();
   }
 
   ClusterImage image() {

@@ -1,0 +1,57 @@
+package io.dure.backup.point;
+
+import io.dure.backup.core.SettingRules;
+import io.dure.backup.host.BackupServices;
+import io.dure.base.NodeId;
+import io.dure.config.BackupKeys;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.rpc.BackupRequest.DescribeSettings;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Collects the startup settings of all nodes during one term of the controller; see {@link
+ * SettingRules}. Confined to the home event loop.
+ */
+final class ReportedSettings {
+  private final BackupServices services;
+  private final Map<NodeId, DescribeSettings.Response> reported = new HashMap<>();
+  private final Set<NodeId> requested = new HashSet<>();
+
+  ReportedSettings(BackupServices services) {
+    this.services = services;
+  }
+
+  /** Requests the settings again. No point waits for the responses. */
+  void refresh() {
+    ClusterImage image = services.image();
+    for (BrokerImage broker : image.brokers()) {
+      NodeId node = broker.node();
+      if (image.isLive(node)
+          && FeatureLevel.RELEASE_0_3.isSupportedBy(broker)
+          && requested.add(node)) {
+        services
+            .request(node, new DescribeSettings())
+            .accept(it -> reported.put(node, it))
+            .andAlways(() -> requested.remove(node));
+      }
+    }
+  }
+
+  SettingRules.Readings readings() {
+    ClusterImage image = services.image();
+    Set<NodeId> nodes = new HashSet<>(image.voters());
+    image.brokers().forEach(it -> nodes.add(it.node()));
+    reported.keySet().retainAll(nodes);
+    return new SettingRules.Readings(
+        BackupKeys.RETENTION_MS.in(image.configs().ofAllBrokers()),
+        image.backup().history().retentionMs(),
+        nodes,
+        Map.copyOf(reported),
+        !reported.keySet().containsAll(requested));
+  }
+}

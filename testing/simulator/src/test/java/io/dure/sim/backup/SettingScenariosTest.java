@@ -1,0 +1,81 @@
+package io.dure.sim.backup;
+
+import static io.dure.sim.backup.ScriptedCluster.RETENTION_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.config.BackupKeys;
+import io.dure.controller.api.Command;
+import io.dure.metadata.ConfigResource;
+import io.dure.model.BackupStatus;
+import io.dure.rpc.BackupAdminRequest;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Brokers whose startup settings differ. */
+@Tag("slow")
+class SettingScenariosTest {
+  private final ScriptedCluster site = ScriptedCluster.of(3);
+  private final NodeId other = site.node(1);
+
+  private BackupStatus status() {
+    return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeBackup()));
+  }
+
+  private void passShorterRetention() {
+    for (int i = 0; i < 3; i++) {
+      site.cluster.runForMs(RETENTION_MS / 2);
+      site.point();
+    }
+  }
+
+  @Test
+  void controllerWithAShorterRetentionDeletesNoPoint() {
+    site.restartWith(BackupKeys.RETENTION_MS, 3_600_000, List.of(other));
+    StoredPoint point = site.point();
+    passShorterRetention();
+    assertThat(status().settingNotices())
+        .singleElement()
+        .asString()
+        .contains("3600000 on " + other.value());
+
+    site.cluster.stop(other);
+    List<NodeId> rest = site.cluster.voters().stream().filter(it -> !it.equals(other)).toList();
+    rest.forEach(site.cluster::stop);
+    rest.forEach(site.cluster::start);
+    passShorterRetention();
+
+    assertThat(point.exists()).isTrue();
+    assertThat(status().retentionMs()).isEqualTo(3_600_000);
+  }
+
+  @Test
+  void clusterWideRetentionTakesPrecedence() {
+    site.restartWith(BackupKeys.RETENTION_MS, 3_600_000, List.of(other));
+    StoredPoint point = site.point();
+    var change =
+        new Command.ConfigChange(BackupKeys.RETENTION_MS.key(), Command.Change.SET, "1000");
+    var target = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
+    site.admin.execute(
+        new Command.AlterConfigs(
+            List.of(new Command.Alteration(target, false, List.of(change))), false));
+
+    passShorterRetention();
+
+    assertThat(point.exists()).isFalse();
+    assertThat(status().settingNotices()).isEmpty();
+  }
+
+  @Test
+  void differentSecretsAreReported() {
+    site.restartWith(BackupKeys.SECRET, "one", List.of(other));
+    site.restartWith(BackupKeys.SECRET, "another", List.of(site.node(2)));
+    site.point();
+
+    assertThat(status().settingNotices())
+        .singleElement()
+        .asString()
+        .contains("none on", "secret 1 on", "secret 2 on");
+  }
+}
