@@ -2,6 +2,7 @@ package io.dure.backup.upload;
 
 import io.dure.backup.format.Secrets;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Workers;
 import io.dure.config.BackupKeys;
@@ -35,6 +36,9 @@ final class SettingsReport {
   }
 
   private Async<DescribeSettings.Response> describe() {
+    if (services.image().clusterId().isEmpty()) {
+      return Async.failure(BackupException.retriable("The node has not loaded the metadata yet."));
+    }
     BackupSettings settings = services.settings();
     Optional<String> secret = settings.text(BackupKeys.SECRET);
     String clusterId = services.image().clusterIdText();
