@@ -7,6 +7,7 @@ import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.RestoreOptions;
+import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.metadata.MetadataRecovery;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -177,7 +178,10 @@ class ResumedLogTest extends TierScenario {
     int first = epoch();
     Predicate<PeerMessage> isOfFirstEpoch =
         it -> isOf(id, it) && ((PeerMessage.Replication) it).message().epoch() == first;
-    Predicate<PeerMessage> isReplication = PeerMessage.Replication.class::isInstance;
+    Predicate<PeerMessage> isReplication =
+        it ->
+            it instanceof PeerMessage.Replication each
+                && (isOf(id, it) || each.message() instanceof ReplicaMessage.Append);
     site.cluster.dropMessages(isOfFirstEpoch);
     site.cluster.dropMessages(leader, isReplication.or(PeerMessage.Fence.class::isInstance));
     List<SimClient.Pending<AppendOutcome>> outcomes =
@@ -197,7 +201,11 @@ class ResumedLogTest extends TierScenario {
     }
     assertThat(outcomes).noneMatch(SimClient.Pending::isDone);
     site.cluster.dropMessages(leader, isReplication);
+    assertThat(site.image().isLive(leader)).isTrue();
+    site.await("the fence", () -> !site.admin.state(id).contains("Leading"));
+    site.cluster.runForMs(20);
     site.admin.execute(ELECT_UNCLEANLY);
+    assertThat(site.image().partition(id).orElseThrow().leader()).contains(leader);
     site.cluster.dropMessages(_ -> false);
     site.admin.controller().peerConnected(leader);
 
