@@ -193,7 +193,8 @@ final class RecoverCommand implements Callable<Integer> {
                 "outcome", Optional.ofNullable(outcomes.get(each.partition())),
                 "copies", each.asMaps(),
                 "wouldLead", each.wouldLead(),
-                "lacking", each.missingRecords()))
+                "lacking", each.missingRecords(),
+                "remoteEnd", each.remoteEnd()))
         .toList();
   }
 
@@ -211,6 +212,7 @@ final class RecoverCommand implements Callable<Integer> {
     terminalOutput.table(
         List.of("PARTITION", "SURVIVING REPLICAS", "LOST REPLICAS", "OUTCOME"), rows);
     SurvivingReplicas.unrecoverableHint(leaderless).ifPresent(terminalOutput::line);
+    leaderless.forEach(each -> each.remoteHint().ifPresent(terminalOutput::line));
     if (yes) {
       terminalOutput.line(
           "The recovery is recorded in audit.log in the controller's data directory. Missing"

@@ -104,6 +104,19 @@ record SurvivingReplicas(
     return furthest().map(Map.Entry::getKey);
   }
 
+  /** Returns the end (exclusive) of the remote records that the recovered partition would keep. */
+  Optional<Long> remoteEnd() {
+    return furthest().flatMap(it -> it.getValue().remoteEnd());
+  }
+
+  /** Returns a sentence about the {@link #remoteEnd}. */
+  Optional<String> remoteHint() {
+    return remoteEnd()
+        .map(end ->
+            "%s-%d keeps its records in tiered storage, up to offset %d."
+                .formatted(partition.topic(), partition.index(), end - 1));
+  }
+
   /** Returns the live brokers whose replica is offline because of a disk failure. */
   List<Integer> failedBrokers() {
     return partition.replicas().stream().filter(this::hasFailed).toList();

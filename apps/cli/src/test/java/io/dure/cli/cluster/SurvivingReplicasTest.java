@@ -36,7 +36,8 @@ class SurvivingReplicasTest {
   }
 
   private static ReplicaReport complete(int joinedEpoch, long end) {
-    return new ReplicaReport(joinedEpoch, joinedEpoch, 10, end, 2048, Optional.empty());
+    return new ReplicaReport(
+        joinedEpoch, joinedEpoch, 10, end, 2048, Optional.empty(), Optional.empty());
   }
 
   private List<String> lines() {
@@ -87,7 +88,14 @@ class SurvivingReplicasTest {
   void incompleteReplicaLeadsOnlyIfNoCompleteReplicaSurvives() {
     reports.put(
         1,
-        new ReplicaReport(INCOMPLETE, 7, 0, 95, 1, Optional.of("incomplete: a file is shorter")));
+        new ReplicaReport(
+            INCOMPLETE,
+            7,
+            0,
+            95,
+            1,
+            Optional.of("incomplete: a file is shorter"),
+            Optional.empty()));
     assertThat(survivors().wouldLead()).contains(1);
     assertThat(lines().getFirst()).contains("incomplete: a file is shorter; would become leader");
 
@@ -101,7 +109,14 @@ class SurvivingReplicasTest {
     reports.put(4, complete(-1, 40));
     reports.put(
         1,
-        new ReplicaReport(INCOMPLETE, -1, 0, 0, 0, Optional.of("incomplete: a file is missing")));
+        new ReplicaReport(
+            INCOMPLETE,
+            -1,
+            0,
+            0,
+            0,
+            Optional.of("incomplete: a file is missing"),
+            Optional.empty()));
     assertThat(survivors().wouldLead()).contains(4);
 
     reports.put(2, complete(3, 30));
@@ -109,12 +124,29 @@ class SurvivingReplicasTest {
     assertThat(survivors().missingRecords()).isEqualTo(10);
   }
 
+  /** A broker of release 0.2.0 reports no remote records, and would not keep them. */
+  @Test
+  void remoteRecordsAreKeptOnlyIfTheFutureLeaderReportsThem() {
+    reports.put(1, new ReplicaReport(6, 6, 0, 90, 1, Optional.empty(), Optional.of(3_000L)));
+    assertThat(survivors().remoteHint())
+        .contains("orders-0 keeps its records in tiered storage, up to offset 2999.");
+
+    reports.put(2, complete(7, 80));
+    assertThat(survivors().remoteHint()).isEmpty();
+  }
+
   @Test
   void replicaOnFailedDiskNeverLeads() {
     reports.put(
         1,
         new ReplicaReport(
-            INCOMPLETE, -1, -1, -1, 0, Optional.of("its disk has failed: I/O error")));
+            INCOMPLETE,
+            -1,
+            -1,
+            -1,
+            0,
+            Optional.of("its disk has failed: I/O error"),
+            Optional.empty()));
 
     assertThat(survivors().wouldLead()).isEmpty();
     assertThat(survivors().failedBrokers()).containsExactly(1);

@@ -7,6 +7,7 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.TopicImage;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
@@ -148,12 +149,14 @@ public final class ClusterReports {
     for (DescribeReplicas.Partition each : request.partitions()) {
       Optional<TopicImage> topic = cluster.image().topic(each.topic());
       if (topic.isPresent() && each.index() >= 0) {
+        var id = new PartitionId(topic.get().id(), each.index());
+        RemoteRange remote = cluster.image().backup().remoteOf(id);
         pending.open();
         partitions.describeLog(
-            new PartitionId(topic.get().id(), each.index()),
+            id,
             home,
             holding -> {
-              holding.ifPresent(held -> replicas.put(each, report(held)));
+              holding.ifPresent(held -> replicas.put(each, report(held, remote)));
               pending.close();
             });
       }
@@ -161,13 +164,16 @@ public final class ClusterReports {
     pending.close();
   }
 
-  private static ReplicaReport report(Partitions.LogSummary held) {
+  private static ReplicaReport report(Partitions.LogSummary held, RemoteRange remote) {
+    long end = remote.end();
+    boolean keepsRemote = end > 0 && held.start() <= end && remote.logStart(end) < end;
     return new ReplicaReport(
         held.joinedEpoch(),
         held.lastEpoch(),
         held.start(),
         held.end(),
         held.sizeBytes(),
-        held.flaw());
+        held.flaw(),
+        Optional.of(end).filter(_ -> keepsRemote));
   }
 }

@@ -187,7 +187,9 @@ class AdminApiTest {
             new DescribeReplicas.Partition("other", 0));
 
     assertThat(call(new DescribeReplicas(SELF, partitions)).replicas())
-        .containsExactly(Map.entry(open, new ReplicaReport(5, 4, 1, 70, 700, Optional.empty())));
+        .containsExactly(
+            Map.entry(
+                open, new ReplicaReport(5, 4, 1, 70, 700, Optional.empty(), Optional.empty())));
   }
 
   @Test
