@@ -3,6 +3,7 @@ package io.dure.log;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
+import java.util.function.IntToLongFunction;
 
 /**
  * Decides which segments have expired and when the active segment is old enough to roll. This class
@@ -25,6 +26,30 @@ final class LogRetention {
    * @param completed the offset below which no queue needs records
    */
   long retentionStartOffset(Retention retention, long committed, long completed, long wallMs) {
+    return expiredEnd(retention, committed, completed, wallMs, this::largestMs);
+  }
+
+  /**
+   * Like {@link #retentionStartOffset}, for records that remain in tiered storage. A segment whose
+   * largest timestamp is missing or in the future has the age of its file, as in Kafka
+   * (KAFKA-20609). It would otherwise keep all later segments on the disk.
+   */
+  long localStartOffset(Retention retention, long committed, long wallMs) {
+    IntToLongFunction timeMs =
+        index -> {
+          long largestMs = largestMs(index);
+          return largestMs >= 0 && largestMs <= wallMs
+              ? largestMs
+              : logState.segments.get(index).changeTimeMs();
+        };
+    return expiredEnd(retention, committed, Long.MAX_VALUE, wallMs, timeMs);
+  }
+
+  /**
+   * @param timeMs returns the time from which the age of a segment counts, given its index
+   */
+  private long expiredEnd(
+      Retention retention, long committed, long completed, long wallMs, IntToLongFunction timeMs) {
     long kept = logState.visibleStart();
     if (!retention.isLimited()) {
       return kept;
@@ -43,7 +68,7 @@ final class LogRetention {
       if (segment.sizeBytes() == 0
           || isSpared
           || end > committed
-          || (!tooMuch && wallMs <= expiryMs(i, retention))) {
+          || (!tooMuch && wallMs <= expiryMs(timeMs.applyAsLong(i), retention))) {
         break;
       }
       sizeBytes -= segment.sizeBytes();
@@ -53,11 +78,10 @@ final class LogRetention {
   }
 
   /**
-   * Returns the time at which a segment expires. Compaction may leave a segment without a
-   * timestamp, in which case the timestamp of the next segment that has one is used. If there is no
-   * such segment, only the size limit or DeleteRecords removes it.
+   * Returns the largest timestamp of a segment. Compaction may leave a segment without a timestamp,
+   * in which case that of the next segment that has one is used, or -1 if there is none.
    */
-  private long expiryMs(int index, Retention retention) {
+  private long largestMs(int index) {
     long largestMs = -1;
     for (int i = index; i < logState.segments.size() && largestMs < 0; i++) {
       largestMs =
@@ -67,8 +91,13 @@ final class LogRetention {
               .largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings())
               .timestampMs();
     }
-    long expiryMs = largestMs + retention.ms();
-    return retention.ms() < 0 || largestMs < 0 || expiryMs < 0 ? Long.MAX_VALUE : expiryMs;
+    return largestMs;
+  }
+
+  /** Returns when a segment expires. Without a time, only the size limit applies to it. */
+  private static long expiryMs(long timeMs, Retention retention) {
+    long expiryMs = timeMs + retention.ms();
+    return retention.ms() < 0 || timeMs < 0 || expiryMs < 0 ? Long.MAX_VALUE : expiryMs;
   }
 
   /**

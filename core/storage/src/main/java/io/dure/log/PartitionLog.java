@@ -461,11 +461,16 @@ public final class PartitionLog implements AutoCloseable {
    * committed} (exclusive) expire. If the entire active segment has expired, it is rolled first.
    */
   public long retentionStartOffset(long committed, long completed, long wallMs) {
-    return expiredEnd(settings().retention(), committed, completed, wallMs);
+    return rollIfExpired(
+        retention().retentionStartOffset(settings().retention(), committed, completed, wallMs));
   }
 
-  public long expiredEnd(Retention limits, long committed, long completed, long wallMs) {
-    long kept = retention().retentionStartOffset(limits, committed, completed, wallMs);
+  /** Like {@link #retentionStartOffset}, for the local limits of a tiered log. */
+  public long localStartOffset(Retention limits, long committed, long wallMs) {
+    return rollIfExpired(retention().localStartOffset(limits, committed, wallMs));
+  }
+
+  private long rollIfExpired(long kept) {
     if (kept == logState.history().end() && logState.active().sizeBytes() > 0) {
       appends().roll();
     }

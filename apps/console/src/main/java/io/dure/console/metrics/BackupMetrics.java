@@ -58,7 +58,8 @@ final class BackupMetrics {
     page.gauge("dure_tiered_remote_bytes", "Their size in the bucket", total.remoteBytes());
     // One partition of unknown age must not hide the others from an alert.
     long lagMs = led.stream().mapToLong(it -> it.uploadLagMs().orElse(0L)).max().orElse(0);
-    page.gauge("dure_tiered_upload_lag_seconds", "Oldest record not yet uploaded", lagMs / 1e3);
+    double lagSeconds = lagMs == 0 && total.uploadLagMs().isEmpty() ? Double.NaN : lagMs / 1e3;
+    page.gauge("dure_tiered_upload_lag_seconds", "Oldest record not yet uploaded", lagSeconds);
     long failing = led.stream().filter(it -> it.problem().isPresent()).count();
     page.gauge("dure_tiered_failing_partitions", "Those with a recent failure", failing);
   }

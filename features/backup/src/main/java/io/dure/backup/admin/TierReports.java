@@ -38,6 +38,11 @@ public record TierReports(BackupServices services, RecentProblems problems) {
   private static final long TIMEOUT_MS = 1_500;
 
   private static final int CONCURRENT_PARTITIONS = 64;
+  private static final int MAX_UNDATED_BATCHES = 16;
+
+  /** A producer's clock may be ahead by this much. */
+  private static final long MAX_CLOCK_SKEW_MS = 60_000;
+
   private static final DescribeTiers.Response NONE = new DescribeTiers.Response(Map.of());
 
   public void register(Operations table, RequestHandlers peers) {
@@ -121,13 +126,17 @@ public record TierReports(BackupServices services, RecentProblems problems) {
     });
   }
 
-  /** Returns the age of the first batch from {@code offset} on, or 0 if there is none. */
+  /**
+   * Returns the age of the first batch from {@code offset} on, which is 0 only if there is none. A
+   * timestamp that is missing or in the future says nothing, so a later batch is used instead.
+   */
   private static Optional<Long> ageMs(LeaderLog log, long offset, long wallMs) {
     if (offset < 0) {
       return Optional.empty();
     }
     long next = Math.max(offset, log.startOffset());
-    while (next < log.highWatermark()) {
+    int undated = 0;
+    while (next < log.highWatermark() && undated < MAX_UNDATED_BATCHES) {
       LogSlice slice = log.read(next, 1, Isolation.READ_UNCOMMITTED).slice();
       if (slice.sizeBytes() == 0) {
         return Optional.empty();
@@ -135,10 +144,13 @@ public record TierReports(BackupServices services, RecentProblems problems) {
         ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
         slice.file().read(slice.position(), header);
         long timeMs = BatchFormat.firstTimestamp(header, 0);
-        return timeMs < 0 ? Optional.empty() : Optional.of(Math.max(0, wallMs - timeMs));
+        if (timeMs >= 0 && timeMs <= wallMs + MAX_CLOCK_SKEW_MS) {
+          return Optional.of(Math.max(1, wallMs - timeMs));
+        }
+        undated++;
       }
       next = slice.end();
     }
-    return Optional.of(0L);
+    return undated == 0 ? Optional.of(0L) : Optional.empty();
   }
 }

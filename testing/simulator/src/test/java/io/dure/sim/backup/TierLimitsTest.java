@@ -12,8 +12,12 @@ import io.dure.broker.request.ResourcePermission;
 import io.dure.config.BackupKeys;
 import io.dure.config.Setting;
 import io.dure.controller.api.Command;
+import io.dure.log.format.BatchBuilder;
+import io.dure.memory.Budget;
+import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ConfigResource;
 import io.dure.model.RestoreOptions;
+import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -21,6 +25,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimDisk;
+import io.dure.sim.broker.Client;
 import io.dure.wire.WireError;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +37,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tiered topics at the limits of rates, memory and disks, and what operators see of failures. */
 class TierLimitsTest extends TierScenario {
+  private static final long YEAR_MS = 365 * 86_400_000L;
+
   private void limit(Setting<Long> rate, long bytesPerSecond) {
     configureBrokers(rate.key(), Long.toString(bytesPerSecond));
   }
@@ -116,6 +123,71 @@ class TierLimitsTest extends TierScenario {
     offload(49);
     site.produce("t", "k=last");
     assertThat(values("t", 0)).hasSize(51).endsWith("last");
+  }
+
+  @Test
+  void exhaustedBudgetDelaysOnlyTheRestoreThatNeedsIt() {
+    createOffloaded();
+    List<MemoryBudget> budgets =
+        site.cluster.voters().stream()
+            .map(it -> site.cluster.sim(it).node().memory().of(Budget.BACKUP))
+            .toList();
+    budgets.forEach(it -> it.add(it.limitBytes()));
+
+    site.restore(
+        site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
+    site.cluster.runForMs(15_000);
+    site.produce("t", "k=4");
+    offload(4);
+    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
+    assertThat(site.image().backup().runningRestore()).isPresent();
+
+    budgets.forEach(it -> it.release(it.limitBytes()));
+    site.awaitRestore();
+    assertThat(values("copy", 0)).containsExactly("0", "1", "2", "3");
+  }
+
+  private void produceAt(long timeMs) {
+    site.configure("t", "message.timestamp.after.max.ms", Long.toString(2 * YEAR_MS));
+    site.call(() ->
+        site.client.produce(
+            "t",
+            id(),
+            Client.add(new BatchBuilder(), "k", Optional.of("v"), timeMs),
+            Optional.empty()));
+  }
+
+  /** KAFKA-20609. */
+  @Test
+  void recordFromTheFutureLeavesTheDisksButDoesNotExpire() {
+    var settings =
+        Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "retention.ms", "1000");
+    site.create("t", settings, leader);
+    produceAt(site.wallMs() + YEAR_MS);
+    site.produce("t", "k=1", "k=2");
+    site.cluster.runForMs(10);
+
+    offload(3);
+    site.cluster.runForMs(2_000);
+    site.point();
+    site.cluster.runForMs(2_000);
+
+    assertThat(values("t", 0)).containsExactly("v", "1", "2");
+  }
+
+  @Test
+  void uploadLagIsZeroOnlyIfAllRecordsAreUploaded() {
+    createOffloaded();
+    site.await("the upload", () -> usage().uploadLagMs().equals(Optional.of(0L)));
+
+    produceAt(site.wallMs() + YEAR_MS);
+    assertThat(usage().uploadLagMs()).isEmpty();
+
+    produceAt(site.wallMs() + 5_000);
+    assertThat(usage().uploadLagMs()).contains(1L);
+
+    site.cluster.runForMs(8_000);
+    assertThat(usage().uploadLagMs().orElseThrow()).isBetween(3_000L, 3_500L);
   }
 
   /** aiven#562. */
@@ -229,9 +301,12 @@ class TierLimitsTest extends TierScenario {
   }
 
   private Optional<String> problem() {
+    return usage().problem();
+  }
+
+  private TierUsage usage() {
     return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeTiers(List.of("t"))))
         .total("t", 1)
-        .orElseThrow()
-        .problem();
+        .orElseThrow();
   }
 }

@@ -59,8 +59,8 @@ public record HostedBackupLog(ReplicaHost host) implements BackupLog {
   public long expiredEnd(Retention limits, long limit) {
     Clock clock = host.services().context().clock();
     long wallMs = clock.wallIsPlausible() ? clock.wallMs() : Long.MIN_VALUE;
-    return change(() ->
-        host.log().expiredEnd(limits, Math.min(limit, highWatermark()), Long.MAX_VALUE, wallMs));
+    return change(
+        () -> host.log().localStartOffset(limits, Math.min(limit, highWatermark()), wallMs));
   }
 
   @Override
