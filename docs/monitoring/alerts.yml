@@ -131,6 +131,41 @@ groups:
         annotations:
           summary: "restore points cannot be taken or expired"
           what_to_do: "./dure backup status shows the cause."
+      - alert: DureRecordsUnreadable
+        expr: max(dure_backup_unreadable_ranges) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "consumers cannot read {{ $value }} ranges of tiered records, because objects are missing or damaged"
+          what_to_do: "./dure backup status names the objects. Put them back, or give up their records with ./dure backup accept-damage."
+      - alert: DureBackupDamaged
+        expr: max(dure_backup_damaged_ranges) > 0 unless max(dure_backup_unreadable_ranges) == max(dure_backup_damaged_ranges)
+        labels: {severity: warning}
+        annotations:
+          summary: "restore points lack {{ $value }} ranges of offsets, because objects are missing or damaged"
+          what_to_do: "./dure backup status names the objects. Put them back, or run ./dure backup accept-damage."
+      - alert: DureBackupUnchecked
+        expr: >-
+          max(dure_backup_check_failing) > 0 or (max(dure_backup_point_age_seconds)
+          unless max(dure_backup_check_age_seconds) <= 6 * 3600 + 3 * max(dure_backup_interval_seconds))
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "the backup is not being checked for missing objects, so damage is unknown"
+          what_to_do: "./dure backup status shows the cause."
+      - alert: DureBackupPurgePending
+        expr: max(dure_backup_pending_purges) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "the backup still has the records of {{ $value }} purged topics"
+          what_to_do: "./dure backup status shows why they are not deleted."
+      - alert: DureRestoreFailing
+        expr: max(dure_restore_failing) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "a restore is failing, and its topics are unavailable"
+          what_to_do: "./dure backup status shows the cause. ./dure backup restore --cancel ends the restore."
       - alert: DureTieredStorageFailing
         expr: max(dure_tiered_failing_partitions) > 0
         for: 15m

@@ -440,6 +440,78 @@ tests:
           - {labels: '{alertname="DureBackupOld"}', value: 1}
           - {labels: '{alertname="DureBackupFailing"}', value: 1}
           - {labels: '{alertname="DureTieredStorageFailing"}', value: 1}
+  - name: a checked backup that still needs another location
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x70'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '200x70'}
+      - {series: 'dure_backup_check_age_seconds{instance="a"}', values: '3600x70'}
+      - {series: 'dure_backup_check_failing{instance="a"}', values: '0x70'}
+      - {series: 'dure_backup_damaged_ranges{instance="a"}', values: '0x70'}
+      - {series: 'dure_backup_unreadable_ranges{instance="a"}', values: '0x70'}
+      - {series: 'dure_backup_other_location_bytes{instance="a"}', values: '1000x70'}
+      - {series: 'dure_backup_pending_purges{instance="a"}', values: '0x70'}
+      - {series: 'dure_restore_failing{instance="a"}', values: '0x70'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples: []
+  - name: a backup has never been checked
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x70'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '200x70'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="DureBackupUnchecked"}', value: 1}
+  - name: the last check of a backup is old
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_interval_seconds{instance="a"}', values: '300x70'}
+      - {series: 'dure_backup_point_age_seconds{instance="a"}', values: '200x70'}
+      - {series: 'dure_backup_check_age_seconds{instance="a"}', values: '30000+60x70'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="DureBackupUnchecked"}', value: 1}
+  - name: tiered records are lost, and from minute 6 also objects of restore points
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_damaged_ranges{instance="a"}', values: '1x5 2x5'}
+      - {series: 'dure_backup_unreadable_ranges{instance="a"}', values: '1x11'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="DureRecordsUnreadable"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="DureRecordsUnreadable"}', value: 1}
+          - {labels: '{alertname="DureBackupDamaged"}', value: 1}
+  - name: a failing restore, a failing check and a pending purge
+    interval: 1m
+    input_series:
+      - {series: 'dure_restore_failing{instance="a"}', values: '1x70'}
+      - {series: 'dure_backup_check_failing{instance="a"}', values: '1x70'}
+      - {series: 'dure_backup_pending_purges{instance="a"}', values: '1x70'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="DureRestoreFailing"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="DureRestoreFailing"}', value: 1}
+          - {labels: '{alertname="DureBackupUnchecked"}', value: 1}
+          - {labels: '{alertname="DureBackupPurgePending"}', value: 1}
   - name: a link that is broken in one direction from minute 2, and an offline broker
     interval: 10s
     input_series:

@@ -4,6 +4,7 @@ import {h, renew} from '../dom.js';
 import {get} from '../net.js';
 import {silentBroker} from '../outage.js';
 import {t, tn, currentLanguage} from '../words.js';
+import {backupFacts} from './backup.js';
 
 const EVERY_MS = 3000;
 const KIND = {HIGH: 'bad', MEDIUM: 'warn', LOW: 'good'};
@@ -38,12 +39,13 @@ export const findingOf = f => [
 
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
-  main.append(h('div', {class: 'head'}, h('h1', {}, t('health'))), body);
+  const backupCard = h('section', {class: 'card', id: 'backup', hidden: true});
+  main.append(h('div', {class: 'head'}, h('h1', {}, t('health'))), body, backupCard);
   let asked = 0;
 
   async function load(state) {
     asked = Date.now();
-    const {findings} = await get('findings');
+    const {findings, backup} = await get('findings');
     state.findings = findings;
     renew(
       body,
@@ -52,6 +54,8 @@ export function open(main) {
         : h('p', {class: 'empty'}, h('b', {class: 'goodtext'}, t('nofindings'))),
       h('p', {class: 'soft'}, t('checked')),
     );
+    backupCard.hidden = !backup;
+    if (backup) renew(backupCard, backupFacts(backup));
   }
 
   return {
@@ -60,6 +64,7 @@ export function open(main) {
         try {
           await load(state);
         } catch (failure) {
+          backupCard.hidden = true;
           renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
         }
       }

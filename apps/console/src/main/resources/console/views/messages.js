@@ -120,6 +120,7 @@ export function messages(topic, values) {
       answer: null,
       scope: null,
       unreadable: new Set(),
+      lost: new Map(),
       rest: '',
       after: '',
       total: 0,
@@ -248,6 +249,7 @@ export function messages(topic, values) {
   function take(answer) {
     const first = !shown.answer;
     answer.unreadable.forEach(p => shown.unreadable.add(p));
+    answer.lost.forEach(range => shown.lost.set(range.partition, range));
     shown.answer = {...answer, unreadable: [...shown.unreadable]};
     shown.decodeError ||= answer.decodeError ?? '';
     shown.unexamined += answer.unexamined;
@@ -323,6 +325,7 @@ export function messages(topic, values) {
             h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])})),
           )
         : null,
+      missing ? null : [...shown.lost.values()].map(lostNote),
       [...notices.values()].map(notice => h('p', {class: 'notice'}, noticeOf(notice))),
       decodeError && !unexamined ? h('p', {class: 'warntext'}, t('rec_notdecoded', {why: decodeError})) : null,
       scope && scope.asked < scope.partitions && !wanted.partition
@@ -344,6 +347,18 @@ export function messages(topic, values) {
             t(searching ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer'),
           )
         : null,
+    );
+  }
+
+  /** Names tiered records whose object is missing or damaged, and links to the records after them. */
+  function lostNote({partition, from, end}) {
+    const href = addressOf({...wanted, partition: String(partition), from: 'offset:' + end, live: false, open: ''});
+    return h(
+      'p',
+      {class: 'badtext'},
+      t('rec_lost', {partition, from, last: end - 1}),
+      ' ',
+      h('a', {href}, t('rec_afterlost', {end})),
     );
   }
 

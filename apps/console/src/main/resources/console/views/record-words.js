@@ -41,6 +41,9 @@ addWords({
     rec_records: '{n} records',
     rec_partitions_1: '1 partition',
     rec_partitions: '{n} partitions',
+    rec_lost:
+      'The offsets {from} to {last} of partition {partition} cannot be read, because an object in tiered storage is missing or damaged. The Health view names it.',
+    rec_afterlost: 'Continue at offset {end}',
     rec_tiers: '{local} local, {remote} remote',
     rec_uploaded: 'all records uploaded',
     rec_uploadlag: 'upload lag {age}',
@@ -120,6 +123,9 @@ addWords({
     rec_actions: '작업',
     rec_records: '레코드 {n}개',
     rec_partitions: '파티션 {n}개',
+    rec_lost:
+      '계층형 스토리지의 객체가 없거나 손상되어 파티션 {partition}의 오프셋 {from}~{last} 구간을 읽을 수 없습니다. 해당 객체는 상태 점검 화면에 표시됩니다.',
+    rec_afterlost: '오프셋 {end}부터 계속 읽기',
     rec_tiers: '로컬 {local}, 원격 {remote}',
     rec_uploaded: '모든 레코드 업로드됨',
     rec_uploadlag: '업로드 지연 {age}',

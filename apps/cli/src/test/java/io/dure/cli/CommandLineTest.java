@@ -94,7 +94,8 @@ class CommandLineTest {
   void backupCommandsHaveHelpAndJsonOutput() {
     var commands = DureCommand.line("backup").getSubcommands().get("backup").getSubcommands();
 
-    assertThat(commands).containsOnlyKeys("status", "create", "list", "verify", "restore");
+    assertThat(commands)
+        .containsOnlyKeys("status", "create", "list", "verify", "accept-damage", "restore");
     assertThat(commands.values())
         .allSatisfy(it ->
             assertThat(it.getUsageMessage(Ansi.OFF))

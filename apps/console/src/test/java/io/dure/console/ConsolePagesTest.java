@@ -17,6 +17,7 @@ import io.dure.doctor.SampleBackup;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
 import io.dure.text.MoveTexts;
@@ -345,12 +346,20 @@ class ConsolePagesTest {
 
     assertThat(backupSeries(backup))
         .containsExactly(
+            "dure_backup_check_age_seconds 1.5",
+            "dure_backup_check_failing 0.0",
+            "dure_backup_check_timestamp_seconds 998.5",
+            "dure_backup_damaged_ranges 0.0",
             "dure_backup_failing 0.0",
             "dure_backup_hold_seconds 0.02",
             "dure_backup_interval_seconds 60.0",
+            "dure_backup_other_location_bytes 0.0",
+            "dure_backup_pending_purges 0.0",
             "dure_backup_point_age_seconds 1.5",
             "dure_backup_point_timestamp_seconds 998.5",
+            "dure_backup_unreadable_ranges 0.0",
             "dure_restore_copied_offsets 40.0",
+            "dure_restore_failing 0.0",
             "dure_restore_offsets 100.0");
     backup.expiryProblem = SampleBackup.problem(false, 0);
     assertThat(backupSeries(backup)).contains("dure_backup_failing 1.0");
@@ -363,10 +372,33 @@ class ConsolePagesTest {
 
     assertThat(get("/metrics").body()).doesNotContain("dure_backup");
     assertThat(backupSeries(SampleBackup.disabled())).isEmpty();
-    assertThat(backupSeries(backup)).containsExactly("dure_backup_interval_seconds 60.0");
-    backup.problem = SampleBackup.problem(false, 0);
     assertThat(backupSeries(backup))
-        .containsExactly("dure_backup_failing 1.0", "dure_backup_interval_seconds 60.0");
+        .containsExactly(
+            "dure_backup_interval_seconds 60.0",
+            "dure_backup_other_location_bytes 0.0",
+            "dure_backup_pending_purges 0.0",
+            "dure_restore_failing 0.0");
+    backup.problem = SampleBackup.problem(false, 0);
+    assertThat(backupSeries(backup)).contains("dure_backup_failing 1.0");
+  }
+
+  @Test
+  void damageAndFailuresHaveSeriesBeforeTheFirstCheck() throws Exception {
+    node.brokers(1);
+    var backup = new SampleBackup().damaged("logs", true).damaged("orders", false);
+    backup.restoring(BackupStatus.Phase.RUNNING, SampleBackup.problem(true, 0));
+    backup.checkProblem = SampleBackup.problem(false, 0);
+    backup.otherLocations = List.of(new BackupHealth.Location("s3://old/id", 3, 1_000));
+    backup.pendingPurges = List.of(FakeNode.topicId("purged"));
+
+    assertThat(backupSeries(backup))
+        .contains(
+            "dure_backup_check_failing 1.0",
+            "dure_backup_damaged_ranges 2.0",
+            "dure_backup_other_location_bytes 1000.0",
+            "dure_backup_pending_purges 1.0",
+            "dure_backup_unreadable_ranges 1.0",
+            "dure_restore_failing 1.0");
   }
 
   @Test

@@ -20,12 +20,12 @@ import io.dure.base.TopicId;
 import io.dure.broker.request.ResourcePermission;
 import io.dure.console.FakeNode;
 import io.dure.console.node.Doctor;
+import io.dure.doctor.SampleBackup;
 import io.dure.metadata.Access;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.backup.RestoredTopic;
-import io.dure.model.BackupStatus;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.model.LagProblem;
@@ -206,6 +206,9 @@ final class AdminExamples {
         of(mirrored(PROMOTE), alter, onCopy(WRITE)),
         of(AdminExamples::cancelPromotion, alter),
         of(AdminExamples::describeBackup, describe),
+        of(AdminExamples::describeDamage, describe, topic(DESCRIBE)).hiding(TOPIC),
+        of(AdminExamples::acceptDamage, alter),
+        of(AdminExamples::acceptTieredDamage, alter, topic(DELETE)),
         of(AdminExamples::describeTiers, topic(DESCRIBE)).hiding(TOPIC),
         of(AdminExamples::createPoint, alter),
         of(withPoint(new BackupAdminRequest.ListRestorePoints(Optional.empty())), alter),
@@ -238,30 +241,40 @@ final class AdminExamples {
     return new Doctor(new FakeNode(), () -> STUCK, Runnable::run);
   }
 
-  private static AdminRequest<?> describeBackup(AuthorizationFixture fixture) {
-    var status =
-        new BackupStatus(
-            CONTROLLER,
-            0,
-            0,
-            Optional.of(POINT.url()),
-            1,
-            1,
-            true,
-            0,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Optional.empty());
+  private static AdminRequest<?> describeDamage(AuthorizationFixture fixture) {
+    var backup = new SampleBackup().withPoint(0).damaged(TOPIC, true);
+    return describeBackup(fixture, backup);
+  }
+
+  private static AdminRequest<?> acceptDamage(AuthorizationFixture fixture) {
     fixture
         .cluster
         .handlersOf(CONTROLLER)
         .register(
-            BackupRequest.Describe.class, (_, respond) -> respond.accept(Optional.of(status)));
+            BackupRequest.Accept.class,
+            (request, respond) -> {
+              fixture.remoteChanges.add(request);
+              respond.accept(
+                  Optional.of(new BackupRequest.Accept.Response(Optional.empty(), false, 100)));
+            });
+    TopicId id = fixture.cluster.image().topic(TOPIC).orElseThrow().id();
+    return new BackupAdminRequest.AcceptDamage(new PartitionId(id, 0), 100, 200);
+  }
+
+  private static AdminRequest<?> acceptTieredDamage(AuthorizationFixture fixture) {
+    describeTiers(fixture);
+    return acceptDamage(fixture);
+  }
+
+  private static AdminRequest<?> describeBackup(AuthorizationFixture fixture) {
+    return describeBackup(fixture, new SampleBackup());
+  }
+
+  private static AdminRequest<?> describeBackup(AuthorizationFixture fixture, SampleBackup backup) {
+    fixture
+        .cluster
+        .handlersOf(CONTROLLER)
+        .register(BackupRequest.Describe.class, (_, respond) -> respond.accept(backup.reported()));
     return new BackupAdminRequest.DescribeBackup();
   }
 

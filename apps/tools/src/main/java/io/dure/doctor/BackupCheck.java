@@ -2,6 +2,8 @@ package io.dure.doctor;
 
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
+import io.dure.model.BackupHealth;
+import io.dure.model.BackupHealth.Damage;
 import io.dure.model.BackupStatus;
 import io.dure.model.TierUsage;
 import io.dure.text.PrintableText;
@@ -16,6 +18,10 @@ import java.util.TreeMap;
 public final class BackupCheck {
   private static final int MAX_INTERVALS = 3;
   private static final int MAX_TOPICS = 5;
+  private static final int MAX_RANGES = 5;
+
+  /** The controller checks the objects about once an hour. */
+  private static final long MAX_CHECK_AGE_MS = 6 * 3_600_000;
 
   /** A shorter failure is usually caused by an election. */
   private static final long TOLERATED_MS = 30_000;
@@ -25,6 +31,14 @@ public final class BackupCheck {
   /** Returns the age of the newest point, if one is known. */
   public static Optional<Long> ageMs(BackupStatus status) {
     return status.newest().map(it -> Math.max(0, status.nowMs() - it.timeMs()));
+  }
+
+  /** Returns the time since the last complete check of the objects began, if there is one. */
+  public static Optional<Long> checkAgeMs(BackupStatus status) {
+    return status
+        .health()
+        .flatMap(BackupHealth::checkedMs)
+        .map(ms -> Math.max(0, status.nowMs() - ms));
   }
 
   public static List<Finding> of(BackupStatus status) {
@@ -38,6 +52,13 @@ public final class BackupCheck {
         .ifPresent(age -> found.add(Finding.of(Code.BACKUP_OLD, Severity.MEDIUM, "time", age)));
     failure(Code.BACKUP_FAILING, status.problem(), status).ifPresent(found::add);
     failure(Code.BACKUP_EXPIRY_FAILING, status.expiryProblem(), status).ifPresent(found::add);
+    check(status).ifPresent(found::add);
+    status
+        .health()
+        .ifPresent(health -> {
+          found.addAll(damage(health));
+          health.otherLocations().forEach(it -> found.add(needs(it)));
+        });
     if (!status.settingNotices().isEmpty()) {
       String detail = PrintableText.escape(String.join(" ", status.settingNotices()));
       found.add(Finding.of(Code.BACKUP_SETTINGS_DIFFER, Severity.LOW, "detail", detail));
@@ -69,6 +90,66 @@ public final class BackupCheck {
                     Finding.of(Code.TIERS_FAILING, Severity.HIGH, "topic", topic, "detail", it))
                 .ifPresent(found::add));
     return found.stream().limit(MAX_TOPICS).toList();
+  }
+
+  /** Returns why damage may be unknown. A backup without a known point has its own finding. */
+  private static Optional<Finding> check(BackupStatus status) {
+    if (status.url().isEmpty() || status.newest().isEmpty()) {
+      return Optional.empty();
+    } else if (status.health().isEmpty()) {
+      // A warning would stop a rolling upgrade that waits for a healthy cluster.
+      return Optional.of(Finding.of(Code.BACKUP_CHECK_UNSUPPORTED, Severity.LOW));
+    }
+    Optional<Finding> failing =
+        failure(Code.BACKUP_CHECK_FAILING, status.health().get().checkProblem(), status);
+    if (failing.isPresent()) {
+      return failing;
+    } else if (checkAgeMs(status).isEmpty()) {
+      return Optional.of(Finding.of(Code.BACKUP_UNCHECKED, Severity.MEDIUM));
+    }
+    return checkAgeMs(status)
+        .filter(ms -> ms > MAX_CHECK_AGE_MS + MAX_INTERVALS * status.intervalMs())
+        .map(ms ->
+            Finding.of(Code.BACKUP_CHECK_OLD, Severity.MEDIUM, "time", Units.formatDuration(ms)));
+  }
+
+  /** Returns a finding for each of the first damaged ranges, and one that counts the others. */
+  private static List<Finding> damage(BackupHealth health) {
+    List<Damage> listed = health.damage().stream().limit(MAX_RANGES).toList();
+    List<Finding> found = new ArrayList<>(listed.stream().map(BackupCheck::damage).toList());
+    int others = health.damagedRanges() - listed.size();
+    if (others > 0) {
+      boolean isUnreadable =
+          health.unreadableRanges() > listed.stream().filter(Damage::isUnreadable).count();
+      found.add(
+          Finding.of(
+              Code.BACKUP_DAMAGE_UNLISTED,
+              isUnreadable ? Severity.HIGH : Severity.MEDIUM,
+              "count",
+              String.valueOf(others)));
+    }
+    return found;
+  }
+
+  private static Finding damage(Damage damage) {
+    return new Finding(
+        damage.isUnreadable() ? Code.RECORDS_UNREADABLE : Code.BACKUP_DAMAGED,
+        damage.isUnreadable() ? Severity.HIGH : Severity.MEDIUM,
+        Map.of(
+            "topic", PrintableText.escape(damage.topic()),
+            "index", String.valueOf(damage.partition()),
+            "from", String.valueOf(damage.from()),
+            "last", String.valueOf(damage.end() - 1),
+            "detail", PrintableText.escape(damage.cause())));
+  }
+
+  private static Finding needs(BackupHealth.Location location) {
+    return new Finding(
+        Code.BACKUP_NEEDS_LOCATION,
+        Severity.LOW,
+        Map.of(
+            "url", PrintableText.escape(location.url()),
+            "count", String.valueOf(location.partitions())));
   }
 
   private static Optional<Finding> failure(

@@ -7,6 +7,8 @@ import io.dure.doctor.Finding.Code;
 /** The English texts of findings. */
 final class EnglishFindings {
   private static final String SEE_BACKUP = "For details, run: " + DURE + " backup status";
+  private static final String ACCEPT_DAMAGE =
+      DURE + " backup accept-damage --topic={topic} --partition {index}";
 
   private EnglishFindings() {}
 
@@ -365,6 +367,39 @@ final class EnglishFindings {
           new FindingText("Topics are unavailable until their restore ends.", SEE_BACKUP);
       case BACKUP_FAILING -> new FindingText("The backup is failing.", "{detail}");
       case TIERS_FAILING -> new FindingText("Tiered storage fails for topic {topic}.", "{detail}");
+      case RECORDS_UNREADABLE ->
+          new FindingText(
+              "Consumers cannot read the offsets {from} to {last} of {topic}-{index}.",
+              "{detail} Put the object back, or give up these records with: " + ACCEPT_DAMAGE);
+      case BACKUP_DAMAGED ->
+          new FindingText(
+              "Restore points lack the offsets {from} to {last} of {topic}-{index}.",
+              "{detail} Put the object back, or accept the damage of these points with: "
+                  + ACCEPT_DAMAGE);
+      case BACKUP_DAMAGE_UNLISTED ->
+          new FindingText(
+              "The backup has {count} damaged {count:range|ranges} that {count:is|are} not listed here.",
+              "As a user who may describe all topics, run: " + DURE + " backup status");
+      case BACKUP_CHECK_FAILING ->
+          new FindingText("The check for missing objects in the backup is failing.", "{detail}");
+      case BACKUP_UNCHECKED ->
+          new FindingText(
+              "The controller has not yet checked the backup for missing objects.", SEE_BACKUP);
+      case BACKUP_CHECK_OLD ->
+          new FindingText(
+              "The backup was last checked for missing objects {time} ago.", SEE_BACKUP);
+      case BACKUP_CHECK_UNSUPPORTED ->
+          new FindingText(
+              "The backup was not checked for missing objects, because the controller runs an earlier release.",
+              "Complete the upgrade, or run: " + DURE + " backup verify");
+      case BACKUP_PURGE_PENDING ->
+          new FindingText(
+              "The backup still has the records of {count} purged {count:topic|topics} after {time}.",
+              SEE_BACKUP);
+      case BACKUP_NEEDS_LOCATION ->
+          new FindingText(
+              "Tiered records of {count} {count:partition|partitions} are still read from {url}.",
+              "Keep that location until the cluster has copied them. " + SEE_BACKUP);
       case BACKUP_NO_POINT -> new FindingText("No restore point is known yet.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("The newest restore point is {time} old.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING ->

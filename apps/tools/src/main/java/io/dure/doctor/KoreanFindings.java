@@ -7,6 +7,8 @@ import io.dure.doctor.Finding.Code;
 /** The Korean texts of findings. */
 final class KoreanFindings {
   private static final String SEE_BACKUP = "자세한 내용을 확인하세요: " + DURE + " backup status";
+  private static final String ACCEPT_DAMAGE =
+      DURE + " backup accept-damage --topic={topic} --partition {index}";
 
   private KoreanFindings() {}
 
@@ -314,6 +316,31 @@ final class KoreanFindings {
       case RESTORE_RUNNING -> new FindingText("복원 중입니다. 끝날 때까지 해당 토픽을 사용할 수 없습니다.", SEE_BACKUP);
       case BACKUP_FAILING -> new FindingText("백업이 실패하고 있습니다.", "{detail}");
       case TIERS_FAILING -> new FindingText("토픽 {topic}의 계층형 스토리지가 실패하고 있습니다.", "{detail}");
+      case RECORDS_UNREADABLE ->
+          new FindingText(
+              "컨슈머가 {topic}-{index} 파티션의 오프셋 {from}~{last} 구간을 읽을 수 없습니다.",
+              "{detail} 객체를 원래 위치에 되돌려 놓거나, 해당 레코드를 포기하려면 실행하세요: " + ACCEPT_DAMAGE);
+      case BACKUP_DAMAGED ->
+          new FindingText(
+              "복원 지점에 {topic}-{index} 파티션의 오프셋 {from}~{last} 구간이 없습니다.",
+              "{detail} 객체를 원래 위치에 되돌려 놓거나, 해당 복원 지점의 손상을 수용하려면 실행하세요: " + ACCEPT_DAMAGE);
+      case BACKUP_DAMAGE_UNLISTED ->
+          new FindingText(
+              "여기에 표시되지 않은 손상 구간이 백업에 {count}개 있습니다.",
+              "모든 토픽을 조회할 수 있는 사용자로 실행하세요: " + DURE + " backup status");
+      case BACKUP_CHECK_FAILING -> new FindingText("백업의 누락 객체 검사가 실패하고 있습니다.", "{detail}");
+      case BACKUP_UNCHECKED -> new FindingText("컨트롤러가 아직 백업의 누락 객체를 검사하지 않았습니다.", SEE_BACKUP);
+      case BACKUP_CHECK_OLD -> new FindingText("백업의 누락 객체를 마지막으로 검사한 것이 {time} 전입니다.", SEE_BACKUP);
+      case BACKUP_CHECK_UNSUPPORTED ->
+          new FindingText(
+              "컨트롤러가 이전 릴리스여서 백업의 누락 객체를 검사하지 못했습니다.",
+              "업그레이드를 완료하거나 다음을 실행하세요: " + DURE + " backup verify");
+      case BACKUP_PURGE_PENDING ->
+          new FindingText("영구 삭제한 토픽 {count}개의 레코드가 {time} 후에도 백업에 남아 있습니다.", SEE_BACKUP);
+      case BACKUP_NEEDS_LOCATION ->
+          new FindingText(
+              "파티션 {count}개의 원격 레코드를 아직 {url}에서 읽고 있습니다.",
+              "클러스터가 복사를 마칠 때까지 해당 위치를 유지하세요. " + SEE_BACKUP);
       case BACKUP_NO_POINT -> new FindingText("아직 확인된 복원 지점이 없습니다.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("최신 복원 지점이 {time} 전의 것입니다.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");

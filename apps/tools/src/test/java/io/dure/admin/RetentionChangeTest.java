@@ -64,7 +64,7 @@ class RetentionChangeTest {
   @CsvSource({"delete -1 500 true, 50", "delete -1 -1 false, 90", "delete -1 50 false, 95"})
   void lossOfTieredTopicCountsTheRemoteRecords(String after, long deleted) {
     var change = new RetentionChange(policy("delete -1 -1 true"), policy(after));
-    var tiers = new TierUsage(100, 900, Optional.empty(), Optional.empty());
+    var tiers = new TierUsage(100, 900, Optional.empty(), Optional.empty(), Optional.empty());
     Optional<Long> hundred = Optional.of(100L);
 
     assertThat(change.loss(hundred, hundred, hundred, Optional.of(tiers)))

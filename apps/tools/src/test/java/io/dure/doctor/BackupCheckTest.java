@@ -4,6 +4,7 @@ import static io.dure.doctor.SampleBackup.disabled;
 import static io.dure.doctor.SampleBackup.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus.Phase;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,80 @@ class BackupCheckTest {
         .singleElement()
         .asString()
         .contains("remains in the backup. Denied");
+  }
+
+  @Test
+  void damageIsCriticalOnlyIfConsumersCannotReadIt() {
+    var backup = new SampleBackup().withPoint(0).damaged("logs", true).damaged("orders", false);
+
+    assertThat(findings(backup))
+        .satisfiesExactly(
+            it ->
+                assertThat(it)
+                    .startsWith(
+                        "HIGH Consumers cannot read the offsets 100 to 199 of logs-2. It is missing")
+                    .endsWith("backup accept-damage --topic=logs --partition 2"),
+            it ->
+                assertThat(it)
+                    .startsWith("MEDIUM Restore points lack the offsets 100 to 199 of orders-2."));
+  }
+
+  @Test
+  void damageBeyondTheFirstRangesIsCounted() {
+    var backup = new SampleBackup().withPoint(0);
+    for (int i = 0; i < 5; i++) {
+      backup.damaged("logs" + i, true);
+    }
+    backup.damaged("orders", false);
+
+    assertThat(findings(backup))
+        .hasSize(6)
+        .last()
+        .asString()
+        .startsWith("MEDIUM The backup has 1 damaged range that is");
+    assertThat(findings(backup.damaged("clicks", true)))
+        .last()
+        .asString()
+        .startsWith("HIGH The backup has 2 damaged ranges");
+  }
+
+  @Test
+  void backupWithoutRecentCheckIsNotHealthy() {
+    var backup = new SampleBackup().withPoint(0);
+
+    backup.checkAgeMs = Optional.empty();
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM The controller has not yet checked");
+    backup.checkAgeMs = Optional.of(7 * 3_600_000L);
+    assertThat(findings(backup)).singleElement().asString().contains("MEDIUM", "7h ago");
+    backup.isEarlierRelease = true;
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .startsWith("LOW The backup was not checked");
+  }
+
+  @Test
+  void checkIsReportedIfItKeepsFailing() {
+    var backup = new SampleBackup().withPoint(0);
+
+    backup.checkProblem = problem(false, 29_000);
+    assertThat(findings(backup)).isEmpty();
+    backup.checkProblem = problem(false, 30_000);
+    assertThat(findings(backup)).singleElement().asString().contains("MEDIUM The check", "Denied");
+  }
+
+  @Test
+  void otherLocationIsOnlyInformation() {
+    var backup = new SampleBackup().withPoint(0);
+    backup.otherLocations = List.of(new BackupHealth.Location("s3://old/id", 3, 1_000));
+
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .startsWith("LOW Tiered records of 3 partitions are still read from s3://old/id.");
   }
 
   @Test

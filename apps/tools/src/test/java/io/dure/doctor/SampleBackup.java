@@ -1,9 +1,12 @@
 package io.dure.doctor;
 
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,6 +17,12 @@ public final class SampleBackup {
 
   public Optional<BackupStatus.Problem> problem = Optional.empty();
   public Optional<BackupStatus.Problem> expiryProblem = Optional.empty();
+  public Optional<BackupStatus.Problem> checkProblem = Optional.empty();
+  public Optional<Long> checkAgeMs = Optional.empty();
+  public List<BackupHealth.Location> otherLocations = List.of();
+  public List<TopicId> pendingPurges = List.of();
+  public boolean isEarlierRelease;
+  private final List<BackupHealth.Damage> damage = new ArrayList<>();
   private Optional<String> url = Optional.of("s3://bucket/id");
   private Optional<BackupStatus.Point> newest = Optional.empty();
   private Optional<BackupStatus.Restore> restore = Optional.empty();
@@ -29,9 +38,30 @@ public final class SampleBackup {
         new BackupStatus.Problem("Denied\u001b.", isPermanent, NOW_MS - forMs, NOW_MS));
   }
 
+  /** Adds a point, and a check of the objects that is as old. */
   public SampleBackup withPoint(long ageMs, String... notices) {
     newest = Optional.of(new BackupStatus.Point("point", NOW_MS - ageMs, 20, List.of(notices)));
+    checkAgeMs = Optional.of(ageMs);
     return this;
+  }
+
+  /** Adds damage to the offsets 100 to 199 of partition 2. */
+  public SampleBackup damaged(String topic, boolean isUnreadable) {
+    var id = new TopicId(new UUID(2, 2));
+    damage.add(
+        new BackupHealth.Damage(id, topic, 2, 100, 200, isUnreadable, "It is missing\u001b."));
+    return this;
+  }
+
+  private BackupHealth health() {
+    return new BackupHealth(
+        checkAgeMs.map(ms -> NOW_MS - ms),
+        checkProblem,
+        damage.size(),
+        (int) damage.stream().filter(BackupHealth.Damage::isUnreadable).count(),
+        List.copyOf(damage),
+        otherLocations,
+        pendingPurges);
   }
 
   public SampleBackup restoring(BackupStatus.Phase phase, Optional<BackupStatus.Problem> failure) {
@@ -67,6 +97,6 @@ public final class SampleBackup {
             expiryProblem,
             restore,
             List.of(),
-            Optional.empty()));
+            url.filter(_ -> !isEarlierRelease).map(_ -> health())));
   }
 }

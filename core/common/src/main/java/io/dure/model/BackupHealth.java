@@ -3,6 +3,7 @@ package io.dure.model;
 import io.dure.base.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What the controller knows about the objects of the cluster's backup.
@@ -41,7 +42,12 @@ public record BackupHealth(
       long from,
       long end,
       boolean isUnreadable,
-      String cause) {}
+      String cause) {
+    /** Returns the name of the partition, such as {@code orders-0}. */
+    public String partitionName() {
+      return topic + "-" + partition;
+    }
+  }
 
   /**
    * A backup that must be kept until its records have been copied.
@@ -49,4 +55,21 @@ public record BackupHealth(
    * @param bytes the size of the spans whose copies are not complete
    */
   public record Location(String url, int partitions, long bytes) {}
+
+  /** Returns the number of damaged ranges that {@link #damage} omits. */
+  public int unlistedRanges() {
+    return damagedRanges - damage.size();
+  }
+
+  /** Omits the ranges of other topics from the list. They are still counted. */
+  public BackupHealth visibleFor(Predicate<String> topics) {
+    return new BackupHealth(
+        checkedMs,
+        checkProblem,
+        damagedRanges,
+        unreadableRanges,
+        damage.stream().filter(it -> topics.test(it.topic())).toList(),
+        otherLocations,
+        pendingPurges);
+  }
 }

@@ -5,6 +5,7 @@ import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * The state of a cluster's backup, according to its controller. Times are from the controller's
@@ -38,6 +39,27 @@ public record BackupStatus(
     Optional<Restore> restore,
     @Tag(0) List<String> settingNotices,
     @Tag(1) Optional<BackupHealth> health) {
+  /** Returns the status for a user who may describe only these topics. */
+  public BackupStatus visibleFor(Predicate<String> topics) {
+    return new BackupStatus(
+        controller,
+        nowMs,
+        requestedMs,
+        url,
+        intervalMs,
+        retentionMs,
+        isKnown,
+        points,
+        oldestMs,
+        newest,
+        attempt,
+        problem,
+        expiryProblem,
+        restore,
+        settingNotices,
+        health.map(it -> it.visibleFor(topics)));
+  }
+
   /**
    * @param holdMs the longest time for which a coordinator held commits
    * @param notices what the point omits

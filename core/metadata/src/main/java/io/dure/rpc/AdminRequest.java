@@ -51,6 +51,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
           UseAuthority _,
           DropAuthority _,
           BackupAdminRequest.CancelRestore _,
+          BackupAdminRequest.AcceptDamage _,
           MirrorAdminRequest.CreateMirror _,
           MirrorAdminRequest.AlterMirror _,
           MirrorAdminRequest.RecoverMirror _,

@@ -138,4 +138,19 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
       }
     }
   }
+
+  /**
+   * Gives up the damaged offsets within a range that the status lists. Offsets that can be read
+   * again are kept.
+   *
+   * @param end exclusive
+   */
+  @Id(178)
+  record AcceptDamage(PartitionId partition, long from, long end)
+      implements BackupAdminRequest<AcceptDamage.Response> {
+    /**
+     * @param offsets the number of offsets that this request has given up
+     */
+    public record Response(long offsets) {}
+  }
 }

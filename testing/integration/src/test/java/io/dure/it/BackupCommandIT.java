@@ -79,7 +79,7 @@ class BackupCommandIT {
               missing.getParent().toString(),
               "is missing",
               "other-0: ",
-              "--topic");
+              "accept-damage");
       succeeds("backup create");
       assertThat(succeeds("backup verify"))
           .as("the damaged series are replaced")

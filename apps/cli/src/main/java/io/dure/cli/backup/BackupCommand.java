@@ -34,6 +34,7 @@ import picocli.CommandLine.ScopeType;
       BackupCommand.Create.class,
       BackupCommand.ListPoints.class,
       BackupVerifyCommand.class,
+      AcceptDamageCommand.class,
       BackupRestoreCommand.class
     })
 public final class BackupCommand {
@@ -44,15 +45,17 @@ public final class BackupCommand {
     return bytes == 0 ? "taking a point" : "uploading; " + Bytes.text(bytes) + " left";
   }
 
-  @Command(name = "status", description = "Show the newest restore point, problems and restores.")
+  @Command(
+      name = "status",
+      description = "Show the newest restore point, damage, problems and restores.")
   static final class Status extends BackupClient {
     @Override
     public Integer call() throws Exception {
-      record Result(Optional<Long> ageMs, @Inline BackupStatus status) {}
+      record Result(Optional<Long> ageMs, Optional<Long> checkAgeMs, @Inline BackupStatus status) {}
       BackupStatus status = status();
       Optional<Long> ageMs = BackupCheck.ageMs(status);
       if (cluster.json()) {
-        cluster.print(new Result(ageMs, status), "");
+        cluster.print(new Result(ageMs, BackupCheck.checkAgeMs(status), status), "");
         return 0;
       }
       show("backup", status.url().orElse("none; start all brokers with backup.url"));
@@ -62,6 +65,7 @@ public final class BackupCommand {
         show("newest point", status.newest().map(it -> it.name() + age).orElse(missing));
         String interval = ", taken every " + formatDuration(status.intervalMs());
         show("points", (status.isKnown() ? status.points() : "unknown") + interval);
+        new HealthLines(this::show).print(status);
       }
       status.attempt().ifPresent(it -> show("in progress", text(it)));
       status.problem().ifPresent(it -> show("failing", it.text()));

@@ -1,6 +1,7 @@
 package io.dure.cli.backup;
 
 import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.PartitionId;
 import io.dure.cli.terminal.Bytes;
@@ -61,7 +62,12 @@ final class BackupVerifyCommand extends BackupClient {
         "point " + ref.name() + result + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
-          "only the other topics can be restored, each with --topic. If the backup is this cluster's, it now uploads the local records of the damaged partitions for a new point; verify that one. Tiered records cannot be uploaded again");
+          """
+          the point lacks the offsets that are listed above. Put the objects back, and verify it again, or restore the rest with --accept-gaps.
+          If the backup is this cluster's, it now uploads the local records of these partitions for a new point.
+          Tiered records cannot be uploaded again; to give up the damaged offsets, run: %s backup accept-damage\
+          """
+              .formatted(DURE));
     }
     return 0;
   }

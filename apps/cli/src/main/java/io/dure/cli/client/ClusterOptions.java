@@ -190,7 +190,7 @@ public final class ClusterOptions {
   /** Adds {@link #selectionOptions} to the commands in a broker's message that lack them. */
   public String addressCommands(String text) {
     return text.replaceAll(
-        "dure (doctor|(mirror|backup|group|queue|config) [a-z]++)(?!( --\\w+)? (-b|--command-|--profile))",
+        "dure (doctor|(mirror|backup|group|queue|config) [a-z][a-z-]*+)(?!( --\\w+)? (-b|--command-|--profile))",
         "$0" + Matcher.quoteReplacement((" " + selectionOptions()).stripTrailing()));
   }
 

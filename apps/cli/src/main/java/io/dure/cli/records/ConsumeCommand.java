@@ -4,6 +4,7 @@ import static io.dure.text.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
@@ -264,18 +265,25 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
       Consumer<byte[], byte[]> consumer,
       Map<String, Object> settings,
       ConsumeSelection selection,
-      ConsumeLoop.Printer printer) {
+      ConsumeLoop.Printer printer)
+      throws InterruptedException {
     List<String> names = topics.stream().distinct().toList();
     List<TopicPartition> partitions = range.partitions(consumer, names);
     Optional<ConsumeEnds> ends =
         range.hasEnd() ? Optional.of(ends(consumer, settings, partitions)) : Optional.empty();
     long limit = max.orElse(Long.MAX_VALUE);
+    var stalls =
+        new ConsumeStalls(
+            consumer,
+            tiered -> OptionalDetails.tiers(cluster, tiered),
+            line -> TerminalOutput.standardError().line(cluster.addressCommands(line)),
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     if (range.last.isPresent()) {
       return new ConsumeTail(
-              consumer, selection, range.last.get(), range.starts(consumer, partitions))
+              consumer, selection, stalls, range.last.get(), range.starts(consumer, partitions))
           .before(ends.orElseThrow()).stream().limit(Math.max(0, limit)).allMatch(printer::print);
     }
-    var loop = new ConsumeLoop(consumer, selection, printer, limit);
+    var loop = new ConsumeLoop(consumer, selection, stalls, printer, limit);
     if (group.isPresent()) {
       loop.subscribe(names);
     } else {

@@ -39,6 +39,7 @@ final class ConsumeLoop {
 
   private final Consumer<byte[], byte[]> consumer;
   private final ConsumeSelection selection;
+  private final ConsumeStalls stalls;
   private final Printer printer;
   private final long max;
   private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
@@ -48,9 +49,14 @@ final class ConsumeLoop {
   private long committedNs = System.nanoTime();
 
   ConsumeLoop(
-      Consumer<byte[], byte[]> consumer, ConsumeSelection selection, Printer printer, long max) {
+      Consumer<byte[], byte[]> consumer,
+      ConsumeSelection selection,
+      ConsumeStalls stalls,
+      Printer printer,
+      long max) {
     this.consumer = consumer;
     this.selection = selection;
+    this.stalls = stalls;
     this.printer = printer;
     this.max = max;
   }
@@ -61,7 +67,7 @@ final class ConsumeLoop {
   }
 
   /** Returns false if not all output was written. */
-  boolean run(Optional<ConsumeEnds> ends) {
+  boolean run(Optional<ConsumeEnds> ends) throws InterruptedException {
     boolean written;
     try {
       written = read(ends);
@@ -79,10 +85,13 @@ final class ConsumeLoop {
       }
       consumer.commitSync(printed);
     }
+    if (written && ends.isPresent()) {
+      stalls.requireNotBlocked();
+    }
     return written;
   }
 
-  private boolean read(Optional<ConsumeEnds> ends) {
+  private boolean read(Optional<ConsumeEnds> ends) throws InterruptedException {
     while (count < max) {
       long countBefore = count;
       ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
@@ -102,7 +111,8 @@ final class ConsumeLoop {
           return true;
         }
       }
-      if (ends.isPresent() && ends.get().pauseFinished(consumer)) {
+      stalls.check();
+      if (ends.isPresent() && (ends.get().pauseFinished(consumer) || stalls.isBlocked())) {
         return true;
       }
       if (ends.isEmpty()

@@ -24,6 +24,7 @@ final class ConsumeTail {
 
   private final Consumer<byte[], byte[]> consumer;
   private final ConsumeSelection selection;
+  private final ConsumeStalls stalls;
   private final int count;
   private final Map<TopicPartition, Long> starts;
   private final Comparator<ConsumedRecord> oldestFirst;
@@ -34,10 +35,12 @@ final class ConsumeTail {
   ConsumeTail(
       Consumer<byte[], byte[]> consumer,
       ConsumeSelection selection,
+      ConsumeStalls stalls,
       int count,
       Map<TopicPartition, Long> starts) {
     this.consumer = consumer;
     this.selection = selection;
+    this.stalls = stalls;
     this.count = count;
     this.starts = starts;
     Comparator<ConsumedRecord> byOffset = Comparator.comparingLong(each -> each.raw().offset());
@@ -51,7 +54,7 @@ final class ConsumeTail {
   }
 
   /** Returns the last records before the given offsets, oldest first. */
-  List<ConsumedRecord> before(ConsumeEnds ends) {
+  List<ConsumedRecord> before(ConsumeEnds ends) throws InterruptedException {
     Map<TopicPartition, Long> unreadEnds = new HashMap<>(ends.offsets());
     for (long window = count; ; window = Math.min(MAX_WINDOW, window * WINDOW_GROWTH)) {
       unreadEnds
@@ -73,11 +76,13 @@ final class ConsumeTail {
     return starts.getOrDefault(partition, 0L);
   }
 
-  private void read(Map<TopicPartition, Long> from, ConsumeEnds to) {
+  private void read(Map<TopicPartition, Long> from, ConsumeEnds to) throws InterruptedException {
     consumer.assign(List.copyOf(from.keySet()));
     consumer.resume(from.keySet());
     from.forEach(consumer::seek);
     while (!to.pauseFinished(consumer)) {
+      stalls.check();
+      stalls.requireNotBlocked();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(ConsumeLoop.POLL)) {
         if (to.includes(record)) {
           selection.select(record).ifPresent(this::add);

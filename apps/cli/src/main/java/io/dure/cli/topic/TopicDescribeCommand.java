@@ -4,6 +4,7 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.DamageRemedy;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
@@ -207,10 +208,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                   TopicView.sizeText(total.map(TierUsage::localBytes)),
                   TopicView.sizeText(total.map(TierUsage::remoteBytes)),
                   total.flatMap(TierUsage::uploadLagMs).map(Units::formatDuration).orElse("-")));
-      tiers.of(topic.name()).values().stream()
-          .flatMap(it -> it.problem().stream())
-          .findFirst()
-          .ifPresent(it -> output.line("  tiered  failure in the last minute: " + it));
+      printTierProblems(topic.name(), output);
     }
     Map<String, String> settings = overrides.getOrDefault(topic.name(), Map.of());
     if (!settings.isEmpty()) {
@@ -225,5 +223,21 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     for (TopicGroups.Group queue : topic.queues()) {
       output.line("  queue " + queue.id() + "  lag " + TopicView.text(queue.lag()));
     }
+  }
+
+  /** Prints each partition that has lost an object, and the first other failure. */
+  private void printTierProblems(String topic, TerminalOutput output) {
+    new TreeMap<>(tiers.of(topic))
+        .forEach((index, usage) -> {
+          if (usage.lost().isPresent()) {
+            output.line("  tiered  partition %d: %s".formatted(index, usage.problem().orElse("")));
+            output.line("          " + cluster.addressCommands(DamageRemedy.of(topic, index)));
+          }
+        });
+    tiers.of(topic).values().stream()
+        .filter(it -> it.lost().isEmpty())
+        .flatMap(it -> it.problem().stream())
+        .findFirst()
+        .ifPresent(it -> output.line("  tiered  failure in the last minute: " + it));
   }
 }

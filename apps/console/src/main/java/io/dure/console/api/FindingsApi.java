@@ -14,6 +14,7 @@ import io.dure.doctor.Finding;
 import io.dure.doctor.FindingTexts;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.metadata.BrokerImage;
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -52,14 +53,19 @@ final class FindingsApi {
   }
 
   synchronized Response list(Query query) {
-    record Backup(Optional<Long> ageMs) {}
+    record Backup(Optional<Long> ageMs, Optional<Long> checkAgeMs, Optional<BackupHealth> health) {}
     List<?> texts = texts(findings());
     boolean hasBackup =
         backup
             .map(it -> it.url().isPresent())
             .orElse(nodeView.image().backup().claim().isPresent());
-    var age = Optional.of(new Backup(backup.flatMap(BackupCheck::ageMs))).filter(_ -> hasBackup);
-    return Response.of(Map.of("findings", texts, "backup", age));
+    var summary =
+        new Backup(
+            backup.flatMap(BackupCheck::ageMs),
+            backup.flatMap(BackupCheck::checkAgeMs),
+            backup.flatMap(BackupStatus::health));
+    return Response.of(
+        Map.of("findings", texts, "backup", Optional.of(summary).filter(_ -> hasBackup)));
   }
 
   /** Returns the findings with their texts in each language. */

@@ -12,6 +12,8 @@ import io.dure.console.records.RecordJson;
 import io.dure.console.records.RecordPage;
 import io.dure.console.records.RecordParameters;
 import io.dure.metadata.TopicImage;
+import io.dure.model.TierUsage;
+import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.ConsoleRequest.Messages;
@@ -27,6 +29,7 @@ import io.dure.search.SearchReport.Notice;
 import io.dure.search.Verdict.Reason;
 import io.dure.search.Verdict.Unexamined;
 import io.dure.text.JsonWriter;
+import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -120,9 +123,13 @@ record RecordApi(NodeView nodeView) {
                     PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
     json.put("leaderless", led.getOrDefault(false, List.of()));
     json.put("silent", led.getOrDefault(true, List.of()));
-    json.put(
-        "unreadable",
-        parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
+    List<Integer> unreadable =
+        parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList();
+    json.put("unreadable", unreadable);
+    // A leader that waits for the store may respond too late.
+    List<Integer> incomplete =
+        Stream.concat(unreadable.stream(), led.getOrDefault(true, List.of()).stream()).toList();
+    json.put("lost", lost(topic, incomplete));
     json.put("unsupported", List.of()); // a released field
     // A missing field is known only at the end of a search, and following a topic has no end.
     boolean follows =
@@ -132,6 +139,24 @@ record RecordApi(NodeView nodeView) {
     List<Notice> notices = notices(parts, rest.isEmpty() && !follows ? presence.toMap() : Map.of());
     json.put("unexamined", notices.stream().mapToLong(Notice::count).sum()).put("notices", notices);
     return json.raw("records", RecordJson.array(page.records())).end().toString();
+  }
+
+  private record Lost(int partition, @Inline TierUsage.Lost offsets) {}
+
+  /** Returns the tiered offsets of these partitions whose objects are missing or damaged. */
+  private List<Lost> lost(TopicImage topic, List<Integer> partitions) {
+    if (partitions.isEmpty() || !topic.isTiered()) {
+      return List.of();
+    }
+    Map<Integer, TierUsage> tiers =
+        nodeView
+            .request(nodeView.self(), new DescribeTiers(List.of(topic.name())))
+            .map(it -> it.of(topic.name()))
+            .orElse(Map.of());
+    return partitions.stream()
+        .filter(tiers::containsKey)
+        .flatMap(index -> tiers.get(index).lost().map(it -> new Lost(index, it)).stream())
+        .toList();
   }
 
   private static List<Notice> notices(

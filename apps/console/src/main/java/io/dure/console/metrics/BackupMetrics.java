@@ -3,10 +3,12 @@ package io.dure.console.metrics;
 import io.dure.console.node.NodeView;
 import io.dure.doctor.BackupCheck;
 import io.dure.metadata.TopicImage;
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupRequest.MeasureTiers;
 import java.util.List;
+import java.util.Optional;
 
 /** The series of the backup, a running restore and tiered storage. Unknown values have none. */
 final class BackupMetrics {
@@ -30,6 +32,13 @@ final class BackupMetrics {
               "dure_backup_point_timestamp_seconds", "Time of that point", it.timeMs() / 1e3);
           page.gauge("dure_backup_hold_seconds", "Time that it held commits", it.holdMs() / 1e3);
         });
+    status.health().ifPresent(it -> addHealth(page, status, it));
+    Optional<BackupStatus.Restore> running =
+        status.restore().filter(it -> it.phase() == BackupStatus.Phase.RUNNING);
+    if (status.url().isPresent() || running.isPresent()) {
+      int failing = running.flatMap(BackupStatus.Restore::problem).isPresent() ? 1 : 0;
+      page.gauge("dure_restore_failing", "1 if a running restore is failing", failing);
+    }
     status
         .restore()
         .flatMap(BackupStatus.Restore::progress)
@@ -39,6 +48,41 @@ final class BackupMetrics {
           page.gauge(
               "dure_restore_copied_offsets", "Offsets that it has copied", it.copiedOffsets());
         });
+  }
+
+  /** Before the first check, damage that is known is reported, but its absence is not. */
+  private static void addHealth(Series page, BackupStatus status, BackupHealth health) {
+    boolean isChecked = health.checkedMs().isPresent();
+    if (isChecked) {
+      double age = BackupCheck.checkAgeMs(status).orElseThrow() / 1e3;
+      page.gauge("dure_backup_check_age_seconds", "Age of the last check of the objects", age);
+      page.gauge(
+          "dure_backup_check_timestamp_seconds",
+          "Time of that check",
+          health.checkedMs().get() / 1e3);
+    }
+    if (isChecked || health.checkProblem().isPresent()) {
+      int failing = health.checkProblem().isPresent() ? 1 : 0;
+      page.gauge("dure_backup_check_failing", "1 if the last check has failed", failing);
+    }
+    if (isChecked || health.damagedRanges() > 0) {
+      page.gauge(
+          "dure_backup_damaged_ranges",
+          "Ranges of offsets with lost objects",
+          health.damagedRanges());
+    }
+    if (isChecked || health.unreadableRanges() > 0) {
+      page.gauge(
+          "dure_backup_unreadable_ranges",
+          "Those that consumers cannot read",
+          health.unreadableRanges());
+    }
+    long bytes = health.otherLocations().stream().mapToLong(BackupHealth.Location::bytes).sum();
+    page.gauge("dure_backup_other_location_bytes", "Bytes still read from other backups", bytes);
+    page.gauge(
+        "dure_backup_pending_purges",
+        "Purged topics that still have objects",
+        health.pendingPurges().size());
   }
 
   /** Adds the series of the tiered partitions that this broker leads, if any topic is tiered. */

@@ -15,6 +15,7 @@ import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.BackupStatus;
 import io.dure.model.QueueProblem;
 import io.dure.model.TierUsage;
 import io.dure.rpc.MirrorProblems;
@@ -64,7 +65,11 @@ final class Diagnosis {
         Checkup.sorted(findings),
         observations.brokers().size() - observations.nodes().controllerOnly().size(),
         observations.partitions().size(),
-        survey.backup());
+        visibleBackup());
+  }
+
+  private Optional<BackupStatus> visibleBackup() {
+    return survey.backup().map(it -> it.visibleFor(visibility.topics()));
   }
 
   private List<Finding> lag() {
@@ -88,8 +93,7 @@ final class Diagnosis {
   private List<Finding> backup() {
     var known = survey.image().backup();
     boolean isInUse = known.claim().isPresent() || known.runningRestore().isPresent();
-    return survey
-        .backup()
+    return visibleBackup()
         .map(BackupCheck::of)
         .orElse(isInUse ? List.of(Finding.of(Code.BACKUP_UNKNOWN, Severity.MEDIUM)) : List.of());
   }

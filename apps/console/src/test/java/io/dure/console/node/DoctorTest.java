@@ -8,6 +8,7 @@ import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
+import io.dure.doctor.SampleBackup;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.model.LagProblem;
@@ -111,6 +112,20 @@ class DoctorTest {
     assertThat(facts(Code.WRITES_REFUSED))
         .containsEntry("count", "2")
         .containsEntry("brokers", "2, 3");
+  }
+
+  @Test
+  void damageOfAHiddenTopicIsCountedButNotNamed() {
+    node.backup = new SampleBackup().withPoint(0).damaged("salaries", true).reported();
+    var visibility = new Doctor.Visibility(topic -> !topic.equals("salaries"), _ -> true);
+
+    Doctor.Report report = doctor.examine(visibility, Map.of());
+
+    assertThat(codes()).containsExactly(Code.RECORDS_UNREADABLE);
+    assertThat(report.findings())
+        .containsExactly(
+            Finding.of(Code.BACKUP_DAMAGE_UNLISTED, Finding.Severity.HIGH, "count", "1"));
+    assertThat(report.toString()).doesNotContain("salaries");
   }
 
   @Test

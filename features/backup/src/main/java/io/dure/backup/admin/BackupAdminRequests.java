@@ -25,6 +25,7 @@ import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.rpc.BackupAdminRequest.AcceptDamage;
 import io.dure.rpc.BackupAdminRequest.CancelRestore;
 import io.dure.rpc.BackupAdminRequest.ClusterBackup;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
@@ -38,6 +39,7 @@ import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Handles the {@link BackupAdminRequest}s, on the home event loop. */
@@ -68,9 +71,13 @@ public final class BackupAdminRequests {
   public void addTo(Operations table) {
     Permission administrator = Permission.ADMINISTRATOR;
     var restores = new RestoreRequests(services);
+    var damage = new DamageRequests(services);
     table
         .read(
-            DescribeBackup.class, Permission.cluster(AclOperation.DESCRIBE), handler(_ -> status()))
+            DescribeBackup.class,
+            Permission.cluster(AclOperation.DESCRIBE)
+                .and(Permission.topic(AclOperation.DESCRIBE).when("to list its damage")),
+            withAccess(access -> handler(_ -> status(access))))
         .change(
             CreateRestorePoint.class,
             administrator,
@@ -79,6 +86,11 @@ public final class BackupAdminRequests {
         .read(ListRestorePoints.class, administrator, limited(this::list))
         .read(DescribeRestorePoint.class, administrator, limited(this::describe))
         .read(VerifyRestorePoint.class, administrator, limited(this::verify))
+        .change(
+            AcceptDamage.class,
+            DamageRequests.TO_ACCEPT,
+            DamageRequests::auditText,
+            withAccess(access -> limited(it -> damage.accept(it, access))))
         .change(
             RestoreBackup.class,
             RestorePermissions.TO_START,
@@ -143,6 +155,12 @@ public final class BackupAdminRequests {
 
   private Async<BackupStatus> status() {
     return services.toController(new BackupRequest.Describe());
+  }
+
+  private Async<BackupStatus> status(Access access) {
+    Predicate<String> isVisible =
+        topic -> access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    return status().map(it -> it.visibleFor(isVisible));
   }
 
   private Async<CreateRestorePoint.Response> create(CreateRestorePoint request) {

@@ -3,9 +3,11 @@ package io.dure.backup.admin;
 import static io.dure.security.AclOperation.DESCRIBE;
 
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.GapException;
 import io.dure.backup.tier.RecentProblems;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
 import io.dure.log.format.BatchFormat;
@@ -114,7 +116,7 @@ public record TierReports(BackupServices services, RecentProblems problems) {
     return located.then(outcome -> {
       long offset = outcome instanceof LocateOutcome.Found found ? found.offset() : -1;
       long wallMs = services.wallMs();
-      Optional<String> problem = problems.of(id);
+      Optional<StepException> problem = problems.of(id);
       return services.onLog(
           id,
           log ->
@@ -122,8 +124,15 @@ public record TierReports(BackupServices services, RecentProblems problems) {
                   log.sizeBytes(),
                   log.remoteRange().sizeBytes(),
                   services.partitions().leaderLog(id).flatMap(it -> ageMs(it, offset, wallMs)),
-                  problem));
+                  problem.map(StepException::text),
+                  problem.flatMap(TierReports::lost)));
     });
+  }
+
+  private static Optional<TierUsage.Lost> lost(StepException problem) {
+    return problem instanceof GapException found
+        ? Optional.of(new TierUsage.Lost(found.gap().from(), found.gap().end()))
+        : Optional.empty();
   }
 
   /**

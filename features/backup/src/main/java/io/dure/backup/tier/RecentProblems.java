@@ -45,14 +45,13 @@ public final class RecentProblems {
   }
 
   /** Omits a gap that has been accepted or deleted since. */
-  public Optional<String> of(PartitionId id) {
+  public Optional<StepException> of(PartitionId id) {
     RemoteRange range = services.image().backup().remoteOf(id);
     return Optional.ofNullable(entries.get(id))
         .map(Entry::failure)
         .filter(it ->
             !(it instanceof GapException e)
                 || e.gap().end() > range.end()
-                || range.spans().stream().anyMatch(span -> e.gap().isIn(span)))
-        .map(StepException::text);
+                || range.spans().stream().anyMatch(span -> e.gap().isIn(span)));
   }
 }

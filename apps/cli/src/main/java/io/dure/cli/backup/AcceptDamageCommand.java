@@ -1,0 +1,131 @@
+package io.dure.cli.backup;
+
+import static io.dure.text.Json.object;
+import static io.dure.text.ProgramName.DURE;
+
+import io.dure.base.PartitionId;
+import io.dure.cli.terminal.Confirmation;
+import io.dure.cli.terminal.Plural;
+import io.dure.cli.terminal.ProgressLines;
+import io.dure.model.BackupHealth;
+import io.dure.model.BackupHealth.Damage;
+import io.dure.model.BackupStatus;
+import io.dure.rpc.BackupAdminRequest.AcceptDamage;
+import io.dure.text.JsonWriter.Inline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code dure backup accept-damage}: gives up the damaged offsets that it has shown. */
+@Command(
+    name = "accept-damage",
+    description = "Give up the offsets of lost objects, so that consumers skip them.")
+final class AcceptDamageCommand extends BackupClient {
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the damage of this topic.")
+  Optional<String> topic = Optional.empty();
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      description = "With --topic, only this partition.")
+  Optional<Integer> partition = Optional.empty();
+
+  @Option(names = "--dry-run", description = "Only show what would be given up.")
+  boolean dryRun;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  boolean yes;
+
+  /**
+   * @param offsets the number of offsets that were given up
+   */
+  private record Accepted(@Inline Damage damage, long offsets) {}
+
+  @Override
+  public Integer call() throws Exception {
+    if (partition.isPresent() && topic.isEmpty()) {
+      throw failure("--partition requires --topic");
+    }
+    BackupHealth health = health();
+    cluster.announceFallback();
+    List<Damage> selected = select(health);
+    selected.forEach(new HealthLines(this::show)::printRange);
+    if (health.unlistedRanges() > 0) {
+      show("not included", HealthLines.unlisted(health));
+    }
+    if (selected.stream().anyMatch(Damage::isUnreadable)) {
+      show("warning", "consumers will skip the unreadable offsets, even if their objects return");
+    }
+    if (dryRun || selected.isEmpty()) {
+      cluster.print(
+          object("damage", selected, "accepted", List.of()),
+          selected.isEmpty() ? "no damage was found" : "no changes were made");
+      return 0;
+    }
+    if (!yes) {
+      Confirmation.require("Give up these offsets?");
+    }
+    List<Accepted> accepted = acceptAll(selected);
+    cluster.print(
+        object("damage", selected, "accepted", accepted),
+        "gave up " + Plural.count(accepted.stream().mapToLong(Accepted::offsets).sum(), "offset"));
+    requireNoneLeft(health());
+    return 0;
+  }
+
+  private BackupHealth health() throws Exception {
+    BackupStatus status = status();
+    if (status.url().isEmpty()) {
+      throw failure("the cluster has no backup");
+    }
+    return status
+        .health()
+        .orElseThrow(() -> failure("a broker runs release 0.2.0; upgrade all brokers"));
+  }
+
+  /** Returns the ranges to give up. It is empty only if the backup is known to have no damage. */
+  List<Damage> select(BackupHealth health) {
+    List<Damage> selected = health.damage().stream().filter(this::isSelected).toList();
+    if (selected.isEmpty() && health.damagedRanges() > 0) {
+      throw failure(
+          "none of the damage that %s backup status lists is selected; the backup has %s"
+              .formatted(DURE, Plural.count(health.damagedRanges(), "damaged range")));
+    } else if (selected.isEmpty() && health.checkedMs().isEmpty()) {
+      throw failure(
+          "damage is unknown, because the controller has not completed a check yet; wait for it, or run %s backup verify"
+              .formatted(DURE));
+    }
+    return selected;
+  }
+
+  private boolean isSelected(Damage damage) {
+    return topic.map(it -> it.equals(damage.topic())).orElse(true)
+        && partition.map(it -> it == damage.partition()).orElse(true);
+  }
+
+  private List<Accepted> acceptAll(List<Damage> selected) throws Exception {
+    List<Accepted> accepted = new ArrayList<>();
+    try (var progress = new ProgressLines(messages(), "some damage may not be accepted")) {
+      for (Damage damage : selected) {
+        var id = new PartitionId(damage.topicId(), damage.partition());
+        var request = new AcceptDamage(id, damage.from(), damage.end());
+        long offsets = await(progress, () -> Optional.of(send(request))).offsets();
+        accepted.add(new Accepted(damage, offsets));
+        show(offsets > 0 ? "accepted" : "already repaired or accepted", HealthLines.range(damage));
+      }
+    }
+    return accepted;
+  }
+
+  /** Damage that was not shown has not been confirmed, so it is left for another run. */
+  void requireNoneLeft(BackupHealth health) {
+    if (health.damage().stream().anyMatch(this::isSelected)
+        || (topic.isEmpty() && health.damagedRanges() > 0)) {
+      throw failure(
+          "the backup still has %s; see %s backup status, and repeat the command"
+              .formatted(Plural.count(health.damagedRanges(), "damaged range"), DURE));
+    }
+  }
+}

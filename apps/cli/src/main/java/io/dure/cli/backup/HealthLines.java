@@ -1,0 +1,92 @@
+package io.dure.cli.backup;
+
+import static io.dure.text.Units.formatDuration;
+
+import io.dure.cli.client.DamageRemedy;
+import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.Plural;
+import io.dure.doctor.BackupCheck;
+import io.dure.model.BackupHealth;
+import io.dure.model.BackupHealth.Damage;
+import io.dure.model.BackupStatus;
+import java.util.function.BiConsumer;
+
+/**
+ * Prints what the controller knows about the objects of the backup.
+ *
+ * @param show receives the label and the text of each line
+ */
+record HealthLines(BiConsumer<String, String> show) {
+  void print(BackupStatus status) {
+    if (status.health().isEmpty()) {
+      show.accept("objects checked", "unknown; the controller runs an earlier release");
+      return;
+    }
+    BackupHealth health = status.health().get();
+    show.accept(
+        "objects checked",
+        BackupCheck.checkAgeMs(status)
+            .map(ms -> formatDuration(ms) + " ago")
+            .orElse("unknown; this controller has not completed a check yet"));
+    health.checkProblem().ifPresent(it -> show.accept("check failing", it.text()));
+    printDamage(health);
+    printLocations(health);
+    if (!health.pendingPurges().isEmpty()) {
+      show.accept(
+          "pending purges",
+          "the backup still has objects of the "
+              + Plural.shortList("topic ID", health.pendingPurges()));
+    }
+  }
+
+  private void printDamage(BackupHealth health) {
+    if (health.damagedRanges() == 0) {
+      show.accept("damage", health.checkedMs().isPresent() ? "none found" : "unknown");
+    }
+    for (Damage damage : health.damage()) {
+      printRange(damage);
+      show.accept("  remedy", DamageRemedy.of(damage.topic(), damage.partition()));
+    }
+    if (health.unlistedRanges() > 0) {
+      show.accept("damage", unlisted(health));
+    }
+  }
+
+  /** Prints the offsets of a damaged range, its effect and its cause. */
+  void printRange(Damage damage) {
+    String effect =
+        damage.isUnreadable()
+            ? "consumers cannot read them, and restore points lack them"
+            : "restore points lack them; consumers are not affected";
+    show.accept("damage", range(damage) + ": " + effect);
+    show.accept("  cause", damage.cause());
+  }
+
+  static String range(Damage damage) {
+    return "%s, offsets %d to %d"
+        .formatted(damage.partitionName(), damage.from(), damage.end() - 1);
+  }
+
+  static String unlisted(BackupHealth health) {
+    long listed = health.damage().stream().filter(Damage::isUnreadable).count();
+    return "%s (%d unreadable), beyond the first ones or in topics that this user may not describe"
+        .formatted(
+            Plural.count(health.unlistedRanges(), "unlisted range"),
+            health.unreadableRanges() - listed);
+  }
+
+  private void printLocations(BackupHealth health) {
+    if (health.otherLocations().isEmpty()) {
+      show.accept("other locations", "none is needed");
+    }
+    for (BackupHealth.Location location : health.otherLocations()) {
+      show.accept(
+          "other location",
+          "%s is still needed for %s; %s left to copy"
+              .formatted(
+                  location.url(),
+                  Plural.count(location.partitions(), "partition"),
+                  Bytes.text(location.bytes())));
+    }
+  }
+}

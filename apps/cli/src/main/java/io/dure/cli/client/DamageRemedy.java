@@ -1,0 +1,14 @@
+package io.dure.cli.client;
+
+import static io.dure.text.ProgramName.DURE;
+
+/** The remedy that commands print for a missing or damaged object of the backup. */
+public final class DamageRemedy {
+  private DamageRemedy() {}
+
+  /** The topic follows an equals sign, because its name may begin with a hyphen. */
+  public static String of(String topic, int partition) {
+    return "Put the object back, or give up its offsets with: %s backup accept-damage --topic=%s --partition %d"
+        .formatted(DURE, topic, partition);
+  }
+}
