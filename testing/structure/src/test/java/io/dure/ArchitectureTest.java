@@ -77,6 +77,7 @@ class ArchitectureTest {
           "backup.tier",
           "backup.upload",
           "backup.point",
+          "backup.sweep",
           "backup.restore",
           "backup.admin");
 
@@ -249,7 +250,8 @@ class ArchitectureTest {
     feature.accept("backup.tier", backup + "backup.cache");
     feature.accept("backup.read", backup);
     feature.accept("backup.cache", backup);
-    feature.accept("backup.point", backup);
+    feature.accept("backup.sweep", backup);
+    feature.accept("backup.point", backup + "backup.sweep");
     feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
     feature.accept(
         "backup.admin",

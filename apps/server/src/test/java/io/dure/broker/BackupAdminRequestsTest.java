@@ -56,7 +56,17 @@ class BackupAdminRequestsTest {
             List.of(new PartitionBackup(2, 5, Optional.of(last))));
     var source = new BackupChange.Source(OTHER, 0, false);
     new RestorePoint(
-            source, 0, -1, 1, 0, List.of(topic), Map.of(), List.of(), Optional.empty(), List.of())
+            source,
+            0,
+            -1,
+            1,
+            0,
+            List.of(topic),
+            Map.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of())
         .write(fixture.buckets.open(url));
   }
 

@@ -60,7 +60,8 @@ final class SavedPoint {
                 RecordCodec.value(offset)));
     var records = metadata.stream().map(it -> ByteBuffer.wrap(MetadataCodec.encode(it))).toList();
     var source = new BackupChange.Source("old", 0, false);
-    new RestorePoint(source, 0, -1, 1, 0, topics, Map.of(), records, Optional.empty(), List.of())
+    new RestorePoint(
+            source, 0, -1, 1, 0, topics, Map.of(), records, Optional.empty(), List.of(), List.of())
         .write(bucket);
   }
 

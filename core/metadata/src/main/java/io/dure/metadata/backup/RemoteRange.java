@@ -60,6 +60,17 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
       return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, origins);
     }
 
+    /** Returns this span as a restore point in the backup at this URL stores it. */
+    public Span relativeTo(String pointUrl) {
+      UnaryOperator<String> relative = it -> it.equals(pointUrl) ? "" : it;
+      List<Origin> places =
+          origins.stream()
+              .map(it -> new Origin(relative.apply(it.url), it.topic, it.series))
+              .toList();
+      return new Span(
+          relative.apply(url), last, from, end, sizeBytes, maxTimestampMs, isRestored, places);
+    }
+
     /** Returns the backups that the span names, other than that of its restore point. */
     public List<String> urls() {
       return Stream.concat(Stream.of(url), origins.stream().map(Origin::url))

@@ -6,6 +6,7 @@ import io.dure.backup.read.Downloads;
 import io.dure.backup.restore.RestoreCoordinator;
 import io.dure.backup.restore.RestoreCopies;
 import io.dure.backup.restore.RestoredGroups;
+import io.dure.backup.store.BackupException;
 import io.dure.backup.tier.Tiers;
 import io.dure.backup.upload.Uploader;
 import io.dure.broker.group.GroupShards;
@@ -32,6 +33,7 @@ public final class Backups {
   private static final long TICK_MS = 100;
 
   private final BackupServices services;
+  private final Downloads downloads;
   private final Uploader uploader;
   private final RestoredGroups groups;
   private Optional<PointSchedule> schedule = Optional.empty();
@@ -42,6 +44,7 @@ public final class Backups {
   public Backups(
       BackupServices services, Downloads downloads, GroupShards groups, TxnShards transactions) {
     this.services = services;
+    this.downloads = downloads;
     this.uploader = new Uploader(services, downloads, transactions);
     this.groups = new RestoredGroups(services, groups);
     services.partitions().setRemoteLogs(new Tiers(services, uploader.offloader()));
@@ -59,7 +62,12 @@ public final class Backups {
         peers, BackupRequest.Describe.class, _ -> schedule.map(it -> it.status(restoreStatus())));
     respond(
         peers, BackupRequest.TakePoint.class, it -> schedule.map(its -> its.request(it.request())));
-    respond(peers, BackupRequest.Damaged.class, it -> schedule.map(its -> its.replace(it)));
+    services.serve(peers, BackupRequest.Damaged.class, it -> activeSchedule().onDamage(it));
+    services.serve(
+        peers,
+        BackupRequest.Accept.class,
+        it -> activeSchedule().accept(it),
+        problem -> new BackupRequest.Accept.Response(problem, false, 0));
     var none = new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false);
     respond(
         peers,
@@ -69,6 +77,11 @@ public final class Backups {
                 .filter(own -> own.id().equals(it.restore()))
                 .map(RestoreCopies::progress)
                 .or(() -> Optional.of(none)));
+  }
+
+  private PointSchedule activeSchedule() {
+    refresh();
+    return schedule.orElseThrow(() -> BackupException.retriable("The controller has changed."));
   }
 
   private <R, Q extends TypedRequest<R>> void respond(
@@ -129,7 +142,8 @@ public final class Backups {
             && cluster.image().isLive(cluster.self());
     if (isController != schedule.isPresent()) {
       schedule.ifPresent(PointSchedule::close);
-      schedule = isController ? Optional.of(new PointSchedule(services)) : Optional.empty();
+      schedule =
+          isController ? Optional.of(new PointSchedule(services, downloads)) : Optional.empty();
     }
     Optional<RestoreImage> restore = cluster.image().backup().runningRestore();
     if (!copies.map(RestoreCopies::id).equals(restore.map(RestoreImage::id))) {

@@ -14,6 +14,16 @@ public final class Chain {
   private Chain() {}
 
   /**
+   * Returns the chunks that the reader of a named one may use, as far as their keys show. One that
+   * ends later may lack records that compaction has removed since.
+   */
+  public static List<Chunk> usableFor(Chunk named, List<Chunk> chunks) {
+    return chunks.stream()
+        .filter(it -> it.end() <= named.end() && it.epoch() <= named.epoch())
+        .toList();
+  }
+
+  /**
    * Returns the fewest chunks that hold the offsets from this one on, up to the first gap. The
    * result is empty if no chunk contains the offset.
    */

@@ -5,6 +5,7 @@ import io.dure.log.format.EpochHistory;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.Chunk;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -129,6 +130,57 @@ public final class RangeRules {
             .map(it -> new RemoteRange.Epoch(it.epoch(), it.start()))
             .toList();
     return keepingRecords(now, now.range().plus(verified, epochs));
+  }
+
+  /**
+   * Returns the range in which these offsets no longer need another location, or empty if that
+   * changes nothing. The range may have changed since they were read from the own backup.
+   */
+  public static Optional<RemoteRange> complete(RemoteRange range, Span verified, String ownUrl) {
+    List<Span> spans = new ArrayList<>();
+    for (Span span : range.spans()) {
+      Span part = span.within(verified.from(), verified.end());
+      boolean isVerified =
+          span.last().equals(verified.last())
+              && !span.isCompleteAt(ownUrl)
+              && (part.from() < part.end() || span.from() == span.end());
+      if (!isVerified) {
+        append(spans, span);
+        continue;
+      }
+      if (span.from() < part.from()) {
+        append(spans, span.within(0, part.from()));
+      }
+      append(spans, part.completeAt(ownUrl));
+      if (part.end() < span.end()) {
+        append(spans, span.within(part.end(), span.end()));
+      }
+    }
+    if (spans.equals(range.spans()) || spans.size() > MAX_SPANS) {
+      return Optional.empty();
+    }
+    var next = new RemoteRange(range.version() + 1, List.copyOf(spans), range.epochs());
+    Check.that(
+        next.end() == range.end() && next.floor().equals(range.floor()),
+        "tiers invariant 2: a copy would change %s to %s",
+        range,
+        next);
+    return Optional.of(next);
+  }
+
+  /** Unites the parts of a span that are in the same locations again. */
+  private static void append(List<Span> spans, Span added) {
+    Span last = spans.isEmpty() ? null : spans.getLast();
+    if (last != null
+        && last.end() == added.from()
+        && last.last().equals(added.last())
+        && last.url().equals(added.url())
+        && last.origins().equals(added.origins())) {
+      spans.set(
+          spans.size() - 1, last.plus(added.end(), added.sizeBytes(), added.maxTimestampMs()));
+    } else {
+      spans.add(added);
+    }
   }
 
   /** Only retention, DeleteRecords and an operator's acceptance of a gap remove remote records. */

@@ -13,6 +13,7 @@
  *   <li>Only one cluster writes to a backup.
  *   <li>No client uses a restored topic before the restore is complete.
  *   <li>Removed records leave the store within a bounded time.
+ *   <li>A lost object is reported, and costs only its own offsets.
  * </ol>
  *
  * <p>A failed assertion stops the broker, so no content of a store may cause one.

@@ -25,6 +25,11 @@ import java.util.zip.CRC32C;
 public final class ChunkScan {
   private static final int BLOCK_BYTES = 128 << 10;
 
+  /** Remote records expire in whole blocks, so those of a quiet partition also end by time. */
+  private static final long BLOCK_MS = 3_600_000;
+
+  private static final int MAX_TIMED_BLOCKS = 1_024;
+
   private static final ThreadLocal<ByteBuffer> WINDOWS =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(256 << 10));
 
@@ -35,6 +40,7 @@ public final class ChunkScan {
   private final List<Content.Part> parts = new ArrayList<>();
   private final List<ChunkFooter.Block> blocks = new ArrayList<>();
   private long windowPosition;
+  private long blockBeginMs;
   private long next;
   private int bytes;
   private long records;
@@ -114,11 +120,14 @@ public final class ChunkScan {
     require(BatchCheck.epochFlaw(window, at, history), extent, position);
     long end = BatchFormat.endOffset(window, at);
     require(end > history.end() ? "the batch exceeds the committed records" : "", extent, position);
-    if (blocks.isEmpty() || bytes - blocks.getLast().position() >= BLOCK_BYTES) {
+    long timestampMs = BatchFormat.maxTimestamp(window, at);
+    if (blocks.isEmpty()
+        || bytes - blocks.getLast().position() >= BLOCK_BYTES
+        || (timestampMs - blockBeginMs > BLOCK_MS && blocks.size() < MAX_TIMED_BLOCKS)) {
       blocks.add(new ChunkFooter.Block(next, bytes, -1));
+      blockBeginMs = timestampMs;
     }
     ChunkFooter.Block block = blocks.getLast();
-    long timestampMs = BatchFormat.maxTimestamp(window, at);
     if (timestampMs > block.maxTimestampMs()) {
       blocks.set(
           blocks.size() - 1, new ChunkFooter.Block(block.offset(), block.position(), timestampMs));

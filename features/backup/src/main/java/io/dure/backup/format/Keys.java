@@ -54,7 +54,12 @@ public final class Keys {
           "damage/([0-9a-f-]{36})/(\\d{1,9})/([0-9a-f]{16})-([0-9a-f]{8})/(\\d{19})_(\\d{19})(_accepted)?");
   private static final Pattern CLAIM = Pattern.compile("claims/([0-9a-f]{16})_([0-9a-f-]{36})");
 
-  public record ChunkKey(PartitionId partition, Chunk chunk) {}
+  public record ChunkKey(PartitionId partition, Chunk chunk) {
+    /** Returns whether the object has the size in its key, which an interrupted copy has not. */
+    public boolean isComplete(BucketReader.Entry entry) {
+      return chunk.sizeBytes() == entry.sizeBytes() && chunk.from() < chunk.end();
+    }
+  }
 
   /**
    * A marker for offsets that could not be read.
@@ -106,9 +111,7 @@ public final class Keys {
 
   /** Like {@link #chunk}, but also empty if the object does not have the size in its key. */
   public static Optional<ChunkKey> completeChunk(BucketReader.Entry entry) {
-    return chunk(entry.key())
-        .filter(it -> it.chunk().sizeBytes() == entry.sizeBytes())
-        .filter(it -> it.chunk().from() < it.chunk().end());
+    return chunk(entry.key()).filter(it -> it.isComplete(entry));
   }
 
   private static ChunkKey chunkOf(Matcher it) {

@@ -1,5 +1,7 @@
 package io.dure.backup.format;
 
+import io.dure.backup.core.Loan;
+import io.dure.backup.core.PointNeeds;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.BucketReader;
@@ -10,13 +12,13 @@ import io.dure.codec.FieldWriter;
 import io.dure.codec.Id;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
+import io.dure.codec.Tag;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.BackupFloor;
-import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +44,7 @@ import java.util.zip.InflaterInputStream;
  * @param records the encoded metadata records of settings, ACLs, quotas and remote ranges
  * @param users the records of users, as {@link Secrets} encrypts them
  * @param notices what the point omits
+ * @param loans the chunks that the restored topics of this point or an earlier one borrow
  */
 public record RestorePoint(
     BackupChange.Source source,
@@ -52,7 +56,8 @@ public record RestorePoint(
     Map<String, String> topicDefaults,
     List<ByteBuffer> records,
     Optional<ByteBuffer> users,
-    List<String> notices) {
+    List<String> notices,
+    @Tag(0) List<Loan> loans) {
   /** Each entry takes several times as much in the metadata, which has a budget. */
   private static final int MAX_ENTRIES = Trailer.MAX_BYTES / 128;
 
@@ -89,7 +94,7 @@ public record RestorePoint(
   }
 
   public Map<PartitionId, PartitionBackup> partitions() {
-    Map<PartitionId, PartitionBackup> all = new HashMap<>();
+    Map<PartitionId, PartitionBackup> all = new LinkedHashMap<>();
     for (Topic topic : topics) {
       for (int i = 0; i < topic.partitions().size(); i++) {
         all.put(new PartitionId(topic.id(), i), topic.partitions().get(i));
@@ -112,18 +117,12 @@ public record RestorePoint(
     return all;
   }
 
-  /** Returns the floors. A partition without chunks in this point needs a later series. */
+  public PointNeeds needs() {
+    return new PointNeeds(timeMs, previousMs, nextSeries, partitions(), ranges());
+  }
+
   public Function<PartitionId, BackupFloor> floors() {
-    Map<PartitionId, PartitionBackup> all = partitions();
-    Map<PartitionId, RemoteRange> ranges = ranges();
-    var later = new BackupFloor(new ChunkSeries(nextSeries, 0), 0);
-    return id -> {
-      BackupFloor local =
-          Optional.ofNullable(all.get(id))
-              .flatMap(it -> it.last().map(last -> new BackupFloor(last.series(), it.start())))
-              .orElse(later);
-      return ranges.getOrDefault(id, RemoteRange.NONE).floor().map(local::min).orElse(local);
-    };
+    return needs()::floorOf;
   }
 
   /** Stores this point, and returns it. */

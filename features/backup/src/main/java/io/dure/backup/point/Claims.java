@@ -130,6 +130,7 @@ final class Claims {
             .filter(TopicImage::isTiered)
             .flatMap(it -> it.partitions().stream())
             .flatMap(it -> image.backup().remoteOf(it.id()).spans().stream())
+            .filter(it -> it.origins().isEmpty()) // a restore may precede the first claim
             .map(RemoteRange.Span::url)
             .distinct()
             .map(services::reader)

@@ -1,5 +1,6 @@
 package io.dure.backup.point;
 
+import io.dure.backup.core.Loan;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
 import io.dure.backup.format.Secrets;
@@ -51,8 +52,12 @@ record PointContents(
           BalanceKeys.DECOMMISSIONED.key(),
           BalanceKeys.LEADER_RACKS.key());
 
-  /** Returns the point. */
-  RestorePoint of(long timeMs, long previousMs, long holdMs) {
+  /**
+   * Returns the point.
+   *
+   * @param oldestMs the time of the oldest point in the backup
+   */
+  RestorePoint of(long timeMs, Optional<RestorePoint> previous, long oldestMs, long holdMs) {
     List<String> notices = new ArrayList<>();
     var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
     Set<String> omitted = new TreeSet<>();
@@ -76,7 +81,7 @@ record PointContents(
             image.nextProducerId(),
             image.mirrors().producerIds().isPresent()),
         timeMs,
-        previousMs,
+        previous.map(RestorePoint::timeMs).orElse(-1L),
         BackupServices.seriesNumber(image),
         holdMs,
         topics,
@@ -86,7 +91,12 @@ record PointContents(
                 encoded(ranges(), _ -> true).stream())
             .toList(),
         users,
-        notices);
+        notices,
+        Loan.next(
+            previous.map(RestorePoint::loans).orElse(List.of()),
+            oldestMs,
+            beforeCut.backup().remote().values(),
+            timeMs));
   }
 
   private RestorePoint.Topic topic(TopicImage topic) {
@@ -113,10 +123,8 @@ record PointContents(
   private List<MetadataRecord> ranges() {
     List<MetadataRecord> records = new ArrayList<>();
     for (MetadataRecord.RemoteRangeChanged it : beforeCut.backup().remote().values()) {
-      var spans =
-          it.range().spans().stream()
-              .map(span -> services.ownUrl().equals(Optional.of(span.url())) ? span.at("") : span)
-              .toList();
+      String ownUrl = services.ownUrl().orElseThrow();
+      var spans = it.range().spans().stream().map(span -> span.relativeTo(ownUrl)).toList();
       records.add(
           new MetadataRecord.RemoteRangeChanged(
               it.partition(), new RemoteRange(0, spans, List.of())));

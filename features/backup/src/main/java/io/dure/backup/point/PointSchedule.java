@@ -1,18 +1,17 @@
 package io.dure.backup.point;
 
-import static java.util.Comparator.naturalOrder;
-
+import io.dure.backup.core.Gap;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
+import io.dure.backup.read.Downloads;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
-import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
+import io.dure.backup.sweep.Maintenance;
 import io.dure.base.PartitionId;
-import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
@@ -26,26 +25,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes and expires the restore points during one term of this node as the active controller.
- * Confined to the home event loop.
+ * Takes the restore points during one term of this node as the active controller, and starts the
+ * {@link Maintenance} after each. Confined to the home event loop.
  */
 public final class PointSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(PointSchedule.class);
   private static final long MAX_BACKOFF_MS = 60_000;
-
-  /** A sweep lists all chunks, so it runs less often than points are taken. */
-  private static final long MAX_SWEEP_INTERVAL_MS = 3_600_000;
+  private static final CreateRestorePoint ORDINARY = new CreateRestorePoint(false, false);
 
   private final BackupServices services;
   private final Claims claims;
   private final Failures failures;
-  private final Failures expiryFailures = new Failures("delete expired objects", 0);
+  private final Maintenance maintenance;
 
   /** The lowest series that may be used by each partition in which damage was found. */
   private final Map<PartitionId, ChunkSeries> firstSeries = new HashMap<>();
@@ -54,60 +50,86 @@ public final class PointSchedule {
   private Optional<List<Long>> points = Optional.empty();
 
   private Optional<RestorePoint> newest = Optional.empty();
-  private Optional<Cut> cut = Optional.empty();
+  private Phase phase = new Phase.Idle();
+
+  /** The options that operators have requested, until a claim has applied them. */
+  private CreateRestorePoint wanted = ORDINARY;
+
   private long attemptMs;
   private long requestedMs;
   private long dueMs;
-  private long sweepDueMs;
-  private boolean wantsFull;
-  private boolean wantsTakeOver;
-  private boolean isAttempting;
-  private boolean isExpiring;
-  private boolean isClosed;
+
+  private sealed interface Phase {
+    record Idle() implements Phase {}
+
+    /** The backup is listed, and the claim is advanced. */
+    record Claiming() implements Phase {}
+
+    record Cutting(Cut cut) implements Phase {}
+
+    /** The term has ended. */
+    record Closed() implements Phase {}
+  }
 
   private record Listing(
       Optional<Keys.ClaimKey> claim, List<Long> points, Optional<RestorePoint> newest) {}
 
-  public PointSchedule(BackupServices services) {
+  public PointSchedule(BackupServices services, Downloads downloads) {
     this.services = services;
     this.claims = new Claims(services);
     this.failures =
         new Failures(
             "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
     this.dueMs = services.nowMs();
-    this.sweepDueMs = dueMs;
+    this.maintenance = new Maintenance(services, downloads, this::replace);
   }
 
   /** Makes the next point begin now, and returns a time that it will not precede. */
   public CreateRestorePoint.Response request(CreateRestorePoint request) {
-    wantsFull |= request.full();
-    wantsTakeOver |= request.takeOver();
-    requestedMs = Math.max(services.wallMs(), attemptMs + 1);
-    dueMs = services.nowMs();
-    services.home().execute(this::onTick);
+    wanted =
+        new CreateRestorePoint(
+            wanted.full() || request.full(), wanted.takeOver() || request.takeOver());
+    maintenance.recheckDamage();
+    beginNow();
     return new CreateRestorePoint.Response(services.self(), requestedMs);
   }
 
-  /** Makes the next point begin now, and upload a partition again. */
-  public BackupRequest.Step replace(BackupRequest.Damaged damaged) {
-    if (services.image().partition(damaged.partition()).isPresent()) {
-      var next = new ChunkSeries(damaged.series().number() + 1, 0);
-      firstSeries.merge(damaged.partition(), next, BinaryOperator.maxBy(naturalOrder()));
-      request(new CreateRestorePoint(false, false));
+  private void beginNow() {
+    requestedMs = Math.max(services.wallMs(), attemptMs + 1);
+    dueMs = services.nowMs();
+    services.home().execute(this::onTick);
+  }
+
+  /** Records damage that a reader has found. Release 0.2.0 names only the series. */
+  public Async<Unit> onDamage(BackupRequest.Damaged damaged) {
+    if (damaged.from() >= damaged.end()) {
+      replace(damaged.partition(), damaged.series());
+      return Async.DONE;
     }
-    return BackupRequest.Step.DONE;
+    return maintenance.report(
+        new Gap(damaged.partition(), damaged.series(), damaged.from(), damaged.end()));
+  }
+
+  /** Makes the next point begin now, and upload a partition again. */
+  private void replace(PartitionId partition, ChunkSeries series) {
+    var next = new ChunkSeries(series.number() + 1, 0);
+    if (services.image().partition(partition).isPresent()
+        && next.compareTo(firstSeries.getOrDefault(partition, ChunkSeries.NONE)) > 0) {
+      firstSeries.put(partition, next);
+      beginNow();
+    }
+  }
+
+  public Async<BackupRequest.Accept.Response> accept(BackupRequest.Accept request) {
+    return maintenance.accept(request);
   }
 
   public void onTick() {
-    boolean hasPurges =
-        services.image().backup().purged().size() > 0
-            && !isExpiring
-            && mayDelete()
-            && failures.problem().or(expiryFailures::problem).isEmpty();
-    if (isClosed || isAttempting || (services.nowMs() < dueMs && !hasPurges)) {
+    boolean hasPurges = maintenance.wantsPoint() && failures.problem().isEmpty();
+    if (!(phase instanceof Phase.Idle) || (services.nowMs() < dueMs && !hasPurges)) {
       return;
     }
-    isAttempting = true;
+    phase = new Phase.Claiming();
     long startedMs = services.nowMs();
     attemptMs = Math.max(services.wallMs(), Math.max(requestedMs, attemptMs + 1));
     long wallMs = attemptMs;
@@ -117,7 +139,10 @@ public final class PointSchedule {
             _ -> {
               failures.clear();
               scheduleAt(startedMs + services.settings().intervalMs(), wallMs);
-              expire();
+              maintenance.onPoint(
+                  new Maintenance.State(
+                      points.orElseThrow(), newest.orElseThrow(), claims.retentionMs()),
+                  this::forgetPointsBefore);
             },
             e -> scheduleAt(services.nowMs() + failures.add(e, wallMs), wallMs));
   }
@@ -127,9 +152,14 @@ public final class PointSchedule {
   }
 
   private void endAttempt() {
-    isAttempting = false;
-    cut.ifPresent(Cut::abandon);
-    cut = Optional.empty();
+    if (phase instanceof Phase.Cutting(Cut cut)) {
+      cut.abandon();
+    }
+    phase = phase instanceof Phase.Closed ? phase : new Phase.Idle();
+  }
+
+  private void forgetPointsBefore(long oldestMs) {
+    points = points.map(times -> times.stream().filter(ms -> ms >= oldestMs).toList());
   }
 
   private Async<Unit> attempt() {
@@ -140,8 +170,8 @@ public final class PointSchedule {
     }
     Bucket bucket = services.own();
     Optional<RestorePoint> known = newest;
-    boolean full = wantsFull;
-    boolean takeOver = wantsTakeOver;
+    boolean full = wanted.full();
+    boolean takeOver = wanted.takeOver();
     return services
         .work(Lane.CONTROL, () -> list(bucket, known))
         .then(listing -> {
@@ -153,8 +183,8 @@ public final class PointSchedule {
               .next(image, listing.claim(), full || isErased, takeOver)
               .then(claim -> claims.advance(image, claim).map(_ -> claim))
               .then(claim -> {
-                wantsFull &= !full;
-                wantsTakeOver &= !takeOver;
+                wanted =
+                    new CreateRestorePoint(wanted.full() && !full, wanted.takeOver() && !takeOver);
                 return take(bucket, claim, listing);
               });
         });
@@ -181,14 +211,14 @@ public final class PointSchedule {
   }
 
   private Async<Unit> take(Bucket bucket, BackupClaim claim, Listing listing) {
-    if (isClosed) {
+    if (phase instanceof Phase.Closed) {
       throw BackupException.retriable("The controller has changed.");
     }
     var current = new Cut(services);
-    cut = Optional.of(current);
+    phase = new Phase.Cutting(current);
     ClusterImage before = services.image();
     long timeMs = listing.points().stream().map(ms -> ms + 1).reduce(attemptMs, Math::max);
-    long previousMs = listing.newest().map(RestorePoint::timeMs).orElse(-1L);
+    long oldestMs = listing.points().stream().findFirst().orElse(timeMs);
     return current
         .take(before)
         .then(_ -> claims.confirm(claim))
@@ -200,7 +230,8 @@ public final class PointSchedule {
         .then(contents -> {
           long holdMs = current.holdMs();
           return services.work(
-              Lane.CONTROL, () -> contents.of(timeMs, previousMs, holdMs).write(bucket));
+              Lane.CONTROL,
+              () -> contents.of(timeMs, listing.newest(), oldestMs, holdMs).write(bucket));
         })
         .accept(point -> {
           newest = Optional.of(point);
@@ -209,45 +240,18 @@ public final class PointSchedule {
         });
   }
 
-  /** A running restore may be reading from this backup, by any URL. */
-  private boolean mayDelete() {
-    return !isClosed && services.image().backup().runningRestore().isEmpty();
-  }
-
-  /** Follows a successful attempt, which has just shown that no other cluster writes here. */
-  private void expire() {
-    if (isExpiring || !mayDelete()) {
-      return;
-    }
-    long wallMs = services.wallMs();
-    long retentionMs = claims.retentionMs().orElse(Long.MAX_VALUE);
-    List<Long> all = points.orElseThrow();
-    List<Long> expired =
-        all.subList(0, all.size() - 1).stream()
-            .filter(ms -> services.clock().wallIsPlausible() && wallMs - ms > retentionMs)
-            .toList();
-    long oldestMs = all.get(expired.size());
-    List<TopicId> purged =
-        services.image().backup().purged().values().stream().limit(BucketReader.PAGE).toList();
-    var expiry = new Expiry(services, this::mayDelete);
-    long nowMs = services.nowMs();
-    isExpiring = true;
-    expiry
-        .purge(purged)
-        .then(_ -> nowMs < sweepDueMs ? Async.DONE : expiry.chooseFloors(all, expired.size()))
-        .then(_ -> expiry.deletePoints(expired))
-        .then(_ -> {
-          points = points.map(times -> times.stream().filter(ms -> ms >= oldestMs).toList());
-          long nextMs = nowMs + Math.min(MAX_SWEEP_INTERVAL_MS, services.retentionMs() / 10);
-          return nowMs < sweepDueMs ? Async.DONE : expiry.sweep().accept(_ -> sweepDueMs = nextMs);
-        })
-        .always(() -> isExpiring = false)
-        .run(_ -> expiryFailures.clear(), e -> expiryFailures.add(e, wallMs));
-  }
-
   public void close() {
-    isClosed = true;
-    cut.ifPresent(Cut::abandon);
+    endAttempt();
+    phase = new Phase.Closed();
+    maintenance.close();
+  }
+
+  private Optional<BackupStatus.Attempt> progress() {
+    return switch (phase) {
+      case Phase.Claiming _ -> Optional.of(new BackupStatus.Attempt(attemptMs, 0, 0));
+      case Phase.Cutting(Cut cut) -> Optional.of(cut.progress(attemptMs));
+      case Phase.Idle _, Phase.Closed _ -> Optional.empty();
+    };
   }
 
   public BackupStatus status(Optional<BackupStatus.Restore> restore) {
@@ -263,14 +267,11 @@ public final class PointSchedule {
         points.map(List::size).orElse(0),
         points.flatMap(it -> it.stream().findFirst()),
         newest.map(it -> new BackupStatus.Point(it.name(), it.timeMs(), it.holdMs(), it.notices())),
-        Optional.of(
-                cut.map(it -> it.progress(attemptMs))
-                    .orElse(new BackupStatus.Attempt(attemptMs, 0, 0)))
-            .filter(_ -> isAttempting),
+        progress(),
         failures.problem(),
-        expiryFailures.problem(),
+        maintenance.deletionProblem(),
         restore,
         services.ownUrl().map(_ -> claims.notices()).orElse(List.of()),
-        Optional.empty());
+        services.ownUrl().map(maintenance::health));
   }
 }

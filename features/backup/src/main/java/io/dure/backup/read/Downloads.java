@@ -92,6 +92,10 @@ public final class Downloads {
   private final Set<Download> waiting = new LinkedHashSet<>();
   private long usedBytes;
   private int usedFiles;
+
+  /** The files that stay until other downloads have completed. */
+  private int outerFiles;
+
   private int readers;
 
   /**
@@ -159,11 +163,24 @@ public final class Downloads {
     };
   }
 
-  /** Runs a step once there is space for a file of this size, which is deleted afterward. */
-  public <T> Async<T> withFile(long bytes, Function<Download, Async<T>> step) {
+  /**
+   * Runs a step once there is space for a file of this size, which is deleted afterward. The step
+   * may open readers: if only such files exist, one download is granted even beyond the limit.
+   */
+  public <T> Async<T> withFile(long bytes, Function<ScratchFiles.File, Async<T>> step) {
     return (done, failed) ->
         reserve(
-            bytes, it -> Async.defer(() -> step.apply(it)).always(it::release).run(done, failed));
+            bytes,
+            it -> {
+              outerFiles++;
+              run(it::open)
+                  .then(step)
+                  .always(() -> {
+                    outerFiles--;
+                    it.release();
+                  })
+                  .run(done, failed);
+            });
   }
 
   /** Returns a piece without records, which stands for offsets that have been given up. */
@@ -199,7 +216,8 @@ public final class Downloads {
   private void grant() {
     while (!waiting.isEmpty()) {
       Download next = waiting.iterator().next();
-      if (usedFiles > 0 && (usedFiles >= MAX_FILES || usedBytes + next.bytes > limitBytes())) {
+      boolean fits = usedFiles < MAX_FILES && usedBytes + next.bytes <= limitBytes();
+      if (!fits && usedFiles > outerFiles) {
         return;
       }
       waiting.remove(next);

@@ -26,6 +26,11 @@ public final class GapException extends BackupException {
     return gap;
   }
 
+  /** Returns a sentence that names the missing or damaged object. */
+  public String reason() {
+    return reason;
+  }
+
   /** Includes the preceding offsets, whose transactions have their outcome in the gap. */
   GapException startingAt(long from) {
     return new GapException(new Gap(gap.partition(), gap.series(), from, gap.end()), reason);

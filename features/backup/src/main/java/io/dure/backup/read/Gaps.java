@@ -43,7 +43,8 @@ public final class Gaps {
     return new Found(gaps, Math.min(next, end));
   }
 
-  private static long lastStableBefore(Series series, long offset) {
+  /** Returns the first offset whose transaction may have ended after this one. Blocks. */
+  public static long lastStableBefore(Series series, long offset) {
     try {
       return new SeriesCursor(series).open(offset - 1).footer().lastStable();
     } catch (GapException _) {

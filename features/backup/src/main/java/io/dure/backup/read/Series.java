@@ -37,17 +37,28 @@ import org.jspecify.annotations.Nullable;
 public final class Series {
   private static final int MAX_SUMMARY_ENTRIES = 1_000;
 
+  private enum Mode {
+    /** The partition's own leaders have written the chunks. */
+    OWN,
+    /** Like {@link #OWN}, but only the named chunk is read. */
+    SINGLE,
+    /** Another topic may have written the chunks. */
+    FOREIGN,
+    /** Like {@link #FOREIGN}, and the leader epochs of the batches are replaced. */
+    RESTORED
+  }
+
   private final Map<StoredChunk, Outcomes.Summary> summaries = new ConcurrentHashMap<>();
   private final AtomicInteger summaryEntries = new AtomicInteger();
   private final List<Directory> directories;
   private final Chunk last;
-  private final boolean isRestored;
+  private final Mode mode;
   private volatile @Nullable EpochHistory history;
 
-  private Series(List<Directory> directories, Chunk last, boolean isRestored) {
+  private Series(List<Directory> directories, Chunk last, Mode mode) {
     this.directories = directories;
     this.last = last;
-    this.isRestored = isRestored;
+    this.mode = mode;
   }
 
   /**
@@ -57,7 +68,14 @@ public final class Series {
    */
   public static Series of(
       BucketReader bucket, PartitionId partition, Chunk last, boolean isRestored) {
-    return new Series(List.of(new Directory(bucket, partition, last.series())), last, isRestored);
+    var directory = new Directory(bucket, partition, last.series());
+    return new Series(List.of(directory), last, isRestored ? Mode.RESTORED : Mode.OWN);
+  }
+
+  /** Returns a series in which no other chunk can stand in for this one. */
+  public static Series only(BucketReader bucket, PartitionId partition, Chunk chunk) {
+    return new Series(
+        List.of(new Directory(bucket, partition, chunk.series())), chunk, Mode.SINGLE);
   }
 
   /**
@@ -87,7 +105,12 @@ public final class Series {
       var id = new PartitionId(it.topic(), partition.index());
       directories.add(new Directory(buckets.apply(it.url()), id, it.series()));
     }
-    return new Series(directories, span.last(), span.isRestored());
+    return new Series(directories, span.last(), span.isRestored() ? Mode.RESTORED : Mode.OWN);
+  }
+
+  /** Returns this series with the leader epochs that are stored, for a copy of its chunks. */
+  Series unchanged() {
+    return mode == Mode.RESTORED ? new Series(directories, last, Mode.FOREIGN) : this;
   }
 
   /** Returns the location that is tried first. */
@@ -100,7 +123,7 @@ public final class Series {
   }
 
   boolean isRestored() {
-    return isRestored;
+    return mode == Mode.RESTORED;
   }
 
   /**
@@ -119,7 +142,7 @@ public final class Series {
   List<StoredChunk> listedChain(long offset, Map<StoredChunk, String> rejected) {
     long[] gapEnd = {last.end()};
     List<BackupException> failures = new ArrayList<>();
-    for (Directory directory : directories) {
+    for (Directory directory : mode == Mode.SINGLE ? List.<Directory>of() : directories) {
       try {
         List<Chunk> chain =
             chainIn(directory, offset, rejected, from -> gapEnd[0] = Math.min(gapEnd[0], from));
@@ -171,17 +194,21 @@ public final class Series {
 
   /** Returns whether a reader of this series would use a chunk in the home location. */
   public boolean accepts(Chunk chunk) {
-    return (chunk.epoch() == last.epoch() || historyOfLast().isPresent())
-        && !usable(home(), List.of(chunk)).isEmpty();
+    if (chunk.epoch() == last.epoch() || historyOfLast().isPresent()) {
+      return !usable(home(), List.of(chunk)).isEmpty();
+    }
+    // The named chunk has been replaced by one with the same end and epoch.
+    return home().listFrom(last.end() - 1).chunks().stream()
+        .filter(it -> it.end() == last.end() && it.epoch() == last.epoch())
+        .findFirst()
+        .flatMap(it -> firstHistory(List.of(new StoredChunk(home(), it))))
+        .filter(it -> it.epochAt(chunk.end() - 1) == chunk.epoch())
+        .isPresent();
   }
 
-  /**
-   * Omits the chunks of another history, and those that end later, because compaction may have
-   * removed records from them that the named chunk still needs.
-   */
+  /** Also omits the chunks of another history. */
   private List<Chunk> usable(Directory directory, List<Chunk> listed) {
-    List<Chunk> earlier =
-        listed.stream().filter(it -> it.end() <= last.end() && it.epoch() <= last.epoch()).toList();
+    List<Chunk> earlier = Chain.usableFor(last, listed);
     if (earlier.stream().allMatch(it -> it.epoch() == last.epoch())) {
       return earlier; // an epoch has only one history
     }
@@ -192,7 +219,7 @@ public final class Series {
   }
 
   private Optional<EpochHistory> historyOfLast() {
-    if (history == null) {
+    if (history == null && last.sizeBytes() > 0) {
       history =
           firstHistory(directories.stream().map(it -> new StoredChunk(it, last)).toList())
               .orElse(null);
@@ -260,8 +287,9 @@ public final class Series {
   ChunkFooter footer(StoredChunk stored, ObjectRanges object) {
     ChunkFooter footer = ChunkFooter.read(stored.url(), stored.chunk(), object);
     PartitionId expected = stored.directory().partition();
+    boolean isForeign = mode == Mode.FOREIGN || mode == Mode.RESTORED;
     footer.requireOf(
-        isRestored ? new PartitionId(footer.partition().topic(), expected.index()) : expected,
+        isForeign ? new PartitionId(footer.partition().topic(), expected.index()) : expected,
         stored.url());
     return footer;
   }

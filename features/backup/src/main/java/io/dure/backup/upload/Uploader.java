@@ -9,6 +9,7 @@ import io.dure.backup.read.Downloads;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers;
 import io.dure.backup.tier.Offloader;
+import io.dure.backup.tier.SpanCopier;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -53,6 +54,7 @@ public final class Uploader {
   private final Failures failures = new Failures("upload records", 30_000);
   private final RateLimit tieredRate = new RateLimit(Long.MAX_VALUE);
   private final Offloader offloader;
+  private final SpanCopier copier;
   private Optional<UUID> claim = Optional.empty();
 
   /** The claim under which the cut has begun. */
@@ -74,6 +76,7 @@ public final class Uploader {
             services,
             downloads,
             id -> Optional.ofNullable(uploads.get(id)).flatMap(PartitionUpload::tip));
+    this.copier = new SpanCopier(services, downloads, offloader.problems(), this::isAuthorized);
   }
 
   public Offloader offloader() {
@@ -101,6 +104,7 @@ public final class Uploader {
   public void start() {
     services.home().schedule(TICK_MS, this::tick);
     services.home().schedule(TICK_MS, this::uploadFullChunks);
+    services.home().execute(copier::start);
   }
 
   private Async<Unit> authorize(BackupRequest.Authorize request) {
@@ -186,9 +190,12 @@ public final class Uploader {
     services.home().schedule(TICK_MS, this::tick);
   }
 
+  private boolean isAuthorized() {
+    return services.nowMs() < authorizedUntilMs;
+  }
+
   private boolean isAllowed(PartitionId partition) {
-    return services.nowMs() < authorizedUntilMs
-        && cut.filter(it -> it.reserves(partition)).isEmpty();
+    return isAuthorized() && cut.filter(it -> it.reserves(partition)).isEmpty();
   }
 
   /** Uploads at most one chunk of each partition, and repeats this at once if there was any. */

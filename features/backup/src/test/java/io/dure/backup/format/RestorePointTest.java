@@ -59,7 +59,8 @@ class RestorePointTest {
         Map.of("cleanup.policy", "delete"),
         List.of(ByteBuffer.allocate(3)),
         Optional.of(ByteBuffer.allocate(50)),
-        List.of("A notice."));
+        List.of("A notice."),
+        List.of());
   }
 
   private RestorePoint read() {

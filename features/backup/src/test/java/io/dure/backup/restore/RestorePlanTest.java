@@ -90,6 +90,7 @@ class RestorePlanTest {
             defaults,
             List.of(ByteBuffer.wrap(MetadataCodec.encode(record))),
             users,
+            List.of(),
             List.of());
     var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
     var opened = new OpenedPoint(new MemoryBuckets().open(REF.url()), point, markers);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The expiry of a backup that also has another URL, or whose points are from another history. */
-class MovedBackupTest extends TierScenario {
+class MovedBackupTest extends SweepScenario {
   private static final String OLD_URL = "file:///old";
   private static final RestoreOptions AS_COPY =
       new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false);
@@ -38,29 +38,11 @@ class MovedBackupTest extends TierScenario {
         .forEach((url, bytes) -> objects.put(url.replace(site.url(), OLD_URL), bytes));
   }
 
-  private void expirePoints() {
-    for (int i = 0; i < 3; i++) {
-      site.cluster.runForMs(ScriptedCluster.RETENTION_MS + 100);
-      site.point();
-    }
-  }
-
   private List<Long> chunkEnds() {
     return site.store.objects().open(site.url()).listAll(Keys.LOGS).stream()
         .map(it -> Keys.chunk(it.key()).orElseThrow().chunk().end())
         .sorted()
         .toList();
-  }
-
-  /** Leaves the chunks that end at 2, 4 and 5, and the last record on the disks. */
-  private void createThreeChunks() {
-    create("k=0", "k=1");
-    offload(1);
-    site.produce("t", "k=2", "k=3");
-    offload(3);
-    site.produce("t", "k=4");
-    offload(4);
-    assertThat(chunkEnds()).containsExactly(2L, 4L, 5L);
   }
 
   @Test

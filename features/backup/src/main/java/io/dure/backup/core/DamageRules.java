@@ -1,0 +1,57 @@
+package io.dure.backup.core;
+
+import io.dure.base.Check;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.BackupFloor;
+import io.dure.model.ChunkSeries;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides what follows from offsets that cannot be read (invariant 8). */
+public final class DamageRules {
+  private DamageRules() {}
+
+  /** Returns whether a restore point, as old as this one or newer, may need some of the offsets. */
+  public static boolean isNeededSince(PointNeeds oldest, Gap gap) {
+    return oldest.floorOf(gap.partition()).admits(gap.series(), gap.end() - 1);
+  }
+
+  /**
+   * Returns whether the partition begins a new series, which uploads its local records again. This
+   * does not help if all offsets have left the disks.
+   */
+  public static boolean needsNewSeries(PointNeeds newest, Gap gap) {
+    return newest
+        .localOf(gap.partition())
+        .map(it -> new BackupFloor(it.last().series(), it.from()))
+        .orElse(new BackupFloor(new ChunkSeries(newest.nextSeries(), 0), 0))
+        .admits(gap.series(), gap.end() - 1);
+  }
+
+  /** Returns the range without the offsets of a gap, or empty if it does not have them. */
+  public static Optional<RemoteRange> accept(RemoteRange range, Gap gap) {
+    List<Span> affected = range.spans().stream().filter(gap::isIn).toList();
+    if (affected.isEmpty()) {
+      return Optional.empty();
+    }
+    long from = Math.max(gap.from(), affected.getFirst().from());
+    long end = Math.min(gap.end(), affected.getLast().end());
+    RemoteRange next = range.without(from, end);
+    Check.that(
+        next.end() == range.end()
+            && offsetsOf(next, 0, gap.from()) == offsetsOf(range, 0, gap.from())
+            && offsetsOf(next, gap.end(), range.end()) == offsetsOf(range, gap.end(), range.end()),
+        "invariant 8: accepting %s would change other offsets of %s",
+        gap,
+        range);
+    return Optional.of(next);
+  }
+
+  private static long offsetsOf(RemoteRange range, long from, long end) {
+    return range.spans().stream()
+        .map(it -> it.within(from, end))
+        .mapToLong(it -> it.end() - it.from())
+        .sum();
+  }
+}

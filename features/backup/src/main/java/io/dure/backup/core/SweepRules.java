@@ -1,0 +1,218 @@
+package io.dure.backup.core;
+
+import io.dure.base.Check;
+import io.dure.base.PartitionId;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
+import io.dure.model.ChunkSeries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Decides which chunks of a series are deleted, and which are missing (invariants 1, 7 and 8). */
+public final class SweepRules {
+  /**
+   * What may need the chunks of a partition.
+   *
+   * @param bounds the points that bound all others, as {@link ExpiryRules} selects them; empty if
+   *     they are unknown
+   * @param current the partition's remote range. After a rollback of the data directories, no point
+   *     and no marker of a purge knows its spans
+   * @param currentLoan keeps the chunks that restored partitions read now
+   * @param pointLoan keeps the chunks that they have read at the time of a point
+   */
+  public record Needs(
+      PartitionId partition,
+      List<PointNeeds> bounds,
+      RemoteRange current,
+      Optional<BackupFloor> currentLoan,
+      Optional<BackupFloor> pointLoan,
+      boolean isPurged) {
+
+    /** Returns the floor of everything that is needed, or empty if nothing is. */
+    Optional<BackupFloor> floor() {
+      List<BackupFloor> floors = new ArrayList<>();
+      current.floor().ifPresent(floors::add);
+      currentLoan.ifPresent(floors::add);
+      if (!isPurged) {
+        pointLoan.ifPresent(floors::add);
+        bounds.forEach(it -> floors.add(it.floorOf(partition)));
+        if (bounds.isEmpty()) {
+          floors.add(BackupFloor.NONE);
+        }
+      }
+      return floors.stream().reduce(BackupFloor::min);
+    }
+
+    /** Returns the spans that are known to be read. Later points have further ones. */
+    List<Span> spans() {
+      List<Span> spans = new ArrayList<>(current.spans());
+      for (PointNeeds point : isPurged ? List.<PointNeeds>of() : bounds) {
+        spans.addAll(point.rangeOf(partition).spans());
+        point.localOf(partition).ifPresent(spans::add);
+      }
+      return spans;
+    }
+  }
+
+  /**
+   * Chunks whose needed offsets are all in another. They may be deleted once that has been read
+   * back.
+   *
+   * @param from the first offset that is needed
+   * @param named a chunk with whose history the replacement must agree
+   */
+  public record Replacement(Chunk chunk, long from, Chunk named, List<Chunk> replaced) {}
+
+  /**
+   * A chunk that begins with records that nothing needs.
+   *
+   * @param from the first offset that is needed
+   */
+  public record Straddler(Chunk chunk, long from, Chunk named) {}
+
+  /** The needed offsets of a series, within which every reader can use any chunk. */
+  private record Shared(long from, long end, Chunk named) {}
+
+  private SweepRules() {}
+
+  /** Returns the chunks that nothing needs. */
+  public static List<Chunk> unneeded(Needs needs, List<Chunk> chunks) {
+    Optional<BackupFloor> floor = needs.floor();
+    List<Chunk> unneeded =
+        chunks.stream()
+            .filter(it -> floor.filter(its -> its.admits(it.series(), it.end() - 1)).isEmpty())
+            .toList();
+    for (Span span : unneeded.isEmpty() ? List.<Span>of() : needs.spans()) {
+      for (Chunk chunk : unneeded) {
+        Check.that(
+            !chunk.series().equals(span.last().series()) || chunk.end() <= span.from(),
+            "invariant 1: %s would be deleted, although %s needs it",
+            chunk,
+            span);
+      }
+    }
+    return unneeded;
+  }
+
+  /**
+   * Returns the chunks that make others redundant.
+   *
+   * @param chunks the needed and complete chunks of one series
+   */
+  public static List<Replacement> replacements(Needs needs, List<Chunk> chunks) {
+    Optional<Shared> shared = sharedIn(needs, chunks);
+    if (shared.isEmpty()) {
+      return List.of();
+    }
+    long from = shared.get().from();
+    List<Chunk> rest = new ArrayList<>(chunks);
+    rest.removeIf(it -> it.end() > shared.get().end());
+    // Each chunk precedes those that it replaces.
+    rest.sort(
+        Comparator.<Chunk>comparingLong(it -> Math.max(it.from(), from))
+            .thenComparing(Chunk::end, Comparator.reverseOrder())
+            .thenComparing(Chunk::from, Comparator.reverseOrder()));
+    List<Replacement> all = new ArrayList<>();
+    for (int first = 0, next = 1; first < rest.size(); first = next++) {
+      Chunk kept = rest.get(first);
+      while (next < rest.size() && rest.get(next).end() <= kept.end()) {
+        next++;
+      }
+      if (next > first + 1) {
+        List<Chunk> replaced = List.copyOf(rest.subList(first + 1, next));
+        all.add(new Replacement(kept, Math.max(kept.from(), from), shared.get().named(), replaced));
+      }
+    }
+    List<Span> spans = all.isEmpty() ? List.of() : needs.spans();
+    all.forEach(it -> spans.forEach(span -> requireUsable(it, span)));
+    return all;
+  }
+
+  private static void requireUsable(Replacement replacement, Span span) {
+    Chunk kept = replacement.chunk();
+    Check.that(
+        !span.last().series().equals(kept.series())
+            || (kept.end() <= span.last().end()
+                && replacement.replaced().stream()
+                    .allMatch(it -> kept.from() <= Math.max(it.from(), span.from()))),
+        "invariant 1: %s cannot use %s in place of the chunks that would be deleted",
+        span,
+        kept);
+  }
+
+  /**
+   * Returns the first chunk of a series if it has to be stored again without its first records.
+   *
+   * @param chunks the needed and complete chunks of one series
+   */
+  public static Optional<Straddler> straddler(Needs needs, List<Chunk> chunks) {
+    return sharedIn(needs, chunks)
+        .flatMap(shared ->
+            Chain.from(
+                    chunks.stream().filter(it -> it.end() <= shared.end()).toList(), shared.from())
+                .stream()
+                .findFirst()
+                .filter(it -> it.from() < shared.from())
+                .map(it -> new Straddler(it, shared.from(), shared.named())));
+  }
+
+  /**
+   * A reader uses no chunk that ends after its named one. The chunks that later points name end no
+   * earlier than those of the bounds, or than their remote ranges.
+   */
+  private static Optional<Shared> sharedIn(Needs needs, List<Chunk> chunks) {
+    boolean isLent = needs.currentLoan().isPresent() || needs.pointLoan().isPresent();
+    if (chunks.isEmpty() || needs.bounds().isEmpty() || needs.isPurged() || isLent) {
+      return Optional.empty();
+    }
+    ChunkSeries series = chunks.getFirst().series();
+    Predicate<Span> isInSeries = it -> it.last().series().equals(series);
+    long end = Long.MAX_VALUE;
+    for (PointNeeds point : needs.bounds()) {
+      RemoteRange range = point.rangeOf(needs.partition());
+      if (Stream.concat(range.spans().stream(), point.localOf(needs.partition()).stream())
+          .noneMatch(isInSeries)) {
+        return Optional.empty();
+      }
+      end = range.spans().isEmpty() ? end : Math.min(end, range.end());
+    }
+    Chunk named =
+        needs.spans().stream()
+            .filter(isInSeries)
+            .map(Span::last)
+            .min(Comparator.comparingLong(Chunk::end))
+            .orElseThrow();
+    BackupFloor floor = needs.floor().orElseThrow();
+    long from = floor.series().equals(series) ? floor.start() : 0;
+    return Optional.of(new Shared(from, Math.min(end, named.end()), named));
+  }
+
+  /**
+   * Returns the parts of a span for which its readers have no chunk.
+   *
+   * @param chunks the complete chunks of its series
+   */
+  public static List<Span> missing(Span span, List<Chunk> chunks) {
+    List<Span> missing = new ArrayList<>();
+    long next = span.from();
+    for (Chunk chunk :
+        Chain.usableFor(span.last(), chunks).stream()
+            .sorted(Comparator.comparingLong(Chunk::from))
+            .toList()) {
+      if (chunk.from() > next && next < span.end()) {
+        missing.add(span.within(next, chunk.from()));
+      }
+      next = Math.max(next, chunk.end());
+    }
+    if (next < span.end()) {
+      missing.add(span.within(next, span.end()));
+    }
+    return missing;
+  }
+}

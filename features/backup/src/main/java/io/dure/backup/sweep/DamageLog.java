@@ -1,0 +1,236 @@
+package io.dure.backup.sweep;
+
+import io.dure.backup.core.DamageRules;
+import io.dure.backup.core.Gap;
+import io.dure.backup.core.RangeRules;
+import io.dure.backup.format.Keys;
+import io.dure.backup.format.Keys.DamageKey;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.Bucket;
+import io.dure.backup.store.Content;
+import io.dure.backup.store.Workers;
+import io.dure.backup.sweep.GapCheck.Finding;
+import io.dure.base.PartitionId;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The damage that the controller knows. Each finding has a marker in the backup, so it outlasts the
+ * controller, and a restore into another cluster finds it. Confined to the home event loop.
+ */
+final class DamageLog {
+  static final int CONCURRENT_CHECKS = 8;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DamageLog.class);
+
+  /** A listing of the markers returns twice as many, which leaves room for accepted ones. */
+  private static final int MAX_FINDINGS = 5_000;
+
+  private static final int ACCEPT_ATTEMPTS = 3;
+
+  private final BackupServices services;
+  private final GapCheck check;
+  private final Predicate<Gap> isNeeded;
+  private final Consumer<Gap> onFound;
+  private final Map<Gap, Finding> findings = new LinkedHashMap<>();
+
+  /** The markers in the backup, as far as they are known. */
+  private final Set<DamageKey> markers = new LinkedHashSet<>();
+
+  /** The offsets that an operator has given up. */
+  private final Set<Gap> accepted = new LinkedHashSet<>();
+
+  /**
+   * @param isNeeded whether a restore point may need the offsets
+   * @param onFound is called whenever a finding is confirmed
+   */
+  DamageLog(
+      BackupServices services,
+      Downloads downloads,
+      Predicate<Gap> isNeeded,
+      Consumer<Gap> onFound) {
+    this.services = services;
+    this.check = new GapCheck(services, downloads);
+    this.isNeeded = isNeeded;
+    this.onFound = onFound;
+  }
+
+  /** Returns the damage that is neither repaired, nor expired, nor accepted. */
+  List<Finding> findings() {
+    return findings.values().stream().flatMap(it -> current(it).stream()).toList();
+  }
+
+  private Optional<Finding> current(Finding finding) {
+    Gap gap = finding.gap();
+    return finding.isUnreadable() && isInRange(gap)
+        ? Optional.of(finding)
+        : Optional.of(new Finding(gap, false, finding.cause())).filter(_ -> affectsPoints(gap));
+  }
+
+  private boolean isInRange(Gap gap) {
+    return services.image().backup().remoteOf(gap.partition()).spans().stream().anyMatch(gap::isIn);
+  }
+
+  private boolean affectsPoints(Gap gap) {
+    return isNeeded.test(gap) && !gap.without(accepted).isEmpty();
+  }
+
+  /** Checks offsets that a listing or a reader has not found, unless they are known. */
+  Async<Unit> suspect(Gap gap) {
+    boolean isInRange = isInRange(gap);
+    List<Gap> known =
+        findings.values().stream()
+            .filter(it -> it.gap().partition().equals(gap.partition()))
+            .map(Finding::gap)
+            .toList();
+    boolean isNew = !gap.without(known).isEmpty() && (isInRange || affectsPoints(gap));
+    return isNew && findings.size() < MAX_FINDINGS ? confirm(gap).map(_ -> Unit.UNIT) : Async.DONE;
+  }
+
+  /** Replaces the findings that touch these offsets, and stores their markers. */
+  private Async<List<Finding>> confirm(Gap suspected) {
+    Gap all = findings.keySet().stream().filter(suspected::overlaps).reduce(suspected, Gap::hull);
+    return check
+        .run(all)
+        .then(results -> {
+          List<Finding> found = results.stream().flatMap(it -> current(it).stream()).toList();
+          found.stream()
+              .filter(it -> !findings.containsKey(it.gap()))
+              .forEach(it ->
+                  LOG.error(
+                      "the offsets from {} to {} of {} cannot be read from the backup: {}",
+                      it.gap().from(),
+                      it.gap().end() - 1,
+                      services.nameOf(it.gap().partition()),
+                      it.cause()));
+          findings.keySet().removeIf(it -> it.without(List.of(all)).isEmpty());
+          for (Finding each : found) {
+            findings.keySet().removeIf(it -> it.without(List.of(each.gap())).isEmpty());
+            findings.put(each.gap(), each);
+            onFound.accept(each.gap());
+          }
+          return Async.each(found, 1, it -> mark(new DamageKey(it.gap(), false))).map(_ -> found);
+        });
+  }
+
+  private Async<Unit> mark(DamageKey marker) {
+    Bucket bucket = services.own();
+    Supplier<DamageKey> put =
+        () -> {
+          bucket.put(Keys.ofDamage(marker), Content.EMPTY);
+          return marker;
+        };
+    return markers.contains(marker)
+        ? Async.DONE
+        : services.work(Workers.Lane.CONTROL, put).accept(markers::add);
+  }
+
+  /** Reads the markers, checks all findings again, and deletes the markers that are obsolete. */
+  Async<Unit> review(Deletions deletions) {
+    Bucket bucket = services.own();
+    return services
+        .work(Workers.Lane.CONTROL, () -> Keys.damage(bucket))
+        .then(stored -> {
+          Set<Gap> open = new LinkedHashSet<>(findings.keySet());
+          for (DamageKey marker : stored) {
+            if (marker.isAccepted()) {
+              accepted.add(marker.gap());
+            } else if (!markers.contains(marker)) {
+              open.add(marker.gap());
+            }
+          }
+          accepted.removeIf(isNeeded.negate());
+          List<Gap> relevant =
+              open.stream().filter(it -> isInRange(it) || affectsPoints(it)).toList();
+          findings.keySet().retainAll(new HashSet<>(relevant));
+          return Async.each(relevant, CONCURRENT_CHECKS, this::confirm)
+              .then(_ -> deleteObsolete(stored, deletions));
+        });
+  }
+
+  private Async<Unit> deleteObsolete(List<DamageKey> stored, Deletions deletions) {
+    markers.addAll(stored);
+    List<DamageKey> obsolete =
+        stored.stream()
+            .filter(it ->
+                it.isAccepted() ? !accepted.contains(it.gap()) : !findings.containsKey(it.gap()))
+            .toList();
+    // A marker that the store protects is only a suspicion, and the next review checks it again.
+    obsolete.forEach(markers::remove);
+    return deletions
+        .inOrder(obsolete.stream().map(Keys::ofDamage).toList(), _ -> {})
+        .map(_ -> Unit.UNIT);
+  }
+
+  /** Gives up the damaged offsets within a range, and returns their number. */
+  Async<Long> accept(PartitionId id, long from, long end) {
+    long[] offsets = {0};
+    List<Gap> listed =
+        findings().stream()
+            .map(Finding::gap)
+            .filter(it -> it.partition().equals(id) && it.overlaps(from, end))
+            .toList();
+    Function<Finding, Async<?>> giveUp =
+        finding -> {
+          Gap it = finding.gap();
+          var gap = new Gap(id, it.series(), Math.max(from, it.from()), Math.min(end, it.end()));
+          if (gap.from() >= gap.end()) {
+            return Async.DONE;
+          }
+          return (finding.isUnreadable() ? removeFromRange(gap, ACCEPT_ATTEMPTS) : Async.DONE)
+              .then(_ -> mark(new DamageKey(gap, true)))
+              .accept(_ -> {
+                accepted.add(gap);
+                offsets[0] += gap.end() - gap.from();
+              });
+        };
+    return Async.each(listed, 1, it -> confirm(it).then(found -> Async.each(found, 1, giveUp)))
+        .map(_ -> offsets[0]);
+  }
+
+  /** The partition's leader may change the range at the same time. */
+  private Async<Unit> removeFromRange(Gap gap, int attempts) {
+    ClusterImage image = services.image();
+    PartitionId id = gap.partition();
+    Optional<RemoteRange> next = DamageRules.accept(image.backup().remoteOf(id), gap);
+    if (next.isEmpty()) {
+      return Async.DONE;
+    }
+    Optional<String> unfinalized =
+        FeatureLevel.RELEASE_0_3.rejection(image).filter(_ -> next.get().hasGapOrRestoredSpan());
+    if (unfinalized.isPresent()) {
+      return Async.failure(BackupException.permanent(unfinalized.get()));
+    } else if (next.get().spans().size() > RangeRules.MAX_SPANS) {
+      return Async.failure(
+          BackupException.permanent(
+              "The remote records of %s have too many gaps. Delete the oldest records."
+                  .formatted(services.nameOf(id))));
+    }
+    int epoch = image.partition(id).map(PartitionImage::epoch).orElse(-1);
+    return services
+        .setRange(id, epoch, next.get(), Optional.empty())
+        .recover(e ->
+            attempts == 1
+                ? Async.failure(e)
+                : services.pause(50).then(_ -> removeFromRange(gap, attempts - 1)));
+  }
+}

@@ -1,0 +1,117 @@
+package io.dure.backup.sweep;
+
+import io.dure.backup.core.Gap;
+import io.dure.backup.core.MergeRules;
+import io.dure.backup.core.SweepRules;
+import io.dure.backup.format.Keys;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
+import io.dure.backup.read.GapException;
+import io.dure.backup.read.Gaps;
+import io.dure.backup.read.Rewrite;
+import io.dure.backup.read.Series;
+import io.dure.backup.store.Bucket;
+import io.dure.base.PartitionId;
+import io.dure.model.Chunk;
+import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Async.Unit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Merges small chunks, removes deleted records from the first chunk of a series, and deletes the
+ * chunks that this has replaced. Confined to the home event loop.
+ */
+final class Rewrites {
+  /** A partition whose start moves often passes a chunk without a rewrite. */
+  private static final int TRIMS_PER_RETENTION = 10;
+
+  /**
+   * A chunk with deleted records.
+   *
+   * @param triedFrom the first needed offset at the last rewrite, which may be in the first batch
+   */
+  private record Waiting(Chunk chunk, long sinceMs, long triedFrom) {}
+
+  private final BackupServices services;
+  private final Downloads downloads;
+  private final Function<Gap, Async<?>> onGap;
+  private final Map<PartitionId, Waiting> straddlers = new HashMap<>();
+
+  Rewrites(BackupServices services, Downloads downloads, Function<Gap, Async<?>> onGap) {
+    this.services = services;
+    this.downloads = downloads;
+    this.onGap = onGap;
+  }
+
+  void retainOnly(Set<PartitionId> partitions) {
+    straddlers.keySet().retainAll(partitions);
+  }
+
+  Async<?> merge(PartitionId id, MergeRules.Run run) {
+    return rewrite(id, run.from(), run.last(), run.named(), MergeRules.MAX_BYTES);
+  }
+
+  /** Stores a chunk without its deleted records, once it has had them for some time. */
+  Async<?> trim(PartitionId id, SweepRules.Straddler straddler) {
+    Chunk chunk = straddler.chunk();
+    Waiting waiting =
+        Optional.ofNullable(straddlers.get(id))
+            .filter(it -> it.chunk().equals(chunk))
+            .orElse(new Waiting(chunk, services.nowMs(), -1));
+    straddlers.put(id, waiting);
+    if (services.nowMs() - waiting.sinceMs() < services.retentionMs() / TRIMS_PER_RETENTION
+        || waiting.triedFrom() == straddler.from()) {
+      return Async.DONE;
+    }
+    return rewrite(id, straddler.from(), chunk, straddler.named(), chunk.sizeBytes())
+        .accept(_ -> straddlers.put(id, new Waiting(chunk, waiting.sinceMs(), straddler.from())));
+  }
+
+  /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */
+  Async<?> replace(PartitionId id, SweepRules.Replacement replacement, Deletions deletions) {
+    Chunk chunk = replacement.chunk();
+    List<String> keys = replacement.replaced().stream().map(it -> Keys.ofChunk(id, it)).toList();
+    return ifAccepted(
+        id,
+        chunk,
+        replacement.named(),
+        () ->
+            Gaps.unreadable(
+                    downloads,
+                    Series.only(services.own(), id, chunk),
+                    replacement.from(),
+                    chunk.end())
+                .then(gaps ->
+                    gaps.isEmpty()
+                        ? deletions.all(keys).map(_ -> Unit.UNIT)
+                        : store(id, replacement.from(), chunk, chunk.sizeBytes())));
+  }
+
+  private Async<Unit> rewrite(PartitionId id, long from, Chunk last, Chunk named, long maxBytes) {
+    return ifAccepted(id, last, named, () -> store(id, from, last, maxBytes));
+  }
+
+  /** A deposed leader may have stored a chunk of another history in the series. */
+  private Async<Unit> ifAccepted(
+      PartitionId id, Chunk chunk, Chunk named, Supplier<Async<Unit>> step) {
+    Series series = Series.of(services.own(), id, named, false);
+    return downloads.run(() -> series.accepts(chunk)).then(it -> it ? step.get() : Async.DONE);
+  }
+
+  /** Reads no chunk that ends later, in which compaction may have removed further records. */
+  private Async<Unit> store(PartitionId id, long from, Chunk last, long maxBytes) {
+    Bucket bucket = services.own();
+    Series series = Series.of(bucket, id, last, false);
+    return Rewrite.run(downloads, series, from, last.end(), maxBytes, bucket, id)
+        .map(Rewrite.Result::gap)
+        .recover(
+            e -> e instanceof GapException it ? Async.of(Optional.of(it.gap())) : Async.failure(e))
+        .then(gap -> gap.map(it -> onGap.apply(it).map(_ -> Unit.UNIT)).orElse(Async.DONE));
+  }
+}

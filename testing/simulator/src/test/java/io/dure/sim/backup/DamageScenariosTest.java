@@ -1,0 +1,114 @@
+package io.dure.sim.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.backup.format.Keys;
+import io.dure.config.BackupKeys;
+import io.dure.rpc.BackupRequest;
+import io.dure.wire.WireError;
+import org.junit.jupiter.api.Test;
+
+/** Lost and damaged objects are found, stay visible, and cost only their own offsets. */
+class DamageScenariosTest extends SweepScenario {
+  @Test
+  void lostObjectIsFoundWithoutAReaderAndClearsWhenItIsBack() {
+    createThreeChunks();
+    assertThat(health().checkedMs()).isPresent();
+    assertThat(damage()).isEmpty();
+    String url = urlOf("t", "2-4");
+    byte[] lost = objects().remove(url);
+
+    site.point();
+
+    assertThat(damage()).containsExactly("t:2-4!");
+    assertThat(health().damage().getFirst().cause()).contains("is missing");
+    objects().put(url, lost);
+    site.point();
+    assertThat(damage()).isEmpty();
+    assertThat(objects().keySet()).noneMatch(it -> it.contains(Keys.DAMAGE));
+  }
+
+  @Test
+  void damageThatOnlyAReaderFindsOutlastsTheController() {
+    createThreeChunks();
+    objects().get(urlOf("t", "2-4"))[30] ^= 1;
+    site.point();
+    assertThat(damage()).isEmpty();
+
+    assertThat(errorAt(2)).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
+    site.await("the report", () -> !damage().isEmpty());
+    site.restartWith(BackupKeys.CHUNK_BYTES, 1 << 20, site.cluster.voters());
+    site.point();
+
+    assertThat(damage()).containsExactly("t:2-4!");
+  }
+
+  @Test
+  void acceptingSkipsOnlyTheGap() {
+    createThreeChunks();
+    objects().remove(urlOf("t", "2-4"));
+    site.point();
+
+    assertThat(accept("t")).isEqualTo(2);
+
+    site.cluster.runForMs(50);
+    assertThat(values("t", 0)).containsExactly("0", "1", "4");
+    assertThat(damage()).isEmpty();
+    site.restartWith(BackupKeys.CHUNK_BYTES, 1 << 20, site.cluster.voters());
+    site.point();
+    assertThat(damage()).isEmpty();
+    expirePoints();
+    assertThat(values("t", 0)).containsExactly("0", "1", "4");
+  }
+
+  @Test
+  void acceptingKeepsAnObjectThatIsBack() {
+    createThreeChunks();
+    String url = urlOf("t", "2-4");
+    byte[] lost = objects().remove(url);
+    site.point();
+    objects().put(url, lost);
+
+    assertThat(accept("t")).isZero();
+
+    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
+  }
+
+  @Test
+  void lossOfAllChunksIsFound() {
+    createThreeChunks();
+    removeChunks();
+
+    site.point();
+
+    assertThat(damage()).containsExactly("t:0-4!", "t:4-5");
+  }
+
+  @Test
+  void recordsOnTheDisksAreUploadedAgainAndTheFindingExpiresWithTheDamagedPoints() {
+    site.create("plain", leader);
+    site.produce("plain", "k=0");
+    site.point();
+    site.produce("plain", "k=1");
+    site.point();
+    objects().remove(urlOf("plain", "0-1"));
+
+    site.point();
+
+    assertThat(damage()).containsExactly("plain:0-1");
+    assertThat(ScriptedCluster.valuesIn(site.point(), "plain")).containsExactly("0", "1");
+    assertThat(damage()).containsExactly("plain:0-1");
+    expirePoints();
+    assertThat(damage()).isEmpty();
+    assertThat(offsetsOf("plain")).containsExactly("0-2");
+  }
+
+  @Test
+  void reportOfIntactOffsetsIsIgnored() {
+    createThreeChunks();
+
+    atController(new BackupRequest.Damaged(id(), chunksOf("t").getFirst().series(), 2, 4));
+
+    assertThat(damage()).isEmpty();
+  }
+}
