@@ -12,9 +12,13 @@ import java.util.Optional;
 public final class DamageRules {
   private DamageRules() {}
 
-  /** Returns whether a restore point, as old as this one or newer, may need some of the offsets. */
+  /**
+   * Returns whether a restore point, as old as this one or newer, may need some of the offsets. The
+   * point's floor would also admit those after its spans, which a later series has replaced.
+   */
   public static boolean isNeededSince(PointNeeds oldest, Gap gap) {
-    return oldest.floorOf(gap.partition()).admits(gap.series(), gap.end() - 1);
+    return oldest.rangeOf(gap.partition()).spans().stream().anyMatch(gap::isIn)
+        || reachesLocalRecords(oldest, gap);
   }
 
   /**
@@ -22,10 +26,14 @@ public final class DamageRules {
    * does not help if all offsets have left the disks.
    */
   public static boolean needsNewSeries(PointNeeds newest, Gap gap) {
-    return newest
+    return reachesLocalRecords(newest, gap);
+  }
+
+  private static boolean reachesLocalRecords(PointNeeds point, Gap gap) {
+    return point
         .localOf(gap.partition())
         .map(it -> new BackupFloor(it.last().series(), it.from()))
-        .orElse(new BackupFloor(new ChunkSeries(newest.nextSeries(), 0), 0))
+        .orElse(new BackupFloor(new ChunkSeries(point.nextSeries(), 0), 0))
         .admits(gap.series(), gap.end() - 1);
   }
 

@@ -104,6 +104,18 @@ class DamageScenariosTest extends SweepScenario {
   }
 
   @Test
+  void findingAfterTheRemoteRecordsExpiresAlthoughTheirSeriesStays() {
+    createThreeChunks();
+    objects().remove(urlOf("t", "4-5"));
+    site.point();
+    assertThat(damage()).containsExactly("t:4-5");
+
+    expirePoints();
+
+    assertThat(damage()).isEmpty();
+  }
+
+  @Test
   void reportOfIntactOffsetsIsIgnored() {
     createThreeChunks();
 
