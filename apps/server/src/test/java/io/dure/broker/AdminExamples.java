@@ -35,6 +35,7 @@ import io.dure.model.MirrorRecovery;
 import io.dure.model.MirrorSource;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
+import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.BackupAdminRequest;
@@ -223,6 +224,15 @@ final class AdminExamples {
                     Optional.empty())),
             alter),
         of(
+            withPoint(
+                new BackupAdminRequest.FindRestoreGaps(
+                    POINT,
+                    RestoreOptions.CLUSTER,
+                    true,
+                    BackupAdminRequest.FindRestoreGaps.Position.START)),
+            alter),
+        of(AdminExamples::acceptRestoreGaps, alter),
+        of(
             withPoint(RESTORE),
             alter,
             onCluster(ALTER_CONFIGS),
@@ -319,6 +329,11 @@ final class AdminExamples {
 
   private static AdminRequest<?> cancelRestore(AuthorizationFixture fixture) {
     return new BackupAdminRequest.CancelRestore(restoring(fixture));
+  }
+
+  private static AdminRequest<?> acceptRestoreGaps(AuthorizationFixture fixture) {
+    var gap = new RestoreGap(SavedPoint.TOPIC, 0, 0, 1);
+    return new BackupAdminRequest.AcceptRestoreGaps(restoring(fixture), List.of(gap));
   }
 
   /** Starts a restore, creates its topic, and returns the ID of the restore. */

@@ -89,7 +89,7 @@ class RecoverMetadataTest {
     var point = new PointRef("file:///backup", "19700101T000000.000Z");
     var restore =
         new RestoreImage(
-            id, point, RestoreOptions.CLUSTER, 0, BackupStatus.Phase.RUNNING, List.of());
+            id, point, RestoreOptions.CLUSTER, 0, BackupStatus.Phase.RUNNING, List.of(), List.of());
     List<MetadataRecord> records =
         List.of(
             new MetadataRecord.BackupClaimed(claim),

@@ -75,7 +75,9 @@ public final class SampleBackup {
                 phase,
                 List.of(),
                 Optional.of(progress).filter(_ -> phase == BackupStatus.Phase.RUNNING),
-                failure));
+                failure,
+                List.of(),
+                List.of()));
     return this;
   }
 

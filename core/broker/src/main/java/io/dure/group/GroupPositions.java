@@ -5,7 +5,9 @@ import io.dure.base.TopicId;
 import io.dure.group.share.ShareRecord;
 import io.dure.log.format.LogRecord;
 import io.dure.memory.MemoryBudget;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
@@ -21,6 +23,7 @@ public final class GroupPositions {
 
   private final MemoryBudget memory = MemoryBudget.unlimited();
   private final GroupTable table = new GroupTable(memory);
+  private final Set<Long> openProducers = new LinkedHashSet<>();
 
   /**
    * Applies the next record.
@@ -28,8 +31,22 @@ public final class GroupPositions {
    * @throws io.dure.codec.MalformedData if no coordinator has written it
    */
   public void replay(LogRecord record) {
+    if (record.marker().isPresent()) {
+      openProducers.remove(record.producerId());
+    } else if (record.transactional()) {
+      openProducers.add(record.producerId());
+    }
     record.marker().ifPresent(it -> table.complete(it.producerId(), it.commit()));
     RecordCodec.decode(record).filter(GroupPositions::isPosition).ifPresent(table::apply);
+  }
+
+  /**
+   * Discards the offsets of the open transactions, because records are missing. Otherwise, the
+   * marker of a producer's next transaction could commit them.
+   */
+  public void abortOpenTransactions() {
+    openProducers.forEach(it -> table.complete(it, false));
+    openProducers.clear();
   }
 
   private static boolean isPosition(GroupRecord record) {

@@ -77,7 +77,7 @@ class DeleteRecordsHandlerTest {
     var point = new PointRef("file:///backup", "19700101T000000.000Z");
     cluster.write(
         new MetadataRecord.RestoreChanged(
-            new RestoreImage(id, point, RestoreOptions.CLUSTER, 0, phase, List.of())),
+            new RestoreImage(id, point, RestoreOptions.CLUSTER, 0, phase, List.of(), List.of())),
         new MetadataRecord.TopicRestoredFromBackup(new RestoredTopic(topic, TopicId.ZERO, id, 0)));
 
     assertThat(delete(Map.of())).isEqualTo(response.code());

@@ -87,6 +87,8 @@ public record BackupStatus(
 
   /**
    * @param progress present while the restore runs, once the controller has read its point
+   * @param gaps the offsets that an operator has allowed the restore to omit
+   * @param unacceptedGaps the first gaps at which the running restore waits
    */
   public record Restore(
       UUID id,
@@ -95,7 +97,9 @@ public record BackupStatus(
       Phase phase,
       List<String> notices,
       Optional<Progress> progress,
-      Optional<Problem> problem) {}
+      Optional<Problem> problem,
+      @Tag(0) List<RestoreGap> gaps,
+      @Tag(1) List<RestoreGap.Found> unacceptedGaps) {}
 
   /** Offsets are counted from each partition's log start offset. */
   public record Progress(

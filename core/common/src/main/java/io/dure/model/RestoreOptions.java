@@ -64,6 +64,11 @@ public record RestoreOptions(
         topic, newName, settings, withoutUsers, topics, excluded, Optional.of(false), withMetadata);
   }
 
+  public RestoreOptions omittingUsers() {
+    return new RestoreOptions(
+        topic, newName, settings, true, topics, excluded, groups, withMetadata);
+  }
+
   public boolean hasGroups() {
     return groups.orElseThrow();
   }

@@ -77,7 +77,9 @@ public sealed interface MetadataRecord {
           FeatureLevel.RELEASE_0_2;
       case OfMirror _ -> FeatureLevel.MIRRORS;
       case RemoteRangeChanged r when r.range().hasGapOrRestoredSpan() -> FeatureLevel.RELEASE_0_3;
-      case RestoreChanged r when r.restore().options().needsTags() -> FeatureLevel.RELEASE_0_3;
+      case RestoreChanged r
+          when r.restore().options().needsTags() || !r.restore().gaps().isEmpty() ->
+          FeatureLevel.RELEASE_0_3;
       case BackupClaimed r when r.claim().history().isPresent() -> FeatureLevel.RELEASE_0_3;
       case OfBackup _ -> FeatureLevel.RELEASE_0_2;
     };

@@ -9,6 +9,7 @@ import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
+import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
 import io.dure.model.TierUsage;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The admin requests for backups and restores. Their IDs are 170 to 179. */
+/** The admin requests for backups and restores. Their IDs are 170 to 189. */
 public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   @Id(170)
   record DescribeBackup() implements BackupAdminRequest<BackupStatus> {}
@@ -117,6 +118,56 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
   @Id(176)
   record CancelRestore(UUID id) implements BackupAdminRequest<CancelRestore.Response> {
     public record Response() {}
+  }
+
+  /**
+   * Checks the next keys of the objects that a restore needs.
+   *
+   * @param withBorrowed whether the tiered records that the restore does not copy are included
+   */
+  @Id(185)
+  record FindRestoreGaps(
+      PointRef point, RestoreOptions options, boolean withBorrowed, Position position)
+      implements BackupAdminRequest<FindRestoreGaps.Response> {
+    /**
+     * How far a search has come. It numbers the partitions of all selected topics consecutively.
+     *
+     * @param nextPartition the first partition that has not been begun
+     * @param unfinished the offsets at which earlier partitions continue
+     */
+    public record Position(int nextPartition, Map<Integer, Long> unfinished) {
+      public static final Position START = new Position(0, Map.of());
+
+      public int checkedPartitions() {
+        return nextPartition - unfinished.size();
+      }
+    }
+
+    /**
+     * @param notices what these gaps cost beyond their own records
+     * @param partitions the number of partitions in the whole search
+     * @param rejection why the cluster cannot accept gaps yet
+     */
+    public record Response(
+        List<RestoreGap.Found> gaps,
+        List<String> notices,
+        Position position,
+        int partitions,
+        Optional<String> rejection) {
+      public boolean isComplete() {
+        return position.checkedPartitions() >= partitions;
+      }
+    }
+  }
+
+  /** Lets the running restore omit those of these offsets that it cannot read. */
+  @Id(186)
+  record AcceptRestoreGaps(UUID id, List<RestoreGap> gaps)
+      implements BackupAdminRequest<AcceptRestoreGaps.Response> {
+    /**
+     * @param notices what these gaps cost beyond their own records
+     */
+    public record Response(List<String> notices) {}
   }
 
   /** Requests the usage of the tiered topics among these that the client may describe. */

@@ -8,6 +8,7 @@ import io.dure.model.BackupFloor;
 import io.dure.model.BackupStatus;
 import io.dure.model.ChunkSeries;
 import io.dure.model.PartitionBackup;
+import io.dure.model.RestoreGap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,12 +106,14 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   record DescribeCopies(UUID restore) implements BackupRequest<DescribeCopies.Response> {
     /**
      * @param copied the number of offsets that each incomplete partition has
+     * @param gaps the first gaps at which partitions have stopped
      */
     public record Response(
         Set<PartitionId> complete,
         Map<PartitionId, Long> copied,
         Optional<String> problem,
-        boolean isPermanent) {}
+        boolean isPermanent,
+        @Tag(0) List<RestoreGap.Found> gaps) {}
   }
 
   /** Requests that a group's coordinator store offsets, or a share group's start offsets. */

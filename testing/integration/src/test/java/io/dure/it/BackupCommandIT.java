@@ -2,6 +2,8 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,13 +86,21 @@ class BackupCommandIT {
       assertThat(succeeds("backup verify"))
           .as("the damaged series are replaced")
           .contains("is intact");
-      assertThat(fails("backup restore --topic orders --as b --point " + point))
-          .contains("is missing", "keeps retrying", "--cancel");
+      assertThat(fails("backup restore --topic orders --as b --dry-run --point " + point))
+          .contains("is missing", "1 gap", "--accept-gaps")
+          .containsPattern("orders +0 +0 +199");
+      assertThat(fails("backup restore --topic orders --as b --yes -o json --point " + point))
+          .containsPattern("\"end\": ?200");
+      assertThat(client.status().restore()).isEmpty();
+      client.beginRestore(
+          new PointRef(client.status().url().orElseThrow(), point),
+          BackupClient.topicAs("orders", "b"));
+      client.awaitRestore(it -> it.problem().isPresent());
       assertThat(fails("backup restore --topic orders --as c")).contains("Another restore");
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
       assertThat(succeeds("topic describe b")).contains("records -");
-      succeeds("backup restore --cancel");
-      assertThat(succeeds("topic list").lines()).containsExactly("orders", "other");
+      assertThat(succeeds("backup restore --accept-gaps")).contains("with 1 gap");
+      assertThat(succeeds("backup status")).contains("accepted gap: orders-0, offsets 0 to 199");
       succeeds("backup create --full");
       assertThat(succeeds("backup verify")).contains("is intact");
     }
@@ -156,11 +166,12 @@ class BackupCommandIT {
     try (ClusterFork cluster = start(3, "a", true);
         var client = new BackupClient(cluster)) {
       fill(client);
+      PointRef point = client.takePoint();
       Path chunk = chunks().getLast();
       Path hidden = Files.move(chunk, directory.resolve("hidden"));
       // Reading a pipe stalls, so the restore runs until the object is back.
       assertThat(new ProcessBuilder("mkfifo", chunk.toString()).start().waitFor()).isZero();
-      var first = inBackground("backup restore --topic orders --as copy");
+      client.beginRestore(point, RestoreOptions.of(List.of("orders")).as("copy"));
       client.awaitRestore(it -> it.progress().isPresent());
       var attached = inBackground("backup restore --topic orders --as copy");
 
@@ -173,11 +184,10 @@ class BackupCommandIT {
       BackupClient.eventually()
           .ignoreExceptions()
           .until(() -> client.status().controller().value() != controller);
-      assertThat(List.of(first, attached)).noneMatch(FutureTask::isDone);
+      assertThat(attached.isDone()).isFalse();
       Files.move(hidden, chunk, StandardCopyOption.ATOMIC_MOVE);
 
       assertThat(create.get()).contains("stored restore point");
-      assertThat(first.get()).contains("topic copy", "restored point");
       assertThat(attached.get()).contains("restored point").doesNotContain("topic copy");
       assertThat(succeeds("backup status")).contains("restore: finished");
       assertThat(client.read("copy")).isEqualTo(client.read("orders"));

@@ -80,6 +80,8 @@ public final class BackupCommand {
       show("restore", BackupRestoreCommand.text(restore));
       show("  point", restore.from().name() + " of " + restore.from().url());
       restore.problem().ifPresent(it -> show("  failing", it.text()));
+      restore.unacceptedGaps().forEach(it -> show("  unaccepted gap", it.gap().text()));
+      restore.gaps().forEach(it -> show("  accepted gap", it.text()));
       restore.notices().forEach(it -> show("  notice", it));
     }
   }

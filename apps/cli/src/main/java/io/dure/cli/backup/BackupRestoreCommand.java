@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -75,8 +76,15 @@ final class BackupRestoreCommand extends BackupClient {
   @Option(names = "--yes", description = "Do not ask for confirmation if there are notices.")
   boolean yes;
 
+  @Option(
+      names = "--accept-gaps",
+      description = "Omit the listed records that cannot be read, also in a running restore.")
+  boolean acceptGaps;
+
   @Option(names = "--cancel", description = "End the running restore, and erase its topics.")
   boolean cancel;
+
+  private final RestoreGaps gaps = new RestoreGaps(this);
 
   @Override
   public Integer call() throws Exception {
@@ -94,15 +102,19 @@ final class BackupRestoreCommand extends BackupClient {
     Optional<Restore> last = status().restore();
     Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
     cluster.announceFallback();
+    boolean hasOptions =
+        !options.equals(RestoreOptions.CLUSTER) || source.from.or(() -> source.name).isPresent();
     if (cancel) {
-      if (dryRun
-          || !options.equals(RestoreOptions.CLUSTER)
-          || source.from.or(() -> source.name).isPresent()) {
+      if (dryRun || acceptGaps || hasOptions) {
         throw failure("--cancel cannot be combined with the options of a restore");
       }
       UUID id = running.orElseThrow(() -> failure("no restore is running")).id();
       send(new BackupAdminRequest.CancelRestore(id));
       cluster.print(object("canceled", id), "canceled the restore and erased its topics");
+      return 0;
+    }
+    if (running.isPresent() && acceptGaps && !hasOptions && !dryRun) {
+      resume(running.get());
       return 0;
     }
     var backup = source.backup(this, !topics.isEmpty());
@@ -113,43 +125,75 @@ final class BackupRestoreCommand extends BackupClient {
             isEquivalent(it.options(), options)
                 && it.from()
                     .equals(new PointRef(point.url(), source.name.orElse(it.from().name())));
-    Optional<UUID> id = running.filter(isSame).filter(_ -> !dryRun).map(Restore::id);
-    if (id.isEmpty()) {
-      var plan = send(new RestoreBackup(point, options, true));
-      RestoreOptions applied = plan.options().orElse(options.untagged());
-      if (!isEquivalent(applied, options)) {
-        throw failure(
-            "the broker runs release 0.2.0, which restores only the whole cluster or a single topic; upgrade all brokers");
-      }
-      show("point", point.name() + " of " + point.url());
-      show(
-          "restores",
-          plan.topics().isEmpty() ? "no topic" : Plural.shortList("topic", plan.topics()));
-      if (!applied.equals(options)) {
-        show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
-      }
-      plan.notices().forEach(it -> show("notice", it));
-      if (dryRun) {
-        cluster.print(
-            object("point", point, "topics", plan.topics(), "notices", plan.notices()),
-            "no changes were made");
-        return 0;
-      }
-      if (!yes && !plan.notices().isEmpty()) {
-        Confirmation.require("Restore?");
-      }
-      try {
-        id = send(new RestoreBackup(point, applied, false)).id();
-      } catch (ApiException e) {
-        // An attempt whose response was lost may have started the restore.
-        var started = status().restore().filter(isSame).map(Restore::id);
-        id =
-            Optional.of(
-                started.filter(_ -> !started.equals(last.map(Restore::id))).orElseThrow(() -> e));
-      }
+    if (running.filter(isSame).isPresent() && !dryRun) {
+      resume(running.get());
+      return 0;
     }
-    follow(id.orElseThrow());
+    Optional<RestoreOptions> applied = review(point, options);
+    if (applied.isPresent()) {
+      UUID id = start(new RestoreBackup(point, applied.get(), false), isSame, last);
+      gaps.accept(id);
+      follow(id);
+    }
     return 0;
+  }
+
+  /** Shows the plan, and returns the options with which the restore may start. */
+  private Optional<RestoreOptions> review(PointRef point, RestoreOptions options) throws Exception {
+    var plan = send(new RestoreBackup(point, options, true));
+    RestoreOptions applied = plan.options().orElse(options.untagged());
+    if (!isEquivalent(applied, options)) {
+      throw failure(
+          "the broker runs release 0.2.0, which restores only the whole cluster or a single topic; upgrade all brokers");
+    }
+    show("point", point.name() + " of " + point.url());
+    show(
+        "restores",
+        plan.topics().isEmpty() ? "no topic" : Plural.shortList("topic", plan.topics()));
+    if (!applied.equals(options)) {
+      show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
+    }
+    plan.notices().forEach(it -> show("notice", it));
+    gaps.search(point, applied, dryRun);
+    gaps.show();
+    Optional<String> obstacle = gaps.obstacle(acceptGaps);
+    if (dryRun || obstacle.isPresent()) {
+      List<String> notices =
+          Stream.concat(plan.notices().stream(), gaps.notices().stream()).toList();
+      cluster.print(
+          object(
+              "point", point, "topics", plan.topics(), "notices", notices, "gaps", gaps.fields()),
+          "no changes were made");
+      if (obstacle.isPresent()) {
+        throw failure(obstacle.get());
+      }
+      return Optional.empty();
+    }
+    if (!yes && !plan.notices().isEmpty()) {
+      Confirmation.require("Restore?");
+    }
+    return Optional.of(applied);
+  }
+
+  private UUID start(RestoreBackup request, Predicate<Restore> isSame, Optional<Restore> last)
+      throws Exception {
+    try {
+      return send(request).id().orElseThrow();
+    } catch (ApiException e) {
+      // An attempt whose response was lost may have started the restore.
+      var started = status().restore().filter(isSame).map(Restore::id);
+      return started.filter(_ -> !started.equals(last.map(Restore::id))).orElseThrow(() -> e);
+    }
+  }
+
+  private void resume(Restore running) throws Exception {
+    if (acceptGaps) {
+      gaps.search(running.from(), running.options(), false);
+      gaps.addUnaccepted(running);
+      gaps.show();
+      gaps.accept(running.id());
+    }
+    follow(running.id());
   }
 
   /** Until an upgrade from release 0.2.0 is finalized, a single topic comes without its groups. */
@@ -164,7 +208,9 @@ final class BackupRestoreCommand extends BackupClient {
       if (ended.phase() != Phase.FINISHED) {
         throw failure("the restore was canceled, and its topics were erased");
       }
-      cluster.print(ended, "restored point " + ended.from().name());
+      String omitted =
+          ended.gaps().isEmpty() ? "" : " with " + Plural.count(ended.gaps().size(), "gap");
+      cluster.print(ended, "restored point " + ended.from().name() + omitted);
     } catch (RetriableException e) {
       throw failure(
           FailureText.message(e) + "\nThe result is unknown; see " + DURE + " backup status");
@@ -181,7 +227,9 @@ final class BackupRestoreCommand extends BackupClient {
     if (restore.phase() != Phase.RUNNING) {
       return Optional.of(restore);
     }
-    Optional<BackupStatus.Problem> problem = restore.problem();
+    // A controller that has not applied the acceptance yet still reports the gaps.
+    Optional<BackupStatus.Problem> problem =
+        restore.problem().filter(_ -> gaps.isAcceptedIn(restore));
     if (problem.filter(BackupStatus.Problem::isPermanent).isPresent()) {
       throw failure(problem.get().text() + "\nUntil this is corrected, " + CONTINUES);
     }

@@ -18,17 +18,21 @@ import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.metadata.backup.RestoredTopic;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.BackupStatus;
+import io.dure.model.ChunkSeries;
+import io.dure.model.RestoreGap;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** Decides every {@link BackupChange}. */
@@ -51,6 +55,7 @@ public final class BackupChanges {
       case BackupChange.BeginRestore c -> decided(begin(c));
       case BackupChange.RestoreRecords c -> decided(addRecords(c));
       case BackupChange.RestoreTopics c -> createTopics(c);
+      case BackupChange.AcceptGaps c -> decided(acceptGaps(c));
       case BackupChange.EndRestore c -> end(c);
     };
   }
@@ -116,7 +121,8 @@ public final class BackupChanges {
                 change.options(),
                 minId,
                 BackupStatus.Phase.RUNNING,
-                change.notices())));
+                change.notices(),
+                List.of())));
     context.append(records);
     return DONE;
   }
@@ -192,6 +198,16 @@ public final class BackupChanges {
     }
     Map<String, Optional<String>> settings = new HashMap<>();
     topic.settings().forEach((key, value) -> settings.put(key, Optional.of(value)));
+    List<MetadataRecord> companions = new ArrayList<>();
+    companions.add(
+        new MetadataRecord.TopicRestoredFromBackup(
+            new RestoredTopic(
+                topic.id(), topic.sourceId(), restore.id(), restore.minProducerId())));
+    new TreeMap<>(topic.borrowed())
+        .forEach((index, spans) ->
+            companions.add(
+                new MetadataRecord.RemoteRangeChanged(
+                    new PartitionId(topic.id(), index), borrowedRange(spans))));
     CommandResult.Result result =
         new TopicCreations(context, new Assignments(context))
             .createWith(
@@ -203,15 +219,50 @@ public final class BackupChanges {
                     List.of(),
                     settings,
                     false),
-                new MetadataRecord.TopicRestoredFromBackup(
-                    new RestoredTopic(
-                        topic.id(), topic.sourceId(), restore.id(), restore.minProducerId())));
+                companions.toArray(MetadataRecord[]::new));
     return result.isDone()
         ? DONE
         : rejected(
             result.error(),
             "Topic '%s' cannot be created: %s"
                 .formatted(topic.name(), result.message().orElse("")));
+  }
+
+  /**
+   * Gives the spans new series. These are at or above the floors of all earlier points, so that
+   * expiry keeps their copies, and below every series that the partition's leaders will begin.
+   */
+  private RemoteRange borrowedRange(List<Span> spans) {
+    long number = BackupImage.seriesNumber(context.image());
+    List<ChunkSeries> sources =
+        spans.stream().map(it -> it.last().series()).distinct().sorted().toList();
+    List<Span> renumbered =
+        spans.stream()
+            .map(it -> it.in(new ChunkSeries(number, sources.indexOf(it.last().series()))))
+            .toList();
+    var epoch = new RemoteRange.Epoch(Span.RESTORED_EPOCH, spans.getFirst().from());
+    return new RemoteRange(1, renumbered, List.of(epoch));
+  }
+
+  private CommandResult acceptGaps(BackupChange.AcceptGaps change) {
+    Optional<RestoreImage> restore = running(change.id());
+    if (restore.isEmpty()) {
+      return ENDED;
+    }
+    RestoreImage next = restore.get().accepting(change.gaps(), change.notices());
+    if (next.gaps().size() > RestoreGap.MAX_ACCEPTED) {
+      return rejected(
+          WireError.POLICY_VIOLATION,
+          "A restore can accept at most %d gaps. Cancel it, and restore fewer topics at a time."
+              .formatted(RestoreGap.MAX_ACCEPTED));
+    }
+    List<MetadataRecord> records = List.of(new MetadataRecord.RestoreChanged(next));
+    Optional<CommandResult.Result> rejection = context.levelRejection(records);
+    if (rejection.isPresent()) {
+      return new CommandResult.Rejected(rejection.get());
+    }
+    context.append(records);
+    return DONE;
   }
 
   private CommandJob end(BackupChange.EndRestore change) {

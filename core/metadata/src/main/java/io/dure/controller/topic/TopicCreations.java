@@ -63,9 +63,9 @@ public final class TopicCreations {
         CommandResult.TopicsCreated::new);
   }
 
-  /** Creates a topic and appends {@code companion} in the same batch. */
-  public CommandResult.Result createWith(Command.NewTopic topic, MetadataRecord companion) {
-    return create(topic, List.of(companion), Optional.empty(), false).result();
+  /** Creates a topic and appends {@code companions} in the same batch. */
+  public CommandResult.Result createWith(Command.NewTopic topic, MetadataRecord... companions) {
+    return create(topic, List.of(companions), Optional.empty(), false).result();
   }
 
   private static CommandResult.TopicCreation rejected(

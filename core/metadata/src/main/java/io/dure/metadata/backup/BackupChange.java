@@ -3,7 +3,9 @@ package io.dure.metadata.backup;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.model.PointRef;
+import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -63,6 +65,8 @@ public sealed interface BackupChange {
    *
    * @param id derived from the IDs of the restore and the source, so that a repetition is detected
    * @param replicationFactor -1 for the default
+   * @param borrowed the tiered records that are not copied, by partition. They become the remote
+   *     ranges, in new series
    */
   record TopicCopy(
       TopicId id,
@@ -70,7 +74,8 @@ public sealed interface BackupChange {
       String name,
       int partitions,
       int replicationFactor,
-      Map<String, String> settings) {}
+      Map<String, String> settings,
+      @Tag(0) Map<Integer, List<RemoteRange.Span>> borrowed) {}
 
   /** Makes all topics of the restore available at once, or erases them. */
   @Id(6)
@@ -84,4 +89,8 @@ public sealed interface BackupChange {
   @Id(7)
   record SetRange(PartitionId partition, int leaderEpoch, RemoteRange range, Optional<UUID> claim)
       implements BackupChange {}
+
+  /** Lets the running restore omit these offsets. */
+  @Id(8)
+  record AcceptGaps(UUID id, List<RestoreGap> gaps, List<String> notices) implements BackupChange {}
 }

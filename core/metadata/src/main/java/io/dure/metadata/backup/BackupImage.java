@@ -3,8 +3,10 @@ package io.dure.metadata.backup;
 import io.dure.base.PartitionId;
 import io.dure.base.SortedTree;
 import io.dure.base.TopicId;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.RemoteRangeChanged;
+import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.text.ProgramName;
@@ -32,6 +34,12 @@ public record BackupImage(
           SortedTree.empty(Comparator.<TopicId>naturalOrder()),
           SortedTree.empty(
               Comparator.comparing(PartitionId::topic).thenComparingInt(PartitionId::index)));
+
+  /** Returns the lowest number of a series that begins now. It grows with the metadata log. */
+  public static long seriesNumber(ClusterImage image) {
+    return image.backup().claim().map(it -> it.firstSeries().number()).orElse(0L)
+        + image.endOffset();
+  }
 
   public RemoteRange remoteOf(PartitionId id) {
     return remote.size() == 0

@@ -71,6 +71,12 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
           relative.apply(url), last, from, end, sizeBytes, maxTimestampMs, isRestored, places);
     }
 
+    /** Returns this span with its chunks in another series. */
+    public Span in(ChunkSeries series) {
+      return new Span(
+          url, last.in(series), from, end, sizeBytes, maxTimestampMs, isRestored, origins);
+    }
+
     /** Returns the backups that the span names, other than that of its restore point. */
     public List<String> urls() {
       return Stream.concat(Stream.of(url), origins.stream().map(Origin::url))

@@ -97,7 +97,8 @@ class BackupChangesTest {
 
   private BackupChange topic(UUID restore, String name) {
     var copy =
-        new BackupChange.TopicCopy(cluster.freshId(), cluster.freshId(), name, 2, 3, Map.of());
+        new BackupChange.TopicCopy(
+            cluster.freshId(), cluster.freshId(), name, 2, 3, Map.of(), Map.of());
     return new BackupChange.RestoreTopics(restore, List.of(copy));
   }
 

@@ -180,7 +180,8 @@ class MetadataCodecTest {
                   RestoreOptions.CLUSTER,
                   1_000,
                   BackupStatus.Phase.RUNNING,
-                  List.of("notice"))),
+                  List.of("notice"),
+                  List.of())),
           new MetadataRecord.RemoteRangeChanged(
               new PartitionId(TOPIC, 1),
               new RemoteRange(

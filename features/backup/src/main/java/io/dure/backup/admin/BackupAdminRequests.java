@@ -13,7 +13,6 @@ import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
-import io.dure.base.PartitionId;
 import io.dure.base.StepException;
 import io.dure.broker.operation.AdminHandler;
 import io.dure.broker.operation.Operations;
@@ -21,16 +20,20 @@ import io.dure.broker.operation.Permission;
 import io.dure.broker.request.Denial;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.Access;
+import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.BackupStatus;
+import io.dure.model.PartitionBackup;
 import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.AcceptDamage;
+import io.dure.rpc.BackupAdminRequest.AcceptRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.CancelRestore;
 import io.dure.rpc.BackupAdminRequest.ClusterBackup;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeRestorePoint;
+import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.ListRestorePoints;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
@@ -60,17 +63,18 @@ public final class BackupAdminRequests {
 
   private final BackupServices services;
   private final Verification verification;
+  private final RestoreRequests restores;
   private int running;
 
   public BackupAdminRequests(BackupServices services, Downloads downloads) {
     this.services = services;
     this.verification = new Verification(services, downloads);
+    this.restores = new RestoreRequests(services, downloads);
   }
 
   /** The broker reads with its own credentials, so only an administrator may name a location. */
   public void addTo(Operations table) {
     Permission administrator = Permission.ADMINISTRATOR;
-    var restores = new RestoreRequests(services);
     var damage = new DamageRequests(services);
     table
         .read(
@@ -98,6 +102,15 @@ public final class BackupAdminRequests {
                 Optional.of(RestoreRequests.auditText(it, response))
                     .filter(_ -> !it.validateOnly()),
             withAccess(access -> limited(it -> restores.restore(it, valid(it.point()), access))))
+        .read(
+            FindRestoreGaps.class,
+            administrator,
+            limited(it -> restores.findGaps(it, valid(it.point()))))
+        .change(
+            AcceptRestoreGaps.class,
+            administrator,
+            (it, _, _) -> Optional.of(RestoreRequests.auditText(it)),
+            limited(restores::acceptGaps))
         .change(
             CancelRestore.class,
             RestorePermissions.TO_CANCEL,
@@ -230,11 +243,10 @@ public final class BackupAdminRequests {
 
   private Async<DescribeRestorePoint.Response> describe(DescribeRestorePoint request) {
     PointRef ref = valid(request.point());
-    return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref), ref.url()));
+    return services.work(Lane.CONTROL, () -> describe(OpenedPoint.open(services, ref)));
   }
 
-  private DescribeRestorePoint.Response describe(OpenedPoint opened, String url) {
-    var parts = opened.parts(url);
+  private DescribeRestorePoint.Response describe(OpenedPoint opened) {
     var ranges = opened.point().ranges();
     List<PointTopic> topics =
         Stream.of(Kind.USER, Kind.GROUP_OFFSETS)
@@ -245,7 +257,7 @@ public final class BackupAdminRequests {
                     it.name(),
                     it.kind() != Kind.USER,
                     it.partitions(),
-                    remote(it, parts),
+                    parts(Verification.spans(it, ranges), opened.url()),
                     Verification.spans(it, ranges)))
             .toList();
     RestorePoint point = opened.point();
@@ -257,16 +269,17 @@ public final class BackupAdminRequests {
         point.source().clusterId(), point.timeMs(), topics, notices);
   }
 
-  private static Map<Integer, List<Part>> remote(
-      RestorePoint.Topic topic, Map<PartitionId, List<Part>> parts) {
-    Map<Integer, List<Part>> remote = new TreeMap<>();
-    for (int i = 0; i < topic.partitions().size(); i++) {
-      List<Part> all = parts.getOrDefault(new PartitionId(topic.id(), i), List.of());
-      if (all.size() > 1) {
-        remote.put(i, all.subList(0, all.size() - 1));
-      }
-    }
-    return remote;
+  /** Returns tiered records in the form of release 0.2.0. */
+  private static Map<Integer, List<Part>> parts(Map<Integer, List<Span>> spans, String url) {
+    Function<Span, Part> toPart =
+        it ->
+            new Part(
+                it.url().isEmpty() ? url : it.url(),
+                new PartitionBackup(it.from(), it.end(), Optional.of(it.last())));
+    Map<Integer, List<Part>> parts = new TreeMap<>();
+    spans.forEach((index, all) ->
+        parts.put(index, all.stream().filter(it -> it.from() < it.end()).map(toPart).toList()));
+    return parts;
   }
 
   private Async<VerifyRestorePoint.Response> verify(VerifyRestorePoint request) {

@@ -20,6 +20,7 @@ import io.dure.rpc.BackupRequest;
 import io.dure.rpc.BackupRequest.DescribeCopies;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,7 +69,7 @@ public final class Backups {
         BackupRequest.Accept.class,
         it -> activeSchedule().accept(it),
         problem -> new BackupRequest.Accept.Response(problem, false, 0));
-    var none = new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false);
+    var none = new DescribeCopies.Response(Set.of(), Map.of(), Optional.empty(), false, List.of());
     respond(
         peers,
         DescribeCopies.class,
@@ -147,12 +148,12 @@ public final class Backups {
     }
     Optional<RestoreImage> restore = cluster.image().backup().runningRestore();
     if (!copies.map(RestoreCopies::id).equals(restore.map(RestoreImage::id))) {
-      copies = restore.map(it -> new RestoreCopies(services, it));
+      copies = restore.map(it -> new RestoreCopies(services, downloads, it));
     }
     Optional<RestoreImage> coordinated = restore.filter(_ -> isController);
     if (!coordinator.map(RestoreCoordinator::id).equals(coordinated.map(RestoreImage::id))) {
       coordinator.ifPresent(RestoreCoordinator::close);
-      coordinator = coordinated.map(it -> new RestoreCoordinator(services, it));
+      coordinator = coordinated.map(it -> new RestoreCoordinator(services, downloads, it));
       coordinator.ifPresent(RestoreCoordinator::start);
     }
   }
@@ -160,8 +161,18 @@ public final class Backups {
   private Optional<Restore> restoreStatus() {
     Optional<Progress> progress = coordinator.flatMap(RestoreCoordinator::progress);
     Optional<Problem> problem = coordinator.flatMap(RestoreCoordinator::problem);
+    var unaccepted = coordinator.map(RestoreCoordinator::unacceptedGaps).orElse(List.of());
     Optional<RestoreImage> restore = services.image().backup().restore();
     return restore.map(it ->
-        new Restore(it.id(), it.from(), it.options(), it.phase(), it.notices(), progress, problem));
+        new Restore(
+            it.id(),
+            it.from(),
+            it.options(),
+            it.phase(),
+            it.notices(),
+            progress,
+            problem,
+            it.gaps(),
+            unaccepted));
   }
 }

@@ -3,7 +3,11 @@ package io.dure.backup.admin;
 import static io.dure.backup.store.BackupException.permanent;
 
 import io.dure.backup.core.RestoreSelection;
+import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
+import io.dure.backup.restore.GapNotices;
+import io.dure.backup.restore.GapSearch;
 import io.dure.backup.restore.GroupRestore;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.restore.RestorePlan;
@@ -17,24 +21,33 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
+import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
+import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest.AcceptRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.CancelRestore;
+import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Plans, starts and cancels restores for clients. Runs on the home event loop. */
-record RestoreRequests(BackupServices services) {
+record RestoreRequests(BackupServices services, Downloads downloads) {
   private static final int MAX_SETTINGS_CHARS = 10_000;
+  private static final int MAX_AUDITED_GAPS = 5;
+  private static final String UNKNOWN_GROUPS =
+      "The offsets of the groups have a gap, so it is unknown which groups would be restored. Restore as a user with Read on all groups and on the restored topics, or add --without-groups.";
 
   static String auditText(RestoreBackup request, Optional<RestoreBackup.Response> response) {
     RestoreOptions options =
@@ -52,6 +65,18 @@ record RestoreRequests(BackupServices services) {
             options.hasGroups() ? " with the offsets of groups" : "",
             request.point().name(),
             request.point().url().replaceFirst("//[^/]*@", "//"));
+  }
+
+  static String auditText(AcceptRestoreGaps request) {
+    List<RestoreGap> gaps = request.gaps();
+    return "accepted %d gap(s) in the running restore: %.1000s%s"
+        .formatted(
+            gaps.size(),
+            gaps.stream()
+                .limit(MAX_AUDITED_GAPS)
+                .map(RestoreGap::text)
+                .collect(Collectors.joining("; ")),
+            gaps.size() > MAX_AUDITED_GAPS ? "; ..." : "");
   }
 
   /**
@@ -139,11 +164,12 @@ record RestoreRequests(BackupServices services) {
     require(RestorePermissions.of(plan, image, services.broker().staticDefaults()), access);
     return RestorePermissions.coversAllGroups(plan, access, image)
         ? Async.DONE
-        : new GroupRestore(services, id, plan)
+        : new GroupRestore(services, downloads, id, plan)
             .read(groups -> {
               require(RestorePermissions.of(plan, groups), access);
               return Async.DONE;
-            });
+            })
+            .accept(isComplete -> reject(Optional.of(UNKNOWN_GROUPS).filter(_ -> !isComplete)));
   }
 
   private void require(List<ManualPermission> permissions, Access access) {
@@ -151,6 +177,56 @@ record RestoreRequests(BackupServices services) {
     if (denial.isPresent()) {
       throw new DeniedException(denial.get());
     }
+  }
+
+  /**
+   * @param ref the request's point, with a valid URL
+   */
+  Async<FindRestoreGaps.Response> findGaps(FindRestoreGaps request, PointRef ref) {
+    ClusterImage image = services.image();
+    // Decrypting the users would delay every step.
+    RestoreOptions options = supported(request.options(), image).omittingUsers();
+    UUID id = services.newId();
+    return services
+        .work(
+            Lane.CONTROL,
+            () -> {
+              OpenedPoint opened = OpenedPoint.open(services, ref);
+              RestorePlan plan = RestorePlan.of(services, image, opened, id, options);
+              return new GapSearch(services, downloads, plan, request.withBorrowed());
+            })
+        .then(search -> search.step(request.position()));
+  }
+
+  Async<AcceptRestoreGaps.Response> acceptGaps(AcceptRestoreGaps request) {
+    ClusterImage image = imageWith(request.id());
+    reject(FeatureLevel.RELEASE_0_3.rejection(image));
+    PointRef ref = image.backup().restore().orElseThrow().from();
+    return services
+        .work(
+            Lane.CONTROL, () -> noticesOf(request.gaps(), OpenedPoint.open(services, ref).point()))
+        .then(notices ->
+            services
+                .change(new BackupChange.AcceptGaps(request.id(), request.gaps(), notices))
+                .map(_ -> new AcceptRestoreGaps.Response(notices)));
+  }
+
+  private static List<String> noticesOf(List<RestoreGap> gaps, RestorePoint point) {
+    Map<String, List<PartitionBackup>> topics = new HashMap<>();
+    point.topics().stream()
+        .filter(it -> it.kind() != RestorePoint.Kind.HIDDEN)
+        .forEach(it -> topics.put(it.name(), it.partitions()));
+    for (RestoreGap gap : gaps) {
+      List<PartitionBackup> partitions = topics.getOrDefault(gap.topic(), List.of());
+      if (gap.partition() < 0
+          || gap.partition() >= partitions.size()
+          || gap.from() < 0
+          || gap.from() >= gap.end()
+          || gap.end() > partitions.get(gap.partition()).end()) {
+        throw permanent("The restore point has no such offsets.");
+      }
+    }
+    return GapNotices.of(point, gaps);
   }
 
   Async<CancelRestore.Response> cancel(CancelRestore request, Access access) {

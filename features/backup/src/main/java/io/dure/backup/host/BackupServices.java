@@ -22,8 +22,6 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
-import io.dure.memory.Budget;
-import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -129,28 +127,6 @@ public record BackupServices(
 
   public UUID newId() {
     return new UUID(rng.nextLong(), rng.nextLong());
-  }
-
-  /** Returns the lowest number of a series that begins now. It grows with the metadata log. */
-  public static long seriesNumber(ClusterImage image) {
-    return image.backup().claim().map(it -> it.firstSeries().number()).orElse(0L)
-        + image.endOffset();
-  }
-
-  /** Returns the size of a read, so that the budget holds 16 of them. */
-  public int readBytes() {
-    return Math.clamp(memory.of(Budget.BACKUP).limitBytes() / 16, 64 << 10, 4 << 20);
-  }
-
-  /** Runs a step once the budget has room for this many reads. */
-  public <T> Async<T> withMemory(int reads, Async<T> step) {
-    MemoryBudget budget = memory.of(Budget.BACKUP);
-    long bytes = (long) reads * readBytes();
-    return until(() -> budget.fitsOrIsEmpty(bytes), "memory for reading the backup")
-        .then(_ -> {
-          budget.add(bytes);
-          return step.always(() -> budget.release(bytes));
-        });
   }
 
   /**

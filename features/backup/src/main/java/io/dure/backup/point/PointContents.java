@@ -20,6 +20,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange;
+import io.dure.metadata.backup.BackupImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.model.PartitionBackup;
@@ -82,7 +83,7 @@ record PointContents(
             image.mirrors().producerIds().isPresent()),
         timeMs,
         previous.map(RestorePoint::timeMs).orElse(-1L),
-        BackupServices.seriesNumber(image),
+        BackupImage.seriesNumber(image),
         holdMs,
         topics,
         topicDefaults(),

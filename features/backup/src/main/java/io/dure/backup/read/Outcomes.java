@@ -15,6 +15,8 @@ import java.util.Set;
  * @param gap prevents the reading of the footers that have the other outcomes
  */
 record Outcomes(List<AbortedTxn> aborted, long lastStable, Optional<GapException> gap) {
+  static final Outcomes UNKNOWN = new Outcomes(List.of(), 0, Optional.empty());
+
   /** The part of a footer that concerns transactions, with the end of its chunk. */
   record Summary(long end, long lastStable, List<AbortedTxn> aborted) {}
 

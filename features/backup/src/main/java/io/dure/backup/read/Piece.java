@@ -3,6 +3,7 @@ package io.dure.backup.read;
 import io.dure.base.DiskFile;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -60,6 +61,15 @@ public final class Piece {
   /** Returns the batch that contains this offset, and as many more as fit. */
   public LogSlice slice(long offset, int maxBytes) {
     return batches.slice(file, offset, maxBytes);
+  }
+
+  /** Divides the batches from the one with this offset on, as {@link #slice} does. */
+  public List<LogSlice> slices(long offset, int maxBytes) {
+    List<LogSlice> slices = new ArrayList<>();
+    for (long next = offset; next < end(); next = slices.getLast().end()) {
+      slices.add(slice(next, maxBytes));
+    }
+    return slices;
   }
 
   /** Deletes the file and releases its budget. Must be called on the home event loop. */

@@ -43,7 +43,8 @@ record PieceRequest(
   private Piece verify(
       Downloads.Download download, DiskFile file, ChunkFooter index, ByteBuffer bytes) {
     var chunk = new SeriesCursor.Opened(stored, index);
-    Outcomes outcomes = Outcomes.of(series, chunk, end, following);
+    Outcomes outcomes =
+        series.needsOutcomes() ? Outcomes.of(series, chunk, end, following) : Outcomes.UNKNOWN;
     long limit = outcomes.readableEnd(from, end);
     var batches =
         VerifiedBatches.of(bytes, chunk, rangeIn(index), from, limit, series.isRestored());

@@ -53,9 +53,15 @@ public final class Series {
   private final List<Directory> directories;
   private final Chunk last;
   private final Mode mode;
+  private final boolean needsOutcomes;
   private volatile @Nullable EpochHistory history;
 
   private Series(List<Directory> directories, Chunk last, Mode mode) {
+    this(directories, last, mode, true);
+  }
+
+  private Series(List<Directory> directories, Chunk last, Mode mode, boolean needsOutcomes) {
+    this.needsOutcomes = needsOutcomes;
     this.directories = directories;
     this.last = last;
     this.mode = mode;
@@ -111,6 +117,18 @@ public final class Series {
   /** Returns this series with the leader epochs that are stored, for a copy of its chunks. */
   Series unchanged() {
     return mode == Mode.RESTORED ? new Series(directories, last, Mode.FOREIGN) : this;
+  }
+
+  /**
+   * Returns this series for a reader that follows the transaction markers itself. Its pieces have
+   * no outcomes, and a gap does not extend to the transactions that are open at it.
+   */
+  public Series asStored() {
+    return new Series(directories, last, mode, false);
+  }
+
+  boolean needsOutcomes() {
+    return needsOutcomes;
   }
 
   /** Returns the location that is tried first. */

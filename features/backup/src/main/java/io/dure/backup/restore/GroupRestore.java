@@ -1,11 +1,12 @@
 package io.dure.backup.restore;
 
-import io.dure.backup.format.ChunkReader;
-import io.dure.backup.format.ChunkReader.Batches;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
+import io.dure.backup.read.Downloads;
+import io.dure.backup.read.GapException;
+import io.dure.backup.read.Piece;
+import io.dure.backup.read.Series;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.Workers.Lane;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -15,17 +16,20 @@ import io.dure.codec.MalformedData;
 import io.dure.group.GroupPositions;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
+import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
-import io.dure.model.Chunk;
-import io.dure.model.PartitionBackup;
+import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.RestoreGap;
 import io.dure.rpc.BackupRequest.RestoreGroup;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,79 +49,116 @@ import java.util.stream.Gatherers;
 public final class GroupRestore {
   private static final int OFFSETS_PER_REQUEST = 1_000;
   private static final int CONCURRENT_REQUESTS = 32;
+  private static final int READ_BYTES = 256 << 10;
 
   private final BackupServices services;
+  private final Downloads downloads;
   private final UUID restore;
-  private final OpenedPoint opened;
-  private final List<RestorePoint.Topic> offsetTopics;
+  private final List<SourcePartition> shards;
   private final Map<TopicId, TopicCopy> bySourceId = new HashMap<>();
   private final Map<String, TopicCopy> byStorageName = new HashMap<>();
   private final Set<PartitionId> complete = new HashSet<>();
+  private final Map<PartitionId, RestoreGap.Found> stops = new LinkedHashMap<>();
 
-  public GroupRestore(BackupServices services, UUID restore, RestorePlan plan) {
+  public GroupRestore(
+      BackupServices services, Downloads downloads, UUID restore, RestorePlan plan) {
+    this.downloads = downloads;
     this.services = services;
     this.restore = restore;
-    this.opened = plan.opened();
-    this.offsetTopics = plan.offsets();
+    this.shards = plan.offsetPartitions();
     plan.topics().forEach(it -> bySourceId.put(it.sourceId(), it));
-    for (RestorePoint.Topic topic : opened.point().topics()) {
+    for (RestorePoint.Topic topic : plan.opened().point().topics()) {
       Optional.ofNullable(bySourceId.get(topic.id()))
           .ifPresent(it -> byStorageName.put(topic.storageName(), it));
     }
   }
 
-  /** Can be repeated after a failure. */
-  Async<Unit> run() {
+  /**
+   * Restores the groups of the partitions that have no unaccepted gap, and returns whether these
+   * are all. Can be repeated.
+   */
+  Async<Boolean> run() {
     return read(requests -> Async.each(requests, CONCURRENT_REQUESTS, this::send));
   }
 
-  /** Passes the requests for the groups of each partition to a step. */
-  public Async<Unit> read(Function<List<RestoreGroup>, Async<Unit>> step) {
-    Map<PartitionId, PartitionBackup> shards = new LinkedHashMap<>();
-    for (RestorePoint.Topic topic : offsetTopics) {
-      for (int i = 0; i < topic.partitions().size(); i++) {
-        shards.put(new PartitionId(topic.id(), i), topic.partitions().get(i));
+  /** Returns the gaps at which partitions have stopped. */
+  Collection<RestoreGap.Found> gaps() {
+    return stops.values();
+  }
+
+  /**
+   * Passes the requests for the groups of each partition to a step. Returns false if it has omitted
+   * a partition because of an unaccepted gap.
+   */
+  public Async<Boolean> read(Function<List<RestoreGroup>, Async<Unit>> step) {
+    return Async.each(
+            shards.stream().filter(it -> !complete.contains(it.id())).toList(),
+            1,
+            shard -> read(shard, step))
+        .map(_ -> stops.isEmpty());
+  }
+
+  private Async<Unit> read(SourcePartition shard, Function<List<RestoreGroup>, Async<Unit>> step) {
+    var positions = new GroupPositions();
+    return replay(shard, shard.start(), positions)
+        .then(_ -> downloads.run(() -> requests(positions)))
+        .then(step)
+        .accept(_ -> {
+          complete.add(shard.id());
+          stops.remove(shard.id());
+        })
+        .recover(e -> {
+          if (e instanceof UnacceptedGap gap) {
+            stops.put(shard.id(), gap.found());
+            return Async.DONE;
+          }
+          return Async.failure(e);
+        });
+  }
+
+  private Async<Unit> replay(SourcePartition shard, long from, GroupPositions positions) {
+    Optional<Span> span = shard.spanFrom(from);
+    if (span.isEmpty()) {
+      return Async.DONE;
+    }
+    Series series = shard.series(services, span.get()).asStored();
+    long[] next = {from};
+    Function<Piece, Async<?>> apply =
+        piece -> {
+          long offset = next[0];
+          next[0] = piece.end();
+          return downloads.run(() -> apply(piece, offset, positions));
+        };
+    return downloads
+        .forEach(series, from, span.get().end(), apply)
+        .recover(e ->
+            e instanceof GapException gap
+                ? Async.defer(() -> skip(shard, shard.found(gap, span.get()), positions))
+                : Async.failure(e));
+  }
+
+  private Async<Unit> skip(SourcePartition shard, RestoreGap.Found gap, GroupPositions positions) {
+    long next = UnacceptedGap.pass(gap, services.image());
+    positions.abortOpenTransactions();
+    return replay(shard, next, positions);
+  }
+
+  /** Blocks. */
+  private Unit apply(Piece piece, long from, GroupPositions positions) {
+    for (LogSlice slice : piece.slices(from, READ_BYTES)) {
+      apply(slice.bytes(), from, positions);
+      if (positions.heapBytes() > services.memory().of(Budget.GROUPS).limitBytes()) {
+        throw BackupException.permanent(
+            "The groups of the restore point do not fit into the heap. " + Budget.GROUPS.advice());
       }
     }
-    shards
-        .entrySet()
-        .removeIf(it -> complete.contains(it.getKey()) || it.getValue().last().isEmpty());
-    return Async.each(
-        shards.entrySet(),
-        1,
-        shard ->
-            replay(shard.getKey(), shard.getValue())
-                .then(step)
-                .accept(_ -> complete.add(shard.getKey())));
-  }
-
-  private Async<List<RestoreGroup>> replay(PartitionId id, PartitionBackup shard) {
-    var positions = new GroupPositions();
-    Chunk last = shard.last().orElseThrow();
-    return services
-        .work(Lane.READ, () -> ChunkReader.open(opened.bucket(), id, last))
-        .then(reader ->
-            services.withMemory(1, Async.defer(() -> replay(reader, shard.start(), positions))))
-        .then(_ -> services.work(Lane.READ, () -> requests(positions)));
-  }
-
-  private Async<Unit> replay(ChunkReader reader, long offset, GroupPositions positions) {
-    if (positions.heapBytes() > services.memory().of(Budget.GROUPS).limitBytes()) {
-      throw BackupException.permanent(
-          "The groups of the restore point do not fit into the heap. " + Budget.GROUPS.advice());
-    }
-    int maxBytes = services.readBytes();
-    return offset == reader.last().end()
-        ? Async.DONE
-        : services
-            .work(Lane.READ, () -> apply(reader.read(offset, maxBytes), offset, positions))
-            .then(read -> replay(read.reader(), read.end(), positions));
+    return Unit.UNIT;
   }
 
   /** Skips what the source's coordinator has skipped. */
-  private static Batches apply(Batches batches, long from, GroupPositions positions) {
+  private static void apply(ByteBuffer batches, long from, GroupPositions positions) {
     RecordWalk.replay(
-        batches.bytes(),
+        batches,
         from,
         new RecordWalk.Reader() {
           @Override
@@ -135,7 +176,6 @@ public final class GroupRestore {
             return true;
           }
         });
-    return batches;
   }
 
   private List<RestoreGroup> requests(GroupPositions positions) {

@@ -6,9 +6,9 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.PartitionBackup;
-import io.dure.model.PartitionBackup.Part;
 import io.dure.model.PointRef;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,31 +23,21 @@ import java.util.Set;
  *
  * @param purged the markers of the topics that have been purged from the backup
  */
-public record OpenedPoint(BucketReader bucket, RestorePoint point, Set<String> purged) {
-  /**
-   * Returns the records of each partition in both tiers.
-   *
-   * @param url the location of this backup
-   */
-  public Map<PartitionId, List<Part>> parts(String url) {
+public record OpenedPoint(String url, BucketReader bucket, RestorePoint point, Set<String> purged) {
+  /** Returns the partitions of each topic. */
+  Map<TopicId, List<SourcePartition>> partitions() {
     Map<PartitionId, RemoteRange> ranges = point.ranges();
-    Map<PartitionId, List<Part>> all = new HashMap<>();
-    point
-        .partitions()
-        .forEach((id, local) -> {
-          List<Part> parts = new ArrayList<>();
-          for (RemoteRange.Span it :
-              ranges.getOrDefault(id, RemoteRange.NONE).below(local.start())) {
-            if (it.from() < it.end()) {
-              parts.add(
-                  new Part(
-                      it.url().isEmpty() ? url : it.url(),
-                      new PartitionBackup(it.from(), it.end(), Optional.of(it.last()))));
-            }
-          }
-          parts.add(new Part(url, local));
-          all.put(id, parts);
-        });
+    Map<TopicId, List<SourcePartition>> all = new HashMap<>();
+    for (RestorePoint.Topic topic : point.topics()) {
+      List<SourcePartition> partitions = new ArrayList<>();
+      for (PartitionBackup local : topic.partitions()) {
+        var id = new PartitionId(topic.id(), partitions.size());
+        RemoteRange range = ranges.getOrDefault(id, RemoteRange.NONE);
+        partitions.add(
+            new SourcePartition(id, topic.name(), url, range.below(local.start()), local));
+      }
+      all.put(topic.id(), partitions);
+    }
     return all;
   }
 
@@ -61,7 +50,7 @@ public record OpenedPoint(BucketReader bucket, RestorePoint point, Set<String> p
         Keys.pointTimeMs(ref.name()).orElseThrow(() -> BackupException.permanent(invalid));
     BucketReader bucket = services.reader(ref.url());
     RestorePoint point = RestorePoint.read(bucket, timeMs);
-    return new OpenedPoint(bucket, point, Keys.purged(bucket));
+    return new OpenedPoint(ref.url(), bucket, point, Keys.purged(bucket));
   }
 
   /** Returns the topics of a kind that can be restored. */

@@ -1,10 +1,12 @@
 package io.dure.backup.restore;
 
 import static io.dure.broker.topic.TopicCreation.createOffsetsTopic;
-import static java.util.Objects.requireNonNull;
 
+import io.dure.backup.core.BorrowRules;
+import io.dure.backup.core.GapRules;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
+import io.dure.backup.read.Downloads;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupException.Kind;
 import io.dure.backup.store.Workers;
@@ -18,6 +20,7 @@ import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RestoreImage;
 import io.dure.model.BackupStatus.Problem;
 import io.dure.model.BackupStatus.Progress;
+import io.dure.model.RestoreGap;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
@@ -44,17 +47,21 @@ public final class RestoreCoordinator {
   private static final int TOPICS_PER_REQUEST = 100;
   private static final long POLL_MS = 100;
   private static final long MAX_BACKOFF_MS = 5_000;
+  private static final int MAX_REPORTED_GAPS = 1_000;
 
   private final BackupServices services;
+  private final Downloads downloads;
   private final RestoreImage restore;
   private final Failures failures = new Failures("restore the metadata and groups", MAX_BACKOFF_MS);
   private final Failures copyFailures = new Failures("restore records", 0);
+  private final Failures gapFailures = new Failures("read the restore point", 0);
 
   /** The number of offsets of each partition in the point, and how many of them it has. */
   private final Map<PartitionId, Long> wanted = new LinkedHashMap<>();
 
   private final Map<PartitionId, Long> copied = new HashMap<>();
   private final Set<PartitionId> complete = new HashSet<>();
+  private final Map<NodeId, List<RestoreGap.Found>> gapsByLeader = new LinkedHashMap<>();
   private Optional<Prepared> prepared = Optional.empty();
   private boolean hasTopics;
   private boolean hasGroups;
@@ -62,7 +69,8 @@ public final class RestoreCoordinator {
 
   private record Prepared(RestorePlan plan, GroupRestore groups) {}
 
-  public RestoreCoordinator(BackupServices services, RestoreImage restore) {
+  public RestoreCoordinator(BackupServices services, Downloads downloads, RestoreImage restore) {
+    this.downloads = downloads;
     this.services = services;
     this.restore = restore;
   }
@@ -90,9 +98,12 @@ public final class RestoreCoordinator {
         .orElseGet(this::prepare)
         .then(it -> (hasTopics ? Async.DONE : createTopics(it.plan())).then(_ -> restoreGroups(it)))
         .run(
-            _ -> {
-              hasGroups = true;
+            isComplete -> {
+              hasGroups = isComplete;
               failures.clear();
+              if (!isComplete) {
+                services.home().schedule(MAX_BACKOFF_MS, this::advance);
+              }
             },
             e -> services.home().schedule(failures.add(e, wallMs), this::advance));
   }
@@ -110,16 +121,13 @@ public final class RestoreCoordinator {
                     id(),
                     restore.options()))
         .map(plan -> {
-          var sources = plan.opened().parts(restore.from().url());
           for (BackupChange.TopicCopy topic : plan.topics()) {
-            for (int i = 0; i < topic.partitions(); i++) {
-              var source = requireNonNull(sources.get(new PartitionId(topic.sourceId(), i)));
-              wanted.put(
-                  new PartitionId(topic.id(), i),
-                  source.getLast().offsets().end() - source.getFirst().offsets().start());
+            for (SourcePartition it : plan.partitionsOf(topic)) {
+              wanted.put(new PartitionId(topic.id(), it.id().index()), it.end() - it.start());
             }
           }
-          prepared = Optional.of(new Prepared(plan, new GroupRestore(services, id(), plan)));
+          prepared =
+              Optional.of(new Prepared(plan, new GroupRestore(services, downloads, id(), plan)));
           return prepared.get();
         });
   }
@@ -127,8 +135,26 @@ public final class RestoreCoordinator {
   /** The ACLs precede the topics that they protect. */
   private Async<Unit> createTopics(RestorePlan plan) {
     return Async.inGroups(plan.records(), RECORDS_PER_REQUEST, 1, this::addRecords)
-        .then(_ -> Async.inGroups(plan.topics(), TOPICS_PER_REQUEST, 1, this::addTopics))
+        .then(_ -> Async.each(inRequests(plan.topics()), 1, this::addTopics))
         .accept(_ -> hasTopics = true);
+  }
+
+  private static List<List<BackupChange.TopicCopy>> inRequests(
+      List<BackupChange.TopicCopy> topics) {
+    List<List<BackupChange.TopicCopy>> requests = new ArrayList<>();
+    long bytes = 0;
+    for (BackupChange.TopicCopy topic : topics) {
+      long more = topic.borrowed().values().stream().mapToLong(BorrowRules::sizeBytes).sum();
+      if (requests.isEmpty()
+          || requests.getLast().size() == TOPICS_PER_REQUEST
+          || bytes + more > BorrowRules.MAX_TOPIC_BYTES) {
+        requests.add(new ArrayList<>());
+        bytes = 0;
+      }
+      requests.getLast().add(topic);
+      bytes += more;
+    }
+    return requests;
   }
 
   private Async<Unit> addRecords(List<List<ByteBuffer>> units) {
@@ -141,9 +167,10 @@ public final class RestoreCoordinator {
     return services.change(change, image -> image.restoring(topics.getLast().id()).isPresent());
   }
 
-  private Async<Unit> restoreGroups(Prepared steps) {
+  /** Returns false if groups are waiting at a gap. */
+  private Async<Boolean> restoreGroups(Prepared steps) {
     if (steps.plan().offsets().isEmpty()) {
-      return Async.DONE;
+      return Async.of(true);
     }
     Cluster cluster = services.cluster();
     Async<Unit> created =
@@ -163,19 +190,21 @@ public final class RestoreCoordinator {
     }
     ClusterImage image = services.image();
     List<PartitionId> pending = pending(image);
+    List<NodeId> leaders =
+        pending.stream()
+            .flatMap(id -> image.partition(id).flatMap(PartitionImage::leader).stream())
+            .distinct()
+            .toList();
+    gapsByLeader.keySet().retainAll(leaders);
     List<StepException> problems = new ArrayList<>();
     Async<Unit> step =
         hasGroups && pending.isEmpty()
             ? services.change(new BackupChange.EndRestore(restore.id(), false))
-            : Async.all(
-                pending.stream()
-                    .flatMap(id -> image.partition(id).flatMap(PartitionImage::leader).stream())
-                    .distinct()
-                    .toList(),
-                node -> poll(node).orElse(Unit.UNIT, problems::add));
+            : Async.all(leaders, node -> poll(node).orElse(Unit.UNIT, problems::add));
     step.onFailure(problems::add)
         .andAlways(() -> {
           copyFailures.update(problems, services.wallMs());
+          noteGaps();
           services.home().schedule(POLL_MS + wanted.size() / 20, this::poll);
         });
   }
@@ -196,6 +225,7 @@ public final class RestoreCoordinator {
         .request(node, new BackupRequest.DescribeCopies(restore.id()))
         .accept(response -> {
           complete.addAll(response.complete());
+          gapsByLeader.put(node, response.gaps());
           response.copied().forEach((id, offsets) -> copied.merge(id, offsets, Math::max));
           if (response.problem().isPresent()) {
             var kind = response.isPermanent() ? Kind.PERMANENT : Kind.TRANSIENT;
@@ -213,8 +243,29 @@ public final class RestoreCoordinator {
             it.plan().topics().size(), wanted.size(), complete.size(), all, done, hasGroups));
   }
 
+  /** Returns the first gaps at which the restore waits for an operator. */
+  public List<RestoreGap.Found> unacceptedGaps() {
+    return unaccepted().limit(MAX_REPORTED_GAPS).toList();
+  }
+
+  private Stream<RestoreGap.Found> unaccepted() {
+    List<RestoreGap> accepted = UnacceptedGap.accepted(services.image());
+    return Stream.concat(
+            prepared.stream().flatMap(it -> it.groups().gaps().stream()),
+            gapsByLeader.values().stream().flatMap(List::stream))
+        .filter(it -> !GapRules.isAccepted(it.gap(), accepted));
+  }
+
+  private void noteGaps() {
+    unaccepted()
+        .findFirst()
+        .ifPresentOrElse(
+            it -> gapFailures.add(new UnacceptedGap(it), services.wallMs()), gapFailures::clear);
+  }
+
   public Optional<Problem> problem() {
-    return Stream.of(failures, copyFailures)
+    noteGaps(); // a gap may have been accepted or found since the last poll
+    return Stream.of(gapFailures, failures, copyFailures)
         .flatMap(it -> it.problem().stream())
         .max(Comparator.comparing(Problem::isPermanent));
   }

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
+import io.dure.backup.core.BorrowRules;
 import io.dure.backup.core.RestoreSelection;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
@@ -16,12 +17,14 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
 import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
+import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.TieredTopics;
 import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.RestoreOptions;
@@ -39,12 +42,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * What a restore creates. It follows from the point and the options, so each controller derives it
  * again.
  *
  * @param sources the originals of {@code topics}, by their IDs in the point
+ * @param partitions the partitions of all topics in the point
  * @param offsets the point's {@code __consumer_offsets}, if groups are restored from it
  * @param records the encoded settings, ACLs, quotas and users, in units that a request must not
  *     divide: the controller adds credentials only for a user who has none
@@ -54,6 +59,7 @@ public record RestorePlan(
     OpenedPoint opened,
     List<TopicCopy> topics,
     Map<TopicId, RestorePoint.Topic> sources,
+    Map<TopicId, List<SourcePartition>> partitions,
     List<RestorePoint.Topic> offsets,
     List<List<ByteBuffer>> records,
     List<MetadataRecord> metadata,
@@ -87,6 +93,7 @@ public record RestorePlan(
       }
       point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
     }
+    Map<TopicId, List<SourcePartition>> partitions = opened.partitions();
     Map<String, List<String>> byNotice = new LinkedHashMap<>();
     List<TopicCopy> topics = new ArrayList<>();
     Map<TopicId, RestorePoint.Topic> sources = new HashMap<>();
@@ -96,17 +103,71 @@ public record RestorePlan(
       String name = options.newName().orElse(topic.name());
       Consumer<String> notice =
           text -> byNotice.computeIfAbsent(text, _ -> new ArrayList<>()).add(name);
+      TopicCopy copy =
+          copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice);
       topics.add(
-          copyOf(services, image, point, topic, idOf(restore, topic.id()), name, options, notice));
+          borrowing(
+              services, image, copy, Objects.requireNonNull(partitions.get(topic.id())), notice));
     }
     byNotice.forEach((text, names) -> notices.add(text + ": " + RestorePoint.listed(names) + "."));
     List<RestorePoint.Topic> offsets =
         options.hasGroups() ? opened.topics(RestorePoint.Kind.GROUP_OFFSETS) : List.of();
-    return new RestorePlan(opened, topics, sources, offsets, records, metadata, notices);
+    return new RestorePlan(
+        opened, topics, sources, partitions, offsets, records, metadata, notices);
   }
 
   public RestorePoint.Topic sourceOf(TopicCopy topic) {
     return Objects.requireNonNull(sources.get(topic.sourceId()));
+  }
+
+  List<SourcePartition> partitionsOf(TopicCopy topic) {
+    return Objects.requireNonNull(partitions.get(topic.sourceId()));
+  }
+
+  /** Returns the partitions from which the groups are restored. */
+  List<SourcePartition> offsetPartitions() {
+    return offsets.stream()
+        .flatMap(it -> Objects.requireNonNull(partitions.get(it.id())).stream())
+        .toList();
+  }
+
+  /** Returns the topic with the tiered records that need not be copied. */
+  private static TopicCopy borrowing(
+      BackupServices services,
+      ClusterImage image,
+      TopicCopy topic,
+      List<SourcePartition> partitions,
+      Consumer<String> notice) {
+    Optional<String> ownUrl = services.ownUrl();
+    if (ownUrl.isEmpty()
+        || !FeatureLevel.RELEASE_0_3.isReached(image)
+        || !TopicKeys.REMOTE_STORAGE_ENABLE.get(topic.settings())) {
+      return topic;
+    }
+    Map<Integer, List<Span>> spans =
+        partitions.stream()
+            .filter(it -> !it.remote().isEmpty())
+            .collect(Collectors.toMap(it -> it.id().index(), SourcePartition::remote));
+    var source = new BorrowRules.Source(partitions.getFirst().url(), topic.sourceId(), spans);
+    Map<Integer, List<Span>> borrowed = BorrowRules.of(source, ownUrl.get());
+    if (borrowed.size() < spans.size()) {
+      notice.accept(
+          "Tiered records with too many series or locations are restored through the disks");
+    }
+    if (borrowed.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(it -> !it.urls().equals(List.of(ownUrl.get())))) {
+      notice.accept(
+          "Keep the old backup until backup status no longer lists it. These topics read their tiered records from it while they are copied in the background, and backup status reports gaps in those records");
+    }
+    return new TopicCopy(
+        topic.id(),
+        topic.sourceId(),
+        topic.name(),
+        topic.partitions(),
+        topic.replicationFactor(),
+        topic.settings(),
+        borrowed);
   }
 
   private static MetadataRecord decoded(ByteBuffer record) {
@@ -197,7 +258,8 @@ public record RestorePlan(
           "Retention will delete %s records as soon as the restore is complete, unless it has --config retention.ms=-1"
               .formatted(ageMs > retentionMs ? "all" : "the oldest"));
     }
-    return new TopicCopy(id, topic.id(), name, topic.partitions().size(), replicas, settings);
+    return new TopicCopy(
+        id, topic.id(), name, topic.partitions().size(), replicas, settings, Map.of());
   }
 
   /** The ID is new, so that a running client discards the leader epochs that it knows. */

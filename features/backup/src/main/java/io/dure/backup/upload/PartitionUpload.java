@@ -11,6 +11,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
 import io.dure.config.BackupKeys;
 import io.dure.log.LogView;
+import io.dure.metadata.backup.BackupImage;
 import io.dure.model.BackupFloor;
 import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
@@ -183,7 +184,7 @@ final class PartitionUpload {
   private Async<Optional<ChunkPlan>> plan(UploadedEnd known, Function<BackupLog, Target> target) {
     boolean indexed = usesIndex;
     int chunkBytes = services.settings().chunkBytes();
-    long minNumber = BackupServices.seriesNumber(services.image());
+    long minNumber = BackupImage.seriesNumber(services.image());
     return services.onLog(
         id,
         log -> {

@@ -93,7 +93,7 @@ class RestorePlanTest {
             List.of(),
             List.of());
     var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
-    var opened = new OpenedPoint(new MemoryBuckets().open(REF.url()), point, markers);
+    var opened = new OpenedPoint(REF.url(), new MemoryBuckets().open(REF.url()), point, markers);
     return RestorePlan.of(services, cluster.image(), opened, restore, options);
   }
 

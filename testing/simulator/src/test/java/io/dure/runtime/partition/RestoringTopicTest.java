@@ -40,7 +40,8 @@ class RestoringTopicTest {
             RestoreOptions.CLUSTER,
             new BackupChange.Source("source", 1_000, false),
             List.of()));
-    var topic = new BackupChange.TopicCopy(PARTITION.topic(), TopicId.ZERO, "t", 1, 1, Map.of());
+    var topic =
+        new BackupChange.TopicCopy(PARTITION.topic(), TopicId.ZERO, "t", 1, 1, Map.of(), Map.of());
     change(new BackupChange.RestoreTopics(RESTORE, List.of(topic)));
     leader = cluster.alive().iterator().next().id();
   }
