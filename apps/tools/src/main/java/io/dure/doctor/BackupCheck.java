@@ -26,6 +26,9 @@ public final class BackupCheck {
   /** A shorter failure is usually caused by an election. */
   private static final long TOLERATED_MS = 30_000;
 
+  /** A purge usually completes after the next point, which it starts at once. */
+  private static final long MAX_PURGE_MS = 15 * 60_000;
+
   private BackupCheck() {}
 
   /** Returns the age of the newest point, if one is known. */
@@ -57,6 +60,7 @@ public final class BackupCheck {
         .health()
         .ifPresent(health -> {
           found.addAll(damage(health));
+          purge(health, status.nowMs()).ifPresent(found::add);
           health.otherLocations().forEach(it -> found.add(needs(it)));
         });
     if (!status.settingNotices().isEmpty()) {
@@ -141,6 +145,16 @@ public final class BackupCheck {
             "from", String.valueOf(damage.from()),
             "last", String.valueOf(damage.end() - 1),
             "detail", PrintableText.escape(damage.cause())));
+  }
+
+  private static Optional<Finding> purge(BackupHealth health, long nowMs) {
+    String count = String.valueOf(health.pendingPurges().size());
+    return health
+        .purgeSinceMs()
+        .filter(sinceMs -> !health.pendingPurges().isEmpty() && nowMs - sinceMs >= MAX_PURGE_MS)
+        .map(sinceMs -> Units.formatDuration(nowMs - sinceMs))
+        .map(time ->
+            Finding.of(Code.BACKUP_PURGE_PENDING, Severity.MEDIUM, "count", count, "time", time));
   }
 
   private static Finding needs(BackupHealth.Location location) {

@@ -4,6 +4,7 @@ import static io.dure.doctor.SampleBackup.disabled;
 import static io.dure.doctor.SampleBackup.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.TopicId;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus.Phase;
 import java.util.List;
@@ -130,6 +131,20 @@ class BackupCheckTest {
     assertThat(findings(backup)).isEmpty();
     backup.checkProblem = problem(false, 30_000);
     assertThat(findings(backup)).singleElement().asString().contains("MEDIUM The check", "Denied");
+  }
+
+  @Test
+  void purgeIsReportedIfItStaysPending() {
+    var backup = new SampleBackup().withPoint(0);
+    backup.pendingPurges = List.of(TopicId.METADATA);
+
+    backup.purgeAgeMs = 14 * 60_000;
+    assertThat(findings(backup)).isEmpty();
+    backup.purgeAgeMs = 15 * 60_000;
+    assertThat(findings(backup))
+        .singleElement()
+        .asString()
+        .startsWith("MEDIUM The backup still has the records of 1 purged topic after 15m.");
   }
 
   @Test

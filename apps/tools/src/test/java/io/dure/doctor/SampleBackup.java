@@ -21,6 +21,7 @@ public final class SampleBackup {
   public Optional<Long> checkAgeMs = Optional.empty();
   public List<BackupHealth.Location> otherLocations = List.of();
   public List<TopicId> pendingPurges = List.of();
+  public long purgeAgeMs;
   public boolean isEarlierRelease;
   private final List<BackupHealth.Damage> damage = new ArrayList<>();
   private Optional<String> url = Optional.of("s3://bucket/id");
@@ -61,7 +62,8 @@ public final class SampleBackup {
         (int) damage.stream().filter(BackupHealth.Damage::isUnreadable).count(),
         List.copyOf(damage),
         otherLocations,
-        pendingPurges);
+        pendingPurges,
+        pendingPurges.stream().findAny().map(_ -> NOW_MS - purgeAgeMs));
   }
 
   public SampleBackup restoring(BackupStatus.Phase phase, Optional<BackupStatus.Problem> failure) {

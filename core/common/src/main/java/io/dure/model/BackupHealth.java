@@ -16,6 +16,7 @@ import java.util.function.Predicate;
  * @param damage the first of these ranges, beginning with the unreadable ones
  * @param otherLocations the other backups from which tiered records are still read
  * @param pendingPurges the IDs of the first purged topics that still have objects
+ * @param purgeSinceMs the time since which this controller has seen one of these purges pending
  */
 public record BackupHealth(
     Optional<Long> checkedMs,
@@ -24,7 +25,8 @@ public record BackupHealth(
     int unreadableRanges,
     List<Damage> damage,
     List<Location> otherLocations,
-    List<TopicId> pendingPurges) {
+    List<TopicId> pendingPurges,
+    Optional<Long> purgeSinceMs) {
 
   /**
    * Offsets whose objects are missing or damaged.
@@ -70,6 +72,7 @@ public record BackupHealth(
         unreadableRanges,
         damage.stream().filter(it -> topics.test(it.topic())).toList(),
         otherLocations,
-        pendingPurges);
+        pendingPurges,
+        purgeSinceMs);
   }
 }

@@ -156,6 +156,14 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
     public record Response(long intervalMs, long retentionMs, Optional<Long> secretDigest) {}
   }
 
+  /**
+   * Notifies the active controller of offsets in a series that have been read, so that it checks
+   * whether their damage is repaired.
+   */
+  @Id(98)
+  record Intact(PartitionId partition, ChunkSeries series, long from, long end)
+      implements BackupRequest<Step> {}
+
   /** Requests the usage of the tiered partitions of these topics that the node leads. */
   @Id(99)
   record MeasureTiers(List<String> topics)

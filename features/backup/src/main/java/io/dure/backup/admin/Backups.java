@@ -64,6 +64,7 @@ public final class Backups {
     respond(
         peers, BackupRequest.TakePoint.class, it -> schedule.map(its -> its.request(it.request())));
     services.serve(peers, BackupRequest.Damaged.class, it -> activeSchedule().onDamage(it));
+    services.serve(peers, BackupRequest.Intact.class, it -> activeSchedule().onIntact(it));
     services.serve(
         peers,
         BackupRequest.Accept.class,

@@ -13,6 +13,8 @@ import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.rpc.BackupAdminRequest.VerifyRestorePoint;
+import io.dure.rpc.BackupRequest.Intact;
+import io.dure.rpc.BackupRequest.Step;
 import io.dure.runtime.loop.Async;
 import java.util.List;
 import java.util.Map;
@@ -71,15 +73,27 @@ record Verification(BackupServices services, Downloads downloads) {
                     .map(_ ->
                         new VerifyRestorePoint.Response(
                             found.gap().end(), progress.bytes, Optional.of(e.text())))
-                : Async.failure(e));
+                : Async.failure(e))
+        .then(response -> {
+          var read = new Intact(request.partition(), last.series(), rest.start(), progress.next);
+          return reportIntact(url, read).map(_ -> response);
+        });
+  }
+
+  private Async<?> report(String url, Gap gap) {
+    return mayBeOwn(url, gap.partition()) ? services.reportDamage(gap) : Async.DONE;
+  }
+
+  /** A failure is ignored, because the controller's next check finds a repair too. */
+  private Async<?> reportIntact(String url, Intact read) {
+    return read.from() < read.end() && mayBeOwn(url, read.partition())
+        ? services.toController(read).orElse(Step.DONE, _ -> {})
+        : Async.DONE;
   }
 
   /** Any URL may lead to the cluster's own backup, and the controller checks what it receives. */
-  private Async<?> report(String url, Gap gap) {
-    boolean mayBeOwn =
-        services.ownUrl().equals(Optional.of(url))
-            || (services.ownUrl().isPresent()
-                && services.image().partition(gap.partition()).isPresent());
-    return mayBeOwn ? services.reportDamage(gap) : Async.DONE;
+  private boolean mayBeOwn(String url, PartitionId id) {
+    return services.ownUrl().equals(Optional.of(url))
+        || (services.ownUrl().isPresent() && services.image().partition(id).isPresent());
   }
 }

@@ -110,6 +110,12 @@ public final class PointSchedule {
         new Gap(damaged.partition(), damaged.series(), damaged.from(), damaged.end()));
   }
 
+  /** Ends the report of damage that has been repaired. */
+  public Async<Unit> onIntact(BackupRequest.Intact read) {
+    return maintenance.reportIntact(
+        new Gap(read.partition(), read.series(), read.from(), read.end()));
+  }
+
   /** Makes the next point begin now, and upload a partition again. */
   private void replace(PartitionId partition, ChunkSeries series) {
     var next = new ChunkSeries(series.number() + 1, 0);
@@ -125,6 +131,7 @@ public final class PointSchedule {
   }
 
   public void onTick() {
+    maintenance.onTick();
     boolean hasPurges = maintenance.wantsPoint() && failures.problem().isEmpty();
     if (!(phase instanceof Phase.Idle) || (services.nowMs() < dueMs && !hasPurges)) {
       return;

@@ -106,6 +106,17 @@ final class DamageLog {
     return isNew && findings.size() < MAX_FINDINGS ? confirm(gap).map(_ -> Unit.UNIT) : Async.DONE;
   }
 
+  /** Returns whether a finding has some of these offsets. */
+  boolean overlaps(Gap offsets) {
+    return findings.keySet().stream().anyMatch(offsets::overlaps);
+  }
+
+  /** Reads the findings among these offsets again. The next review deletes obsolete markers. */
+  Async<Unit> recheck(Gap offsets) {
+    List<Gap> known = findings.keySet().stream().filter(offsets::overlaps).toList();
+    return Async.each(known, CONCURRENT_CHECKS, this::confirm);
+  }
+
   /** Replaces the findings that touch these offsets, and stores their markers. */
   private Async<List<Finding>> confirm(Gap suspected) {
     Gap all = findings.keySet().stream().filter(suspected::overlaps).reduce(suspected, Gap::hull);

@@ -30,7 +30,8 @@ final class HealthReport {
       Optional<Long> checkedMs,
       Optional<BackupStatus.Problem> problem,
       List<Finding> findings,
-      Set<TopicId> unfinishedPurges) {
+      Set<TopicId> unfinishedPurges,
+      Optional<Long> purgeSinceMs) {
     return new BackupHealth(
         checkedMs,
         problem,
@@ -49,7 +50,8 @@ final class HealthReport {
         Stream.concat(image.backup().purged().values().stream(), unfinishedPurges.stream())
             .distinct()
             .limit(MAX_LISTED)
-            .toList());
+            .toList(),
+        purgeSinceMs);
   }
 
   private static BackupHealth.Damage damageOf(ClusterImage image, Finding finding) {

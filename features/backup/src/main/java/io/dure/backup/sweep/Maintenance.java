@@ -32,6 +32,8 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Purges topics, expires restore points and sweeps the chunks, during one term of this node as the
@@ -55,6 +57,11 @@ public final class Maintenance {
    */
   public record State(List<Long> points, RestorePoint newest, Optional<Long> retentionMs) {}
 
+  /**
+   * One pending purge stands for all, so that a series of quick purges is not taken for a slow one.
+   */
+  private record WatchedPurge(TopicId topic, long sinceMs) {}
+
   private final BackupServices services;
   private final BiConsumer<PartitionId, ChunkSeries> replaceSeries;
   private final DamageLog damage;
@@ -66,6 +73,7 @@ public final class Maintenance {
   private final Set<String> purged = new HashSet<>();
 
   private Set<TopicId> unfinishedPurges = Set.of();
+  private Optional<WatchedPurge> watchedPurge = Optional.empty();
   private Optional<PointNeeds> oldest = Optional.empty();
   private Optional<PointNeeds> newest = Optional.empty();
   private Optional<Long> checkedMs = Optional.empty();
@@ -100,6 +108,19 @@ public final class Maintenance {
     if (newest.map(it -> DamageRules.needsNewSeries(it, gap)).orElse(false)) {
       replaceSeries.accept(gap.partition(), gap.series());
     }
+  }
+
+  /** Notes since when a purge has been pending. */
+  public void onTick() {
+    var requested = services.image().backup().purged();
+    watchedPurge =
+        watchedPurge
+            .filter(it ->
+                requested.get(it.topic()).isPresent() || unfinishedPurges.contains(it.topic()))
+            .or(() ->
+                Stream.concat(unfinishedPurges.stream(), requested.values().stream())
+                    .findFirst()
+                    .map(it -> new WatchedPurge(it, services.wallMs())));
   }
 
   /** Returns whether a purge is waiting for the next point, and can succeed. */
@@ -217,6 +238,15 @@ public final class Maintenance {
 
   /** Confirms and records offsets that a reader has not found. */
   public Async<Unit> report(Gap gap) {
+    return onReport(gap, () -> damage.suspect(gap));
+  }
+
+  /** Checks the findings among offsets that a reader has found intact, perhaps in a copy. */
+  public Async<Unit> reportIntact(Gap offsets) {
+    return damage.overlaps(offsets) ? onReport(offsets, () -> damage.recheck(offsets)) : Async.DONE;
+  }
+
+  private Async<Unit> onReport(Gap gap, Supplier<Async<Unit>> check) {
     if (reports >= MAX_REPORTS || newest.isEmpty() || gap.from() < 0) {
       return Async.failure(
           BackupException.retriable("The controller cannot check the damage yet."));
@@ -224,8 +254,8 @@ public final class Maintenance {
     reports++;
     long dueMs = services.nowMs() + REPORT_MS;
     boolean[] isDone = {false};
-    damage
-        .suspect(gap)
+    check
+        .get()
         .andAlways(() -> {
           reports--;
           isDone[0] = true;
@@ -258,7 +288,8 @@ public final class Maintenance {
         checkedMs,
         checkFailures.problem(),
         damage.findings(),
-        unfinishedPurges);
+        unfinishedPurges,
+        watchedPurge.map(WatchedPurge::sinceMs));
   }
 
   public void close() {

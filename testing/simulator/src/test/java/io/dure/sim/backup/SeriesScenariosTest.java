@@ -11,6 +11,7 @@ import io.dure.base.TopicId;
 import io.dure.controller.api.Command;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.model.BackupHealth;
 import io.dure.model.Chunk;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
@@ -256,6 +257,33 @@ class SeriesScenariosTest {
     site.cluster.runForMs(ScriptedCluster.RETENTION_MS / 4);
     site.point();
     assertThat(chunks(site)).isEmpty();
+  }
+
+  @Test
+  void statusShowsSinceWhenAPurgeIsPending() {
+    ScriptedCluster site = withRecords("k=1");
+    site.point();
+    TopicId topic = site.partition("t").topic();
+    site.admin.execute(new Command.DeleteTopics(List.of(new Command.TopicRef.ById(topic))));
+    site.store.postpone(it -> !it.isPut());
+    long purgedMs = site.wallMs();
+    site.admin.purge(topic);
+    site.cluster.runForMs(1_000);
+
+    assertThat(health(site).pendingPurges()).containsExactly(topic);
+    assertThat(health(site).purgeSinceMs().orElseThrow()).isBetween(purgedMs, site.wallMs() - 500);
+
+    site.store.postpone(_ -> false);
+    site.store.deliverPostponed();
+    site.point();
+    site.cluster.runForMs(1_000);
+    assertThat(health(site).purgeSinceMs()).isEmpty();
+  }
+
+  private static BackupHealth health(ScriptedCluster site) {
+    return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeBackup()))
+        .health()
+        .orElseThrow();
   }
 
   @Test
