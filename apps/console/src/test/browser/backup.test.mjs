@@ -49,7 +49,12 @@ export default async function ({page, broker: plain, startBroker, check, until, 
   const cluster = fs.readdirSync(store).find((name) => !name.startsWith('.'));
   await loseTieredObject(path.join(store, cluster, 'log'));
   await page.goto(broker.url + '/#/overview');
-  fs.rmSync(path.join(store, cluster, 'log'), {recursive: true});
+  // A restore detects missing objects before it starts, but corrupted ones only when it reads them.
+  for (const file of filesWith(path.join(store, cluster, 'log'), '')) {
+    const bytes = fs.readFileSync(file);
+    bytes[30] ^= 1;
+    fs.writeFileSync(file, bytes);
+  }
   await broker.dure(['backup', 'restore', '--topic', 'orders', '--as', 'copy']).catch(() => {});
   await shows('A restore is failing.');
   await page.goto(broker.url + '/#/topics/copy');

@@ -331,7 +331,7 @@ export function messages(topic, values) {
       scope && scope.asked < scope.partitions && !wanted.partition
         ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)}))
         : null,
-      answer && !found && !rest && !reading && !failure && !unexamined && !isUnavailable(answer)
+      answer && !found && !rest && !reading && !failure && !unexamined && !shown.lost.size && !isUnavailable(answer)
         ? h('p', {class: 'empty'}, whyEmpty(scope))
         : null,
     );
