@@ -33,6 +33,25 @@ public record PointNeeds(
     return rangeOf(id).floor().map(local::min).orElse(local);
   }
 
+  /**
+   * Returns the floor for the next point, in which the partition's log starts at this offset. A log
+   * whose start has moved back begins a new series, so a sweep can remove the offsets below this
+   * point's start from all of its series, and not only from the lowest.
+   */
+  public BackupFloor floorForNext(PartitionId id, long start) {
+    List<Span> spans = spansOf(id);
+    if (spans.isEmpty() || spans.stream().anyMatch(it -> it.from() <= start)) {
+      return floorOf(id);
+    }
+    long later = spans.stream().mapToLong(it -> it.last().series().number() + 1).max().orElse(0);
+    return floorOf(id).atLeast(new ChunkSeries(Math.max(nextSeries, later), 0));
+  }
+
+  /** Returns the spans of both tiers, wherever they are. */
+  List<Span> spansOf(PartitionId id) {
+    return Stream.concat(rangeOf(id).spans().stream(), localOf(id).stream()).toList();
+  }
+
   public RemoteRange rangeOf(PartitionId id) {
     return ranges.getOrDefault(id, RemoteRange.NONE);
   }

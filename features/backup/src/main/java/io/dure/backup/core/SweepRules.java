@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Decides which chunks of a series are deleted, and which are missing (invariants 1, 7 and 8). */
 public final class SweepRules {
@@ -53,10 +52,29 @@ public final class SweepRules {
     List<Span> spans() {
       List<Span> spans = new ArrayList<>(current.spans());
       for (PointNeeds point : isPurged ? List.<PointNeeds>of() : bounds) {
-        spans.addAll(point.rangeOf(partition).spans());
-        point.localOf(partition).ifPresent(spans::add);
+        spans.addAll(point.spansOf(partition));
       }
       return spans;
+    }
+
+    /** Returns whether the bounds alone say which offsets of a series are needed. */
+    boolean allowsRewrites() {
+      return !bounds.isEmpty() && !isPurged && currentLoan.isEmpty() && pointLoan.isEmpty();
+    }
+
+    /**
+     * Returns the first offset that is needed from a series. Series overlap, so a later one than
+     * the floor's can have deleted records too; see {@link PointNeeds#floorForNext}.
+     */
+    long startIn(ChunkSeries series) {
+      BackupFloor floor = floor().orElseThrow();
+      if (floor.series().equals(series)) {
+        return floor.start();
+      }
+      Predicate<Span> isAsNew = it -> it.last().series().compareTo(series) >= 0;
+      return bounds.stream().allMatch(it -> it.spansOf(partition).stream().anyMatch(isAsNew))
+          ? spans().stream().mapToLong(Span::from).min().orElseThrow()
+          : 0;
     }
   }
 
@@ -74,7 +92,7 @@ public final class SweepRules {
    *
    * @param from the first offset that is needed
    */
-  public record Straddler(Chunk chunk, long from, Chunk named) {}
+  public record Straddler(Chunk chunk, long from) {}
 
   /** The needed offsets of a series, within which every reader can use any chunk. */
   private record Shared(long from, long end, Chunk named) {}
@@ -101,11 +119,52 @@ public final class SweepRules {
   }
 
   /**
+   * Returns the chunks that have only deleted records, although the floor admits them.
+   *
+   * @param chunks the other chunks of one series than the {@link #unneeded} ones
+   */
+  public static List<Chunk> belowStart(Needs needs, List<Chunk> chunks) {
+    long start = startIn(needs, chunks);
+    return chunks.stream().filter(it -> it.end() <= start).toList();
+  }
+
+  private static long startIn(Needs needs, List<Chunk> chunks) {
+    return chunks.isEmpty() || !needs.allowsRewrites()
+        ? 0
+        : needs.startIn(chunks.getFirst().series());
+  }
+
+  /**
    * Returns the chunks that make others redundant.
    *
    * @param chunks the needed and complete chunks of one series
    */
   public static List<Replacement> replacements(Needs needs, List<Chunk> chunks) {
+    List<Replacement> all = new ArrayList<>(sharedReplacements(needs, chunks));
+    long start = startIn(needs, chunks);
+    for (Chunk chunk : straddling(chunks, start, all)) {
+      trimmed(chunk, chunks, start)
+          .ifPresent(it -> all.add(new Replacement(it, start, it, List.of(chunk))));
+    }
+    return all;
+  }
+
+  private static List<Chunk> straddling(List<Chunk> chunks, long start, List<Replacement> known) {
+    return chunks.stream()
+        .filter(it -> it.from() < start && start < it.end())
+        .filter(it -> known.stream().noneMatch(its -> its.replaced().contains(it)))
+        .toList();
+  }
+
+  /** A chunk with the same end and epoch serves every reader of the one that it was made from. */
+  private static Optional<Chunk> trimmed(Chunk chunk, List<Chunk> chunks, long start) {
+    return chunks.stream()
+        .filter(it -> it.end() == chunk.end() && it.epoch() == chunk.epoch())
+        .filter(it -> chunk.from() < it.from() && it.from() <= start)
+        .max(Comparator.comparingLong(Chunk::from));
+  }
+
+  private static List<Replacement> sharedReplacements(Needs needs, List<Chunk> chunks) {
     Optional<Shared> shared = sharedIn(needs, chunks);
     if (shared.isEmpty()) {
       return List.of();
@@ -147,19 +206,15 @@ public final class SweepRules {
   }
 
   /**
-   * Returns the first chunk of a series if it has to be stored again without its first records.
+   * Returns the chunks that have to be stored again without their first records.
    *
    * @param chunks the needed and complete chunks of one series
    */
-  public static Optional<Straddler> straddler(Needs needs, List<Chunk> chunks) {
-    return sharedIn(needs, chunks)
-        .flatMap(shared ->
-            Chain.from(
-                    chunks.stream().filter(it -> it.end() <= shared.end()).toList(), shared.from())
-                .stream()
-                .findFirst()
-                .filter(it -> it.from() < shared.from())
-                .map(it -> new Straddler(it, shared.from(), shared.named())));
+  public static List<Straddler> straddlers(Needs needs, List<Chunk> chunks) {
+    long start = startIn(needs, chunks);
+    return straddling(chunks, start, replacements(needs, chunks)).stream()
+        .map(it -> new Straddler(it, start))
+        .toList();
   }
 
   /**
@@ -167,8 +222,7 @@ public final class SweepRules {
    * earlier than those of the bounds, or than their remote ranges.
    */
   private static Optional<Shared> sharedIn(Needs needs, List<Chunk> chunks) {
-    boolean isLent = needs.currentLoan().isPresent() || needs.pointLoan().isPresent();
-    if (chunks.isEmpty() || needs.bounds().isEmpty() || needs.isPurged() || isLent) {
+    if (chunks.isEmpty() || !needs.allowsRewrites()) {
       return Optional.empty();
     }
     ChunkSeries series = chunks.getFirst().series();
@@ -176,8 +230,7 @@ public final class SweepRules {
     long end = Long.MAX_VALUE;
     for (PointNeeds point : needs.bounds()) {
       RemoteRange range = point.rangeOf(needs.partition());
-      if (Stream.concat(range.spans().stream(), point.localOf(needs.partition()).stream())
-          .noneMatch(isInSeries)) {
+      if (point.spansOf(needs.partition()).stream().noneMatch(isInSeries)) {
         return Optional.empty();
       }
       end = range.spans().isEmpty() ? end : Math.min(end, range.end());
@@ -188,9 +241,7 @@ public final class SweepRules {
             .map(Span::last)
             .min(Comparator.comparingLong(Chunk::end))
             .orElseThrow();
-    BackupFloor floor = needs.floor().orElseThrow();
-    long from = floor.series().equals(series) ? floor.start() : 0;
-    return Optional.of(new Shared(from, Math.min(end, named.end()), named));
+    return Optional.of(new Shared(needs.startIn(series), Math.min(end, named.end()), named));
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.dure.backup.store.BackupException.retriable;
 import static io.dure.text.ProgramName.DURE;
 
 import io.dure.backup.core.CutRules;
+import io.dure.backup.core.PointNeeds;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.NodeId;
@@ -138,21 +139,23 @@ final class Cut {
     }
     Map<PartitionId, PartitionBackup> before =
         previous.map(RestorePoint::partitions).orElse(Map.of());
-    Function<PartitionId, BackupFloor> floors =
-        previous.map(RestorePoint::floors).orElse(_ -> BackupFloor.NONE);
+    Optional<PointNeeds> needs = previous.map(RestorePoint::needs);
     long wallMs = services.wallMs();
     long previousMs = previous.map(RestorePoint::timeMs).orElse(wallMs);
     long retentionMs = services.retentionMs();
     for (TopicImage topic : services.backedUpTopics(image)) {
       for (PartitionImage partition : topic.partitions()) {
         PartitionId it = partition.id();
+        Optional<BackupRequest.Range> range =
+            topic.isDeleted()
+                ? Optional.empty()
+                : Optional.of(Objects.requireNonNull(ranges.get(it)));
+        long start = range.map(BackupRequest.Range::start).orElse(Long.MAX_VALUE);
         var readings =
             new CutRules.Readings(
-                topic.isDeleted()
-                    ? Optional.empty()
-                    : Optional.of(Objects.requireNonNull(ranges.get(it))),
+                range,
                 Optional.ofNullable(before.get(it)),
-                floors.apply(it),
+                needs.map(its -> its.floorForNext(it, start)).orElse(BackupFloor.NONE),
                 Collections.max(List.of(firstSeries, afterDamage.getOrDefault(it, firstSeries))),
                 services.isTiered(it),
                 CutRules.isComparisonDue(it, previousMs, wallMs, retentionMs));

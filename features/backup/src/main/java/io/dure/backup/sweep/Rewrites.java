@@ -16,6 +16,7 @@ import io.dure.model.Chunk;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +37,13 @@ final class Rewrites {
    *
    * @param triedFrom the first needed offset at the last rewrite, which may be in the first batch
    */
-  private record Waiting(Chunk chunk, long sinceMs, long triedFrom) {}
+  private record Waiting(long sinceMs, long triedFrom) {}
 
   private final BackupServices services;
   private final Downloads downloads;
   private final Function<Gap, Async<?>> onGap;
-  private final Map<PartitionId, Waiting> straddlers = new HashMap<>();
+  private final Map<Keys.ChunkKey, Waiting> straddlers = new HashMap<>();
+  private final Set<Keys.ChunkKey> seenInSweep = new HashSet<>();
 
   Rewrites(BackupServices services, Downloads downloads, Function<Gap, Async<?>> onGap) {
     this.services = services;
@@ -49,28 +51,29 @@ final class Rewrites {
     this.onGap = onGap;
   }
 
-  void retainOnly(Set<PartitionId> partitions) {
-    straddlers.keySet().retainAll(partitions);
+  /** Forgets the chunks that a complete sweep has not found to have deleted records. */
+  void endSweep() {
+    straddlers.keySet().retainAll(seenInSweep);
+    seenInSweep.clear();
   }
 
   Async<?> merge(PartitionId id, MergeRules.Run run) {
-    return rewrite(id, run.from(), run.last(), run.named(), MergeRules.MAX_BYTES);
+    return ifAccepted(
+        id, run.last(), run.named(), () -> store(id, run.from(), run.last(), MergeRules.MAX_BYTES));
   }
 
   /** Stores a chunk without its deleted records, once it has had them for some time. */
   Async<?> trim(PartitionId id, SweepRules.Straddler straddler) {
     Chunk chunk = straddler.chunk();
-    Waiting waiting =
-        Optional.ofNullable(straddlers.get(id))
-            .filter(it -> it.chunk().equals(chunk))
-            .orElse(new Waiting(chunk, services.nowMs(), -1));
-    straddlers.put(id, waiting);
+    var key = new Keys.ChunkKey(id, chunk);
+    seenInSweep.add(key);
+    Waiting waiting = straddlers.computeIfAbsent(key, _ -> new Waiting(services.nowMs(), -1));
     if (services.nowMs() - waiting.sinceMs() < services.retentionMs() / TRIMS_PER_RETENTION
         || waiting.triedFrom() == straddler.from()) {
       return Async.DONE;
     }
-    return rewrite(id, straddler.from(), chunk, straddler.named(), chunk.sizeBytes())
-        .accept(_ -> straddlers.put(id, new Waiting(chunk, waiting.sinceMs(), straddler.from())));
+    return store(id, straddler.from(), chunk, chunk.sizeBytes())
+        .accept(_ -> straddlers.put(key, new Waiting(waiting.sinceMs(), straddler.from())));
   }
 
   /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */
@@ -91,10 +94,6 @@ final class Rewrites {
                     gaps.isEmpty()
                         ? deletions.all(keys).map(_ -> Unit.UNIT)
                         : store(id, replacement.from(), chunk, chunk.sizeBytes())));
-  }
-
-  private Async<Unit> rewrite(PartitionId id, long from, Chunk last, Chunk named, long maxBytes) {
-    return ifAccepted(id, last, named, () -> store(id, from, last, maxBytes));
   }
 
   /** A deposed leader may have stored a chunk of another history in the series. */

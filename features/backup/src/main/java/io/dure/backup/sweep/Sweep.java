@@ -162,9 +162,11 @@ final class Sweep {
     List<Supplier<Async<?>>> steps = new ArrayList<>();
     if (FeatureLevel.RELEASE_0_3.isReached(image)) {
       SweepRules.Needs needs = needsOf(id);
+      List<Chunk> deleted = SweepRules.belowStart(needs, chunks);
+      steps.add(() -> deletions.all(deleted.stream().map(it -> Keys.ofChunk(id, it)).toList()));
       SweepRules.replacements(needs, chunks)
           .forEach(it -> steps.add(() -> rewrites.replace(id, it, deletions)));
-      SweepRules.straddler(needs, chunks).ifPresent(it -> steps.add(() -> rewrites.trim(id, it)));
+      SweepRules.straddlers(needs, chunks).forEach(it -> steps.add(() -> rewrites.trim(id, it)));
     }
     MergeRules.runs(spansIn(part, points.checked().subList(0, 1)), chunks)
         .forEach(it -> steps.add(() -> rewrites.merge(id, it)));
@@ -210,7 +212,7 @@ final class Sweep {
     Set<PartitionId> ids = new LinkedHashSet<>();
     image.backup().remote().values().forEach(it -> ids.add(it.partition()));
     points.checked().forEach(it -> ids.addAll(it.partitions().keySet()));
-    rewrites.retainOnly(ids);
+    rewrites.endSweep();
     return Async.each(
         ids,
         DamageLog.CONCURRENT_CHECKS,

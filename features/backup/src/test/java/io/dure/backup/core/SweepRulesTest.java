@@ -103,9 +103,41 @@ class SweepRulesTest {
     Needs needs = needs(point(5, 30, range()));
     List<Chunk> both = List.of(MERGED, chunk(5, 30));
 
-    assertThat(SweepRules.straddler(needs, List.of(MERGED)).orElseThrow().from()).isEqualTo(5);
-    assertThat(SweepRules.straddler(needs, both)).isEmpty();
+    assertThat(SweepRules.straddlers(needs, List.of(MERGED)))
+        .containsExactly(new SweepRules.Straddler(MERGED, 5));
+    assertThat(SweepRules.straddlers(needs, both)).isEmpty();
     assertThat(SweepRules.replacements(needs, both).getFirst().replaced()).containsExactly(MERGED);
+  }
+
+  @Test
+  void chunkThatReachesBeyondTheRemoteRangeLosesItsDeletedRecords() {
+    Needs needs = needs(point(20, 30, range(Span.of("", MERGED, 5, 20, 0, 0))));
+
+    assertThat(SweepRules.straddlers(needs, List.of(MERGED))).hasSize(1);
+    assertThat(SweepRules.replacements(needs, List.of(MERGED, chunk(5, 30))))
+        .containsExactly(
+            new SweepRules.Replacement(chunk(5, 30), 5, chunk(5, 30), List.of(MERGED)));
+  }
+
+  @Test
+  void deletedRecordsLeaveASeriesThatOverlapsTheLowest() {
+    var older = new Chunk(new ChunkSeries(9, 0), 0, 20, 0, 0, 100);
+    Needs needs = needs(point(20, 30, range(Span.of("", older, 15, 20, 0, 0))));
+
+    assertThat(SweepRules.belowStart(needs, SMALL)).containsExactly(chunk(0, 10));
+    assertThat(SweepRules.straddlers(needs, SMALL))
+        .containsExactly(new SweepRules.Straddler(chunk(10, 20), 15));
+    assertThat(SweepRules.belowStart(needs, List.of(chunk(0, 10).in(new ChunkSeries(11, 0)))))
+        .isEmpty();
+  }
+
+  @Test
+  void logWhoseStartHasMovedBackContinuesNoSeriesOfThePreviousPoint() {
+    var older = new Chunk(new ChunkSeries(9, 0), 0, 20, 0, 0, 100);
+    PointNeeds point = point(20, 30, range(Span.of("", older, 15, 20, 0, 0)));
+
+    assertThat(point.floorForNext(ID, 15).admits(SERIES, 15)).isTrue();
+    assertThat(point.floorForNext(ID, 14).admits(SERIES, 14)).isFalse();
   }
 
   @Test
