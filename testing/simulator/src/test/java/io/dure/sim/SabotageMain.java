@@ -33,17 +33,19 @@ import javax.tools.ToolProvider;
  * <p>The header of a patch may specify a seed to try first ({@code Seed: 17}) and system properties
  * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
- * {@code Simulation: CLASS} selects another simulation than that of its level.
+ * With both, the test catches the patch when a change has made the seed miss it. {@code Simulation:
+ * CLASS} selects another simulation than that of its level.
  *
  * <p>The options {@code --level}, {@code --only}, {@code --changed} and {@code --sample} select
- * patches, and {@code --seeds} limits the search.
+ * patches, and {@code --seeds} limits the search. {@code --with seeds} selects the patches that
+ * have a seed, and ignores their tests.
  */
 public final class SabotageMain {
   private static final int SEEDS = 20_000;
   private static final int NODE_SEEDS = 1_000;
   private static final int TXN_SEEDS = 8_000;
   private static final String OPTIONS =
-      "--seeds N, --level LEVEL, --only PART-OF-A-NAME, --changed COMMIT, --sample N";
+      "--seeds N, --level LEVEL, --only PART-OF-A-NAME, --changed COMMIT, --sample N, --with seeds";
 
   /**
    * The simulation that a patch is tested with. Patches for the cores are directly in {@code
@@ -144,7 +146,7 @@ public final class SabotageMain {
     int missed = 0;
     for (Path patch : options.patches()) {
       long startedNs = System.nanoTime();
-      String verdict = runMutation(patch, options.seeds());
+      String verdict = runMutation(patch, options);
       double seconds = (System.nanoTime() - startedNs) / 1e9;
       out.printf("%-52s %5.1f s  %s%n", PatchSelection.name(patch), seconds, verdict);
       missed += verdict.startsWith("caught") ? 0 : 1;
@@ -153,7 +155,7 @@ public final class SabotageMain {
     return missed == 0 ? 0 : 1;
   }
 
-  private record Options(List<Path> patches, int seeds) {
+  private record Options(List<Path> patches, int seeds, boolean usesTests) {
     static Options parse(String[] args) throws IOException, InterruptedException {
       Map<String, String> given = new HashMap<>();
       for (int i = 0; i < args.length; i += 2) {
@@ -170,6 +172,12 @@ public final class SabotageMain {
                   patch -> PatchSelection.name(patch).contains(given.getOrDefault("--only", "")))
               .filter(patch -> Level.of(patch).isNamed(given.getOrDefault("--level", "")))
               .toList();
+      boolean usesTests = !given.containsKey("--with");
+      if (!usesTests && !given.get("--with").equals("seeds")) {
+        throw new IllegalArgumentException("--with requires the value seeds");
+      } else if (!usesTests) {
+        patches = withSeeds(patches);
+      }
       if (patches.isEmpty()) {
         throw new IllegalArgumentException("no patch has that name and level");
       }
@@ -178,7 +186,16 @@ public final class SabotageMain {
       }
       return new Options(
           PatchSelection.sample(count(given, "--sample", patches.size()), patches),
-          count(given, "--seeds", SEEDS));
+          count(given, "--seeds", SEEDS),
+          usesTests);
+    }
+
+    private static List<Path> withSeeds(List<Path> patches) throws IOException {
+      List<Path> selected = new ArrayList<>();
+      for (Path patch : patches) {
+        header(patch, "Seed: ").findFirst().ifPresent(_ -> selected.add(patch));
+      }
+      return selected;
     }
 
     private static int count(Map<String, String> given, String option, int otherwise) {
@@ -190,7 +207,8 @@ public final class SabotageMain {
     }
   }
 
-  private static String runMutation(Path patch, int seeds) throws Exception {
+  private static String runMutation(Path patch, Options options) throws Exception {
+    int seeds = options.seeds();
     Path work = Files.createTempDirectory("dure-sabotage");
     var before = (Properties) System.getProperties().clone();
     try {
@@ -219,13 +237,13 @@ public final class SabotageMain {
         UNPATCHED.put(with, loader(List.of()));
       }
       String entry = header(patch, "Simulation: ").findFirst().orElse(level.entry);
-      Stream<Trial> tests = header(patch, "Test: ").map(Trial::ofTest);
-      Stream<Trial> random =
-          Stream.concat(
-                  header(patch, "Seed: ").map(Long::valueOf), LongStream.range(0, most).boxed())
-              .map(seed -> Trial.ofSeed(entry, seed));
-      return verdict(work, UNPATCHED.get(with), Stream.concat(tests, random).toList())
-          .orElse("NOT CAUGHT in " + most + " seeds");
+      List<Trial> trials = new ArrayList<>();
+      header(patch, "Seed: ").forEach(it -> trials.add(Trial.ofSeed(entry, Long.parseLong(it))));
+      if (options.usesTests()) {
+        header(patch, "Test: ").map(Trial::ofTest).forEach(trials::add);
+      }
+      LongStream.range(0, most).forEach(seed -> trials.add(Trial.ofSeed(entry, seed)));
+      return verdict(work, UNPATCHED.get(with), trials).orElse("NOT CAUGHT in " + most + " seeds");
     } finally {
       System.setProperties(before);
       delete(work);

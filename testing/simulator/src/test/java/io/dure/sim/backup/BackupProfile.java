@@ -41,10 +41,6 @@ record BackupProfile(
         FaultyStore.Faults.pick(rng));
   }
 
-  CompleteBrokers brokers(SimScheduler scheduler, FaultyStore store, SimRng rng) {
-    return brokers(scheduler, store, rng, (_, settings) -> settings);
-  }
-
   /**
    * @param ofNode returns the settings of a node, given those of the profile
    */

@@ -7,6 +7,7 @@ import io.dure.sim.SimRng;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
 import io.dure.sim.node.FaultyCluster;
+import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,12 @@ final class BackupWorld {
 
   private static final long FAULTS_MS = 2_000;
   private static final long RESTORE_FAULTS_MS = 1_200;
+  private static final long NEVER_MS = 1_000_000_000;
 
   private final Trace.Sink sink;
   private final SimRng rng;
   private final BackupProfile profile;
+  private final List<Deployment> sites = new ArrayList<>();
   private final Deployment source;
   private Optional<StoredPoint> chosen = Optional.empty();
   private Optional<RestoreRun> topicRestore = Optional.empty();
@@ -38,7 +41,13 @@ final class BackupWorld {
     this.sink = sink;
     rng = new SimRng(seed ^ 0xBAC0B5L);
     profile = BackupProfile.pick(rng);
-    source = new Deployment(newCluster(seed), new MemoryBuckets(), profile, rng.split(), sink);
+    source = deploy(newCluster(seed), new MemoryBuckets());
+  }
+
+  private Deployment deploy(FaultyCluster cluster, MemoryBuckets objects) {
+    var site = new Deployment(cluster, new StoreContents(objects), profile, rng.split(), sink);
+    sites.add(site);
+    return site;
   }
 
   private FaultyCluster newCluster(long seed) {
@@ -50,25 +59,41 @@ final class BackupWorld {
   }
 
   Simulation.Stats run() {
+    try {
+      return runSource();
+    } finally {
+      sites.forEach(it -> it.store.close());
+    }
+  }
+
+  private Simulation.Stats runSource() {
     source.log(profile::toString);
     var rules = new PointRules(source, this::onPoint);
-    source.cluster.start(source);
+    if (rng.below(4) == 0) {
+      source.postponeFinalization(rng.pick(List.of(STABLE_MS, STABLE_MS + FAULTS_MS, NEVER_MS)));
+    }
+    source.start();
     Applications.createTopics(source);
     var applications = new Applications(source);
     var sideTopics = new SideTopics(source);
     applications.start();
     sideTopics.start();
     source.beginBackupFaults();
+    boolean restoresTopic = rng.below(3) == 0;
+    List<Incident> incidents = incidents(rules, restoresTopic);
+    incidents.forEach(it -> it.begin(STABLE_MS + FAULTS_MS));
     source.scheduler.runForMs(STABLE_MS);
-    if (rng.below(3) == 0) {
+    if (restoresTopic) {
       source.scheduler.afterMs(
           rng.between(0, FAULTS_MS), () -> rules.newest().ifPresent(this::restoreTopic));
     }
     source.cluster.runFaults(FAULTS_MS, () -> {});
+    var erasure = new Erasure(source);
     source.scheduler.runForMs(STABLE_MS);
     source.endBackupFaults();
     sideTopics.stop();
     applications.stopInput();
+    incidents.forEach(Incident::finish);
     StoredPoint first = rules.awaitNewPoint();
     finish(source, applications, (_, _) -> 0L);
     if (topicRestore.isPresent() && source.image().backup().restore().isPresent()) {
@@ -77,8 +102,9 @@ final class BackupWorld {
     }
     StoredPoint point = chosen.orElseThrow();
     rules.awaitCleanup(first);
+    erasure.await();
+    incidents.forEach(Incident::checkAfterExpiry);
     return source
-        .cluster
         .stats(
             Map.of(
                 "points", rules.stored(),
@@ -86,6 +112,20 @@ final class BackupWorld {
                 "commits", applications.commits(),
                 "topics restored", topicRestore.stream().filter(RestoreRun::isFinished).count()))
         .plus(restoreCluster(point));
+  }
+
+  /** A restore would stop at a lost object. */
+  private List<Incident> incidents(PointRules rules, boolean restoresTopic) {
+    List<Incident> incidents = new ArrayList<>();
+    if (rng.below(6) == 0) {
+      incidents.add(new RetentionLock(source, rules));
+    }
+    if (rng.below(6) == 0) {
+      incidents.add(new RivalClaim(source));
+    } else if (!restoresTopic && rng.below(2) == 0) {
+      incidents.add(new LostObject(source, rules));
+    }
+    return incidents;
   }
 
   private void onPoint(StoredPoint point) {
@@ -107,12 +147,11 @@ final class BackupWorld {
 
   private Simulation.Stats restoreCluster(StoredPoint point) {
     source.log(() -> "a new cluster is restored from " + point.point());
-    var target =
-        new Deployment(clusterFor(point), point.copy().objects(), profile, rng.split(), sink);
+    var target = deploy(clusterFor(point), point.copy().objects());
     target.scheduler.runForMs(source.scheduler.nowMs());
     var restore = new RestoreRun(target, point, RestoreOptions.CLUSTER);
     var rules = new PointRules(target, restore::checkOwnPoint);
-    target.cluster.start(target);
+    target.start();
     target.beginBackupFaults();
     restore.start(() -> true);
     target.scheduler.runForMs(rng.between(0, 100));
@@ -127,7 +166,7 @@ final class BackupWorld {
     restore.checkProducerIds();
     rules.awaitNewPoint();
     target.await("no pin or memory is left", () -> PointRules.isReleased(target.brokers));
-    return target.cluster.stats(Map.of("points", rules.stored()));
+    return target.stats(Map.of("points", rules.stored()));
   }
 
   /** A cluster whose disks are damaged would lose the topics that have too few replicas. */

@@ -1,15 +1,22 @@
 package io.dure.sim.backup;
 
-import io.dure.backup.MemoryBuckets;
+import io.dure.backup.format.Keys;
+import io.dure.backup.store.BackupSettings;
 import io.dure.base.DiskException;
+import io.dure.base.Identity;
+import io.dure.base.Modified;
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
+import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.state.TopicNames;
 import io.dure.log.PartitionLog;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest;
@@ -17,11 +24,13 @@ import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
+import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.store.FaultyStore;
+import io.dure.sim.store.StoreContents;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +43,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -47,15 +57,25 @@ final class Deployment implements FaultyCluster.Listener {
   final CompleteBrokers brokers;
   final BackupProfile profile;
   final SimRng rng;
+  final HealthWatch health;
   private final Trace trace;
   private final Map<PartitionId, RecordLog> logs = new HashMap<>();
   private final Set<PartitionId> adopted = new HashSet<>();
   private final List<Runnable> turnChecks = new ArrayList<>();
+  private final List<Runnable> imageListeners = new ArrayList<>();
+  private final Map<PartitionId, FormerLog> formerLogs = new HashMap<>();
+  private final Map<NodeId, String> roots = new HashMap<>();
+  private final Map<String, Long> counts = new TreeMap<>();
+  private String root = BackupProfile.URL;
+  private boolean isFinalized = true;
   private ClusterImage image = ClusterImage.EMPTY;
+
+  /** The records of a partition up to an epoch, before some of them were lost. */
+  private record FormerLog(int epoch, RecordLog log) {}
 
   Deployment(
       FaultyCluster cluster,
-      MemoryBuckets objects,
+      StoreContents contents,
       BackupProfile profile,
       SimRng rng,
       Trace.Sink sink) {
@@ -64,8 +84,95 @@ final class Deployment implements FaultyCluster.Listener {
     this.rng = rng;
     scheduler = cluster.scheduler();
     trace = new Trace(scheduler, sink);
-    store = new FaultyStore(objects, scheduler, rng.split(), trace);
-    brokers = profile.brokers(scheduler, store, rng.split());
+    store = new FaultyStore(contents, scheduler, rng.split(), trace);
+    store.setLatency(FaultyStore.Latency.pick(rng));
+    brokers = profile.brokers(scheduler, store, rng.split(), this::settingsOf);
+    health = new HealthWatch(this);
+  }
+
+  void start() {
+    cluster.start(this);
+    health.start();
+  }
+
+  private BackupSettings settingsOf(NodeId node, BackupSettings common) {
+    roots.put(node, root);
+    return Modified.of(common).with(BackupKeys.URL, root).get();
+  }
+
+  /** Returns the {@code backup.url} with which a node starts now. */
+  String root() {
+    return root;
+  }
+
+  void setRoot(String next) {
+    root = next;
+  }
+
+  /** Returns the nodes whose last process has started with an earlier {@code backup.url}. */
+  List<NodeId> nodesWithAnotherRoot() {
+    return cluster.nodes().stream().filter(it -> !root.equals(roots.get(it))).toList();
+  }
+
+  /**
+   * Makes the backup run at {@code dure.version} 1 for this long. A new cluster begins at the
+   * highest level and cannot lower it, so only the backup's view of the metadata has this one, and
+   * a check takes the place of the controller's rejection.
+   */
+  void postponeFinalization(long ms) {
+    isFinalized = false;
+    count("runs that begin at dure.version 1");
+    scheduler.afterMs(ms, () -> isFinalized = true);
+    brokers.setImageFilter(EarlierLevel::new);
+    onImage(() -> scheduler.afterUs(0, this::checkLevel));
+  }
+
+  private final class EarlierLevel implements UnaryOperator<ClusterImage> {
+    private ClusterImage actual = ClusterImage.EMPTY;
+    private ClusterImage lowered = ClusterImage.EMPTY;
+
+    @Override
+    public ClusterImage apply(ClusterImage next) {
+      if (!isFinalized && !Identity.same(actual, next)) {
+        actual = next;
+        lowered = next.apply(List.of(FeatureLevel.RELEASE_0_2.record()), next.endOffset());
+      }
+      return isFinalized ? next : lowered;
+    }
+  }
+
+  private void checkLevel() {
+    if (!isFinalized) {
+      for (MetadataRecord record : image.toRecords()) {
+        require(
+            record.requiredLevel() != FeatureLevel.RELEASE_0_3,
+            "release 0.2.0 can read the metadata until the upgrade is finalized",
+            record::toString);
+      }
+    }
+  }
+
+  boolean isFinalized() {
+    return isFinalized;
+  }
+
+  /** Adds a listener for each change of {@link #image}. It runs inside a node's turn. */
+  void onImage(Runnable listener) {
+    imageListeners.add(listener);
+  }
+
+  void count(String event) {
+    count(event, 1);
+  }
+
+  void count(String event, long times) {
+    counts.merge(event, times, Long::sum);
+  }
+
+  /** Returns the statistics of the run, with these counters and those of {@link #count}. */
+  Simulation.Stats stats(Map<String, Long> others) {
+    others.forEach(this::count);
+    return cluster.stats(counts);
   }
 
   /** Begins the faults of the store, and delays the backup's requests between brokers. */
@@ -112,6 +219,7 @@ final class Deployment implements FaultyCluster.Listener {
         }
       }
     }
+    imageListeners.forEach(Runnable::run);
   }
 
   static boolean isCompacted(Map<String, String> settings) {
@@ -162,6 +270,28 @@ final class Deployment implements FaultyCluster.Listener {
     return logs.computeIfAbsent(partition, _ -> new RecordLog());
   }
 
+  /** Returns the records that a chunk of this leader epoch has been read from. */
+  RecordLog committed(PartitionId partition, int epoch) {
+    return Optional.ofNullable(formerLogs.get(partition))
+        .filter(it -> epoch <= it.epoch())
+        .map(FormerLog::log)
+        .orElseGet(() -> committed(partition));
+  }
+
+  /** Records that the leaders after this epoch lack the records from {@code end} on. */
+  void loseRecords(PartitionId partition, int epoch, long end) {
+    formerLogs.put(partition, new FormerLog(epoch, committed(partition).truncateTo(end)));
+  }
+
+  /** Returns the chunk with this URL, if it is one. */
+  static Optional<Keys.ChunkKey> chunkAt(String url) {
+    return Keys.chunk(url.substring(url.indexOf("/" + Keys.LOGS) + 1));
+  }
+
+  void requestPoint(boolean full, boolean takeOver) {
+    brokers.call(new BackupAdminRequest.CreateRestorePoint(full, takeOver)).run(_ -> {}, _ -> {});
+  }
+
   /** Returns the newest metadata that any node has published. */
   ClusterImage image() {
     return image;
@@ -172,7 +302,7 @@ final class Deployment implements FaultyCluster.Listener {
   }
 
   String url() {
-    return BackupProfile.URL + "/" + image.clusterIdText();
+    return root + "/" + image.clusterIdText();
   }
 
   long wallMs() {
@@ -184,22 +314,27 @@ final class Deployment implements FaultyCluster.Listener {
     cluster.controller().ifPresent(it -> it.node().command(command, Runnable::run, _ -> {}));
   }
 
-  void requestTopic(String name, int partitions, Map<String, String> settings) {
+  void requestTopic(String name, int partitions, int replicas, Map<String, String> settings) {
     Map<String, Optional<String>> all = new TreeMap<>();
     all.put("internal.segment.bytes", Optional.of(Integer.toString(profile.segmentBytes())));
     settings.forEach((key, value) -> all.put(key, Optional.of(value)));
     var id = new TopicId(new UUID(rng.nextLong(), rng.nextLong()));
     var topic =
-        new Command.NewTopic(id, name, partitions, 3, List.of(), all, TopicNames.isInternal(name));
+        new Command.NewTopic(
+            id, name, partitions, replicas, List.of(), all, TopicNames.isInternal(name));
     send(new Command.CreateTopics(List.of(topic), false));
   }
 
   void createTopic(String name, int partitions, Map<String, String> settings) {
+    createTopic(name, partitions, 3, settings);
+  }
+
+  void createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
     await(
         name + " is created",
         () -> {
           if (image.topic(name).isEmpty()) {
-            requestTopic(name, partitions, settings);
+            requestTopic(name, partitions, replicas, settings);
           }
           return image.topic(name).isPresent();
         });
@@ -207,7 +342,11 @@ final class Deployment implements FaultyCluster.Listener {
 
   /** Waits for a condition. After a timeout, the violation includes the backup's status. */
   void await(String what, BooleanSupplier condition) {
-    cluster.await(() -> what + "; " + status(), TIMEOUT_MS, condition);
+    await(what, TIMEOUT_MS, condition);
+  }
+
+  void await(String what, long limitMs, BooleanSupplier condition) {
+    cluster.await(() -> what + "; " + status(), limitMs, condition);
   }
 
   private String status() {

@@ -12,6 +12,7 @@ import io.dure.log.LogProbe;
 import io.dure.log.format.LogRecord;
 import io.dure.memory.Budget;
 import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.broker.CompleteBrokers;
@@ -29,20 +30,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks each point of a cluster when it reaches the store, and again whenever one of its chunks is
- * stored or deleted.
+ * Checks each point of a cluster when it reaches the store. Whenever a chunk is stored or deleted,
+ * it checks again the points and ranges that may use it, so a chunk can be replaced, but not lost.
  */
 final class PointRules {
+  private static final int MERGED_CHUNKS = 16;
+
   private final Deployment site;
   private final Consumer<StoredPoint> furtherRules;
   private final NavigableMap<Long, StoredPoint> points = new TreeMap<>();
   private final Set<TopicId> purged = new HashSet<>();
+  private final Set<String> givenUp = new HashSet<>();
+  private final RangeChecks ranges;
   private long stored;
   private long deletedChunks;
 
   PointRules(Deployment site, Consumer<StoredPoint> furtherRules) {
     this.site = site;
     this.furtherRules = furtherRules;
+    ranges = new RangeChecks(site);
     site.store.onChange(this::onChange);
     site.afterEachTurn(() -> purged.addAll(site.image().backup().purged().values()));
   }
@@ -59,30 +65,83 @@ final class PointRules {
     return Optional.ofNullable(points.lastEntry()).map(Map.Entry::getValue);
   }
 
-  private void onChange(FaultyStore.Change change) {
-    require(
-        change.url().startsWith(site.url() + "/"),
-        "a cluster changes only its own backup",
-        change::toString);
-    String key = change.url().substring(site.url().length() + 1);
-    if (key.startsWith(Keys.POINTS)) {
-      onPoint(Keys.pointTimeMs(key.substring(Keys.POINTS.length())).orElseThrow(), change);
-    }
-    Keys.chunk(key)
-        .ifPresent(chunk -> {
-          deletedChunks += change.isPut() ? 0 : 1;
-          points.values().stream().filter(StoredPoint::exists).forEach(it -> onChunk(it, chunk));
-        });
+  /** Returns the oldest point in the cluster's current backup. */
+  Optional<StoredPoint> oldest() {
+    return pointsAt(site.url()).stream().findFirst();
   }
 
-  private void onPoint(long timeMs, FaultyStore.Change change) {
+  private List<StoredPoint> pointsAt(String url) {
+    return points.values().stream()
+        .map(it -> new StoredPoint(it.objects(), url, it.point()))
+        .filter(StoredPoint::exists)
+        .toList();
+  }
+
+  /** Records that an operator has removed the objects at a URL. */
+  void onGivenUp(String url) {
+    givenUp.add(url);
+    ranges.onGivenUp(url);
+  }
+
+  private void onChange(FaultyStore.Change change) {
+    String id = "/" + site.image().clusterIdText() + "/";
+    require(change.url().contains(id), "a cluster changes only its own backup", change::toString);
+    String key = change.url().substring(change.url().indexOf(id) + id.length());
+    String url = change.url().substring(0, change.url().length() - key.length() - 1);
+    if (givenUp.contains(url)) {
+      return; // a late request of a process that has ended
+    }
+    if (key.startsWith(Keys.POINTS)) {
+      onPoint(url, Keys.pointTimeMs(key.substring(Keys.POINTS.length())).orElseThrow(), change);
+    }
+    Keys.chunk(key).ifPresent(it -> onChunk(url, it, change.isPut()));
+  }
+
+  private void onChunk(String url, Keys.ChunkKey key, boolean isPut) {
+    List<StoredPoint> affected = pointsAt(url);
+    affected.forEach(it -> onChunk(it, key));
+    affected.stream()
+        .flatMap(it -> Need.ofSpans(it).stream())
+        .filter(it -> it.mayUse(key))
+        .distinct()
+        .forEach(ranges::checkInPoint);
+    ranges.onChunk(key);
+    if (isPut) {
+      countReplacement(url, key);
+    } else {
+      deletedChunks++;
+    }
+  }
+
+  /** A chunk that has the end of an earlier one, but begins elsewhere, replaces some. */
+  private void countReplacement(String url, Keys.ChunkKey key) {
+    Chunk added = key.chunk();
+    List<Chunk> others =
+        site
+            .store
+            .objects()
+            .open(url)
+            .listAll(Keys.ofSeries(key.partition(), added.series()))
+            .stream()
+            .map(it -> Keys.chunk(it.key()).orElseThrow().chunk())
+            .filter(it -> added.from() < it.end() && it.end() <= added.end() && !it.equals(added))
+            .toList();
+    if (others.size() >= MERGED_CHUNKS) {
+      site.count("merges");
+    } else if (others.stream()
+        .anyMatch(it -> it.end() == added.end() && it.from() < added.from())) {
+      site.count("chunks rewritten");
+    }
+  }
+
+  private void onPoint(String url, long timeMs, FaultyStore.Change change) {
     boolean isExpired =
         site.wallMs() - timeMs > site.profile.retentionMs() && points.higherKey(timeMs) != null;
     if (!change.isPut()) {
       require(isExpired, "only expired points are deleted", change::toString);
       points.remove(timeMs);
     } else if (!isExpired) {
-      StoredPoint found = StoredPoint.read(site.store.objects(), site.url(), timeMs);
+      StoredPoint found = StoredPoint.read(site.store.objects(), url, timeMs);
       points.put(timeMs, found);
       stored++;
       for (RestorePoint.Topic topic : found.point().topics()) {
@@ -94,6 +153,7 @@ final class PointRules {
           checkRecords(found, topic, i);
         }
       }
+      Need.ofSpans(found).forEach(ranges::checkInPoint);
       furtherRules.accept(found);
     }
   }
@@ -117,12 +177,14 @@ final class PointRules {
       return;
     }
     PartitionBackup range = topic.partitions().get(index);
-    RecordLog committed = site.committed(new PartitionId(topic.id(), index));
+    var id = new PartitionId(topic.id(), index);
+    RecordLog committed =
+        range.last().map(it -> site.committed(id, it.epoch())).orElseGet(() -> site.committed(id));
     RecordLog read = found.records(topic, index);
     String subject = "%s-%d of %s".formatted(topic.name(), index, found.point().name());
     require(range.end() <= committed.end(), "a point has only committed records", () -> subject);
     List<LogRecord> expected = committed.all(range.start(), range.end());
-    List<LogRecord> actual = read.all(range.start(), range.end());
+    List<LogRecord> actual = committed.withoutSkipped(read.all(range.start(), range.end()));
     if (Deployment.isCompacted(topic.settings())) {
       require(
           actual.stream().allMatch(it -> committed.all(it.offset(), it.offset() + 1).contains(it)),
@@ -191,7 +253,7 @@ final class PointRules {
   /** Checks that everything that precedes this point is eventually released. */
   void awaitCleanup(StoredPoint first) {
     Function<PartitionId, BackupFloor> floors = first.point().floors();
-    BucketReader bucket = site.store.objects().open(site.url());
+    BucketReader bucket = site.store.contents().open(site.url());
     site.await(
         "the earlier points and claims are deleted",
         () ->

@@ -4,6 +4,7 @@ import io.dure.log.format.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,8 @@ final class RecordLog {
 
   private final NavigableMap<Long, Entry> entries = new TreeMap<>();
   private final Map<Long, List<Entry>> open = new HashMap<>();
+  private final BitSet skipped = new BitSet();
+  private Optional<RecordLog> origin = Optional.empty();
   private long end;
 
   void append(ByteBuffer batches) {
@@ -54,7 +57,44 @@ final class RecordLog {
     end = LogRecord.endOf(batches);
   }
 
+  /** Makes the skipped offsets those of another log, from which this one is restored. */
+  void borrowFrom(RecordLog source) {
+    origin = Optional.of(source);
+  }
+
+  /** Omits the records that were committed and deleted before they could be observed. */
+  List<LogRecord> withoutSkipped(List<LogRecord> records) {
+    return records.stream()
+        .filter(it -> entries.containsKey(it.offset()) || !skipped.get((int) it.offset()))
+        .toList();
+  }
+
+  /** Removes the records from this offset on, and returns the log as it was. */
+  RecordLog truncateTo(long offset) {
+    var former = new RecordLog();
+    former.entries.putAll(entries);
+    former.skipped.or(skipped);
+    former.end = end;
+    entries.tailMap(offset).clear();
+    end = offset;
+    return former;
+  }
+
+  /** Returns the last stable offset that the log had when it ended at this offset. */
+  long lastStableAt(long offset) {
+    return entries.headMap(offset).values().stream()
+        .filter(it -> it.record.transactional() && it.record.marker().isEmpty())
+        .filter(it -> it.markerOffset >= offset)
+        .mapToLong(it -> it.record.offset())
+        .findFirst()
+        .orElse(offset);
+  }
+
   void skipTo(long offset) {
+    if (offset > end) {
+      skipped.set((int) end, (int) offset);
+      origin.ifPresent(it -> entries.putAll(it.entries.subMap(end, offset)));
+    }
     end = Math.max(end, offset);
   }
 

@@ -3,7 +3,6 @@ package io.dure.sim.backup;
 import io.dure.controller.api.Command;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.TopicImage;
-import io.dure.rpc.BackupAdminRequest;
 import io.dure.sim.SimRng;
 import io.dure.sim.broker.Client;
 import java.util.List;
@@ -36,6 +35,7 @@ final class SideTopics {
       site.requestTopic(
           name,
           1,
+          3,
           rng.below(2) == 0 ? BackupProfile.compacted() : Map.of("retention.bytes", "800"));
     } else if (topic.isPresent() && rng.chance(60)) {
       change(topic.get());
@@ -68,10 +68,7 @@ final class SideTopics {
           site.send(
               new Command.CreatePartitions(
                   List.of(new Command.Growth(topic.name(), 2, Optional.empty())), false));
-      case 4 ->
-          site.brokers
-              .call(new BackupAdminRequest.CreateRestorePoint(rng.below(3) == 0, false))
-              .run(_ -> {}, _ -> {});
+      case 4 -> site.requestPoint(rng.below(3) == 0, false);
       default -> {
         boolean isExcluded = "false".equals(topic.configs().get("backup.enable"));
         var change = new Command.ConfigChange("backup.enable", Command.Change.SET, "" + isExcluded);

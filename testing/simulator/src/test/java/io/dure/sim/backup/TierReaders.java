@@ -77,6 +77,19 @@ final class TierReaders {
     site.scheduler.afterMs(rng.between(2, 40), () -> start(partitions));
   }
 
+  /** Begins to read a partition from its start, and stops at the first failure. */
+  void consume(TieredPartition partition) {
+    earliest(site.brokers.leaderOf(partition.id), partition)
+        .run(it -> consume(partition, it), _ -> {});
+  }
+
+  private void consume(TieredPartition partition, long offset) {
+    if (offset < partition.log.end()) {
+      read(site.brokers.leaderOf(partition.id), partition, offset, Isolation.READ_COMMITTED)
+          .run(it -> consume(partition, it), _ -> {});
+    }
+  }
+
   /** Reads a partition from its start to its end, which must not move. */
   void readAll(TieredPartition partition, Isolation isolation) {
     long start = retry(partition, () -> earliest(site.brokers.leaderOf(partition.id), partition));
@@ -116,7 +129,7 @@ final class TierReaders {
   }
 
   /** A response, whose records are copied on the event loop that has received it. */
-  private record Fetched(ReadOutcome outcome, List<LogRecord> records) {}
+  private record Fetched(ReadOutcome outcome, Optional<List<LogRecord>> records) {}
 
   /** Returns the next offset to read, which is above {@code offset}. */
   private Async<Long> read(
@@ -146,11 +159,11 @@ final class TierReaders {
               yield watch(broker, partition, request)
                   .then(_ -> read(broker, partition, offset, isolation));
             }
-            case ReadOutcome.Found found when !it.records().isEmpty() -> {
+            case ReadOutcome.Found found when it.records().isPresent() -> {
               reads++;
-              partition.checkRecords(offset, found.slice().end(), it.records());
+              partition.checkRecords(offset, found.slice().end(), it.records().get());
               if (isolation == Isolation.READ_COMMITTED) {
-                partition.checkVisibility(it.records(), found.aborted());
+                partition.checkVisibility(it.records().get(), found.aborted());
               }
               yield Async.of(found.slice().end());
             }
@@ -169,7 +182,8 @@ final class TierReaders {
     try {
       if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {
         List<LogRecord> all = LogRecord.in(Deployment.bytesOf(found.slice()));
-        return new Fetched(outcome, all.stream().filter(it -> it.offset() >= offset).toList());
+        return new Fetched(
+            outcome, Optional.of(all.stream().filter(it -> it.offset() >= offset).toList()));
       }
     } catch (DiskException _) {
       // A consumer would lose its connection, or reject the checksum.
@@ -179,7 +193,7 @@ final class TierReaders {
         throw e;
       }
     }
-    return new Fetched(outcome, List.of());
+    return new Fetched(outcome, Optional.empty());
   }
 
   private Async<Boolean> watch(

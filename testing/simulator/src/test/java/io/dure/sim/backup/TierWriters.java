@@ -16,10 +16,14 @@ final class TierWriters {
   /** The age of a record when it is sent is below this. */
   static final int MAX_AGE_MS = 100;
 
+  /** The sweep merges 16 or more. */
+  private static final int SMALL_CHUNKS = 18;
+
   private final Deployment site;
   private final SimRng rng;
   private final Client client;
   private final List<TieredPartition> partitions;
+  private boolean startsSeries = true;
   private boolean isStopped;
   private long aborts;
   private long deletions;
@@ -29,6 +33,26 @@ final class TierWriters {
     this.rng = site.rng.split();
     this.client = new Client(site.brokers);
     this.partitions = partitions;
+  }
+
+  /**
+   * Writes a record to a further partition and requests a point, again and again, until its series
+   * has many small chunks. No point begins new series afterward.
+   */
+  void trickle(TieredPartition quiet, PointRules rules) {
+    startsSeries = false;
+    for (int i = 0; i < SMALL_CHUNKS; i++) {
+      long end = quiet.log.end();
+      site.await(
+          "a record is committed",
+          () -> {
+            produce(quiet, Optional.empty()).run(_ -> {}, _ -> {});
+            site.scheduler.runForMs(10);
+            return quiet.log.end() > end;
+          });
+      site.requestPoint(false, false);
+      rules.awaitNewPoint();
+    }
   }
 
   void start() {
@@ -55,7 +79,8 @@ final class TierWriters {
     }
     Async<?> step =
         switch (rng.below(40)) {
-          case 0 -> site.brokers.call(new BackupAdminRequest.CreateRestorePoint(true, false));
+          case 0 ->
+              site.brokers.call(new BackupAdminRequest.CreateRestorePoint(startsSeries, false));
           case 1 -> delete(rng.pick(partitions));
           default -> produce(Optional.empty());
         };

@@ -9,6 +9,7 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The invariants of one tiered partition, whose committed records include all acknowledged ones.
@@ -56,9 +57,13 @@ final class TieredPartition {
     return kept;
   }
 
+  private boolean isGivenUp(long offset) {
+    return site.health.isAccepted(id, offset);
+  }
+
   void checkStart(long start, String source) {
     require(
-        start <= firstKept(),
+        LongStream.range(firstKept(), start).allMatch(this::isGivenUp),
         "records within retention stay in the log",
         () ->
             "%s starts at %d, above %d, according to %s"
@@ -73,7 +78,11 @@ final class TieredPartition {
   }
 
   void checkRecords(long from, long end, List<LogRecord> found) {
-    requireEqual(log.all(from, end), found, "a reader gets the committed records", this);
+    List<LogRecord> expected =
+        log.all(from, end).stream()
+            .filter(it -> !isGivenUp(it.offset()) || found.contains(it))
+            .toList();
+    requireEqual(expected, found, "a reader gets the committed records", this);
   }
 
   /** Filters the records as a {@code read_committed} consumer does. */
@@ -103,6 +112,7 @@ final class TieredPartition {
     long limit = found.offset() < 0 ? wanted.offset() + 1 : found.offset();
     boolean skips =
         log.all(Math.min(firstKept(), limit), limit).stream()
+            .filter(it -> !isGivenUp(it.offset()))
             .anyMatch(it -> it.marker().isEmpty() && it.timestampMs() >= wanted.timestampMs());
     boolean matches =
         found.offset() < 0

@@ -14,9 +14,11 @@ import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
 import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
+import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * One run with tiered topics, which are written and read during the faults. Afterward their records
@@ -30,52 +32,94 @@ final class TiersWorld {
   private static final long TIMEOUT_MS = 40_000;
   private static final long FOREVER_MS = 1_000_000_000;
   private static final long LOCAL_BYTES = 300;
+  private static final int LARGE_CHUNK_BYTES = 256 << 10;
+  private static final List<Plot> PLOTS =
+      Stream.concat(
+              Stream.of(Plot.values()), Stream.of(Plot.RELOCATION, Plot.LOST_OBJECT, Plot.RESTORE))
+          .toList();
 
+  /** The main event of a run. */
+  private enum Plot {
+    RELOCATION,
+    LOST_OBJECT,
+    CORRUPT_UPLOADS,
+    RIVAL_CLAIM,
+    LOST_DISK,
+    RESTORE,
+    SECOND_CLUSTER
+  }
+
+  private final Trace.Sink sink;
   private final SimRng rng;
+  private final Plot plot;
+  private final boolean hasQuietTopic;
+  private final PointRules rules;
   private final Deployment site;
   private final List<TieredPartition> partitions = new ArrayList<>();
-  private long deletedChunks;
 
   TiersWorld(long seed, Trace.Sink sink) {
+    this.sink = sink;
     rng = new SimRng(seed ^ 0x71E25L);
     BackupProfile usual = BackupProfile.pick(rng);
+    plot = rng.pick(PLOTS);
+    hasQuietTopic = rng.below(4) == 0;
     var profile =
         new BackupProfile(
             rng.pick(List.of(150L, 300L)),
             rng.pick(List.of(200L, 600L)),
             usual.requestTimeoutMs(),
-            usual.chunkBytes(),
+            hasQuietTopic ? LARGE_CHUNK_BYTES : usual.chunkBytes(),
             usual.segmentBytes(),
             usual.maxStepMs(),
             usual.faults());
     var cluster = new FaultyCluster(seed, sink, Map.of());
-    if (rng.below(8) > 0) {
+    if (rng.below(6) > 0 || plot == Plot.RELOCATION || plot == Plot.LOST_DISK) {
       cluster.skipReplicaChecks();
     }
-    site = new Deployment(cluster, new MemoryBuckets(), profile, rng.split(), sink);
+    site =
+        new Deployment(cluster, new StoreContents(new MemoryBuckets()), profile, rng.split(), sink);
+    rules = new PointRules(site, _ -> {});
   }
 
   Simulation.Stats run() {
-    site.log(site.profile::toString);
-    site.store.onChange(
-        it -> deletedChunks += !it.isPut() && it.url().contains("/" + Keys.LOGS) ? 1 : 0);
-    site.cluster.start(site);
+    try {
+      return runCluster();
+    } finally {
+      site.store.close();
+    }
+  }
+
+  private Simulation.Stats runCluster() {
+    site.log(() -> plot + " with " + site.profile);
+    if (rng.below(4) == 0) {
+      site.postponeFinalization(rng.pick(List.of(STABLE_MS, STABLE_MS + FAULTS_MS, FOREVER_MS)));
+    }
+    site.start();
     site.createTopic(InternalTopics.TRANSACTIONS, 1, Map.of("cleanup.policy", "compact"));
     site.await("the backup is claimed", () -> site.image().backup().claim().isPresent());
-    create("kept", FOREVER_MS, "local.retention.bytes", LOCAL_BYTES);
-    if (rng.below(2) == 0) {
+    TieredPartition kept = create("kept", FOREVER_MS, "local.retention.bytes", LOCAL_BYTES);
+    if (!hasQuietTopic && rng.below(2) == 0) {
       create("expiring", rng.pick(List.of(1_200L, 2_500L)), "local.retention.ms", 100);
     }
-    var writers = new TierWriters(site, partitions);
+    var writers = new TierWriters(site, List.copyOf(partitions));
     var readers = new TierReaders(site);
+    if (hasQuietTopic) {
+      writers.trickle(create("quiet", FOREVER_MS, "local.retention.bytes", 1), rules);
+    }
+    List<Incident> incidents = incidents(readers);
+    // The quiet topic's chunks are replaced when their points expire, which the faults should meet.
+    long stableMs = hasQuietTopic ? site.profile.retentionMs() / 2 : STABLE_MS;
+    incidents.forEach(it -> it.begin(stableMs + FAULTS_MS));
     writers.start();
     readers.start(partitions);
-    site.scheduler.afterMs(rng.between(0, STABLE_MS), site::beginBackupFaults);
-    site.scheduler.runForMs(STABLE_MS);
+    site.scheduler.afterMs(rng.between(0, stableMs), site::beginBackupFaults);
+    site.scheduler.runForMs(stableMs);
     long offloadedEarly = partitions.stream().mapToLong(this::remoteRecords).sum();
     site.cluster.runFaults(FAULTS_MS, writers::stop);
     long loadsDuringFaults = readers.loads();
     site.endBackupFaults();
+    var erasure = new Erasure(site);
+    incidents.forEach(Incident::finish);
     site.await(
         "the transactions end",
         () -> partitions.stream().allMatch(it -> it.log.lastStable() == it.log.end()));
@@ -85,34 +129,66 @@ final class TiersWorld {
         () -> oversized().isEmpty());
     readers.stop();
     long offloaded = partitions.stream().mapToLong(this::remoteRecords).sum();
-    awaitExpiry();
+    long sinceMs = site.wallMs();
+    Simulation.Stats ofSecond = Simulation.Stats.NONE;
+    if (plot == Plot.LOST_DISK) {
+      new LostDisk(site, kept).run();
+      sinceMs = site.wallMs();
+    } else if (plot == Plot.SECOND_CLUSTER) {
+      ofSecond = new SecondCluster(site, kept, sink).run(rules);
+    }
+    awaitExpiry(sinceMs);
+    erasure.await();
+    incidents.forEach(Incident::checkAfterExpiry);
     for (TieredPartition partition : partitions) {
       readers.readAll(partition, Isolation.READ_COMMITTED);
     }
-    return site.cluster.stats(
-        Map.of(
-            "records only in the store",
-            offloaded,
-            "records in the store before nodes fail",
-            offloadedEarly,
-            "chunks deleted",
-            deletedChunks,
-            "reads",
-            readers.reads(),
-            "lookups",
-            readers.lookups(),
-            "loads during faults",
-            loadsDuringFaults,
-            "aborts",
-            writers.aborts(),
-            "deletions",
-            writers.deletions()));
+    return site.stats(
+            Map.of(
+                "records only in the store",
+                offloaded,
+                "records in the store before nodes fail",
+                offloadedEarly,
+                "chunks deleted",
+                rules.deletedChunks(),
+                "reads",
+                readers.reads(),
+                "lookups",
+                readers.lookups(),
+                "loads during faults",
+                loadsDuringFaults,
+                "aborts",
+                writers.aborts(),
+                "deletions",
+                writers.deletions()))
+        .plus(ofSecond);
   }
 
-  private void create(String name, long retentionMs, String localKey, long localLimit) {
+  private List<Incident> incidents(TierReaders readers) {
+    List<Incident> incidents = new ArrayList<>();
+    if (rng.below(6) == 0) {
+      incidents.add(new RetentionLock(site, rules));
+    }
+    switch (plot) {
+      case RELOCATION -> incidents.add(new Relocation(site, rules));
+      case LOST_OBJECT ->
+          incidents.add(
+              new LostObject(site, rules).withConsumer(() -> partitions.forEach(readers::consume)));
+      case CORRUPT_UPLOADS -> incidents.add(new CorruptUploads(site));
+      case RIVAL_CLAIM -> incidents.add(new RivalClaim(site));
+      case RESTORE ->
+          incidents.add(
+              new TierRestore(site, partitions.getFirst(), rules::oldest, partitions::add));
+      case LOST_DISK, SECOND_CLUSTER -> {}
+    }
+    return incidents;
+  }
+
+  private TieredPartition create(String name, long retentionMs, String localKey, long localLimit) {
     site.createTopic(
         name,
         1,
+        plot == Plot.LOST_DISK ? 1 : 3,
         Map.of(
             "remote.storage.enable",
             "true",
@@ -121,6 +197,7 @@ final class TiersWorld {
             localKey,
             Long.toString(localLimit)));
     partitions.add(new TieredPartition(site, name, 0, retentionMs));
+    return partitions.getLast();
   }
 
   /**
@@ -171,9 +248,8 @@ final class TiersWorld {
     return range.spans().stream().mapToLong(it -> it.end() - it.from()).sum();
   }
 
-  /** Waits until every point from before now has been deleted. */
-  private void awaitExpiry() {
-    long sinceMs = site.wallMs();
+  /** Waits until every point from before this time has been deleted. */
+  private void awaitExpiry(long sinceMs) {
     site.await(
         "the earlier points expire",
         () ->

@@ -20,6 +20,7 @@ import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
+import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
@@ -42,6 +43,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -80,6 +83,7 @@ public final class CompleteBrokers {
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
   private final Map<PartitionId, Leadership> newest = new HashMap<>();
   private boolean keepsEpochs;
+  private Supplier<UnaryOperator<ClusterImage>> imageFilters = UnaryOperator::identity;
   private Dispatch dispatch = (_, _, send) -> send.run();
 
   public CompleteBrokers(SimScheduler scheduler, SimRng rng, Assembly assembly) {
@@ -91,6 +95,11 @@ public final class CompleteBrokers {
   /** Makes clients ignore a leader whose epoch is older than one that they know, as Kafka's do. */
   public void keepLeaderEpochs() {
     keepsEpochs = true;
+  }
+
+  /** Changes the metadata that the feature sees. */
+  public void setImageFilter(Supplier<UnaryOperator<ClusterImage>> ofProcess) {
+    imageFilters = ofProcess;
   }
 
   public void setDispatch(Dispatch next) {
@@ -164,12 +173,17 @@ public final class CompleteBrokers {
             view.requests().requestController(request, deadlineMs, caller, done);
           }
         };
+    UnaryOperator<ClusterImage> filter = imageFilters.get();
     return (Cluster)
         Proxy.newProxyInstance(
             Cluster.class.getClassLoader(),
             new Class<?>[] {Cluster.class},
             (_, method, arguments) ->
-                method.getName().equals("requests") ? requests : method.invoke(view, arguments));
+                switch (method.getName()) {
+                  case "requests" -> requests;
+                  case "image" -> filter.apply(view.image());
+                  default -> method.invoke(view, arguments);
+                });
   }
 
   public List<Broker> alive() {

@@ -140,6 +140,25 @@ public final class FaultyCluster {
     awaitServing();
   }
 
+  /** Kills the process of a node, if it has one, and starts another after this time. */
+  public void restart(NodeId node, long downMs) {
+    if (world.cluster().isUp(node)) {
+      world.processes().bringDown(node, false);
+      scheduler().afterMs(downMs, () -> world.processes().bringUp(node));
+    }
+  }
+
+  /**
+   * Reboots a node without a directory of its disk. Requires {@link #skipReplicaChecks}, and that
+   * no topic has {@code durability=replicated}.
+   */
+  public void loseDirectory(NodeId node, String directory) {
+    restart(node, 1);
+    world.disk(node).crash();
+    world.disk(node).lose(directory);
+    world.log(node, "its disk has lost the directory " + directory);
+  }
+
   private void awaitServing() {
     world.await("all nodes are serving", TIMEOUT_MS, world.cluster()::allServe);
   }

@@ -12,14 +12,19 @@ import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * One cluster's access to an object store. A task of its {@link Workers} begins after a delay and
- * then takes effect at once.
+ * One cluster's access to an object store. A task of its {@link Workers} begins after a delay. With
+ * a {@link Latency}, it then waits for each of its requests while the simulation continues.
  */
 public final class FaultyStore implements Bucket.Factory {
   /**
@@ -47,22 +52,47 @@ public final class FaultyStore implements Bucket.Factory {
     }
   }
 
-  /** A PUT or DELETE of the object at a URL. */
+  /**
+   * The duration of a request.
+   *
+   * @param requestUs the longest time for which a request or its response travels
+   * @param byteNs the further time for each byte of an object
+   */
+  public record Latency(long requestUs, long byteNs) {
+    /** The requests of a task take effect at one instant. */
+    public static final Latency NONE = new Latency(0, 0);
+
+    public static Latency pick(SimRng rng) {
+      return rng.pick(List.of(NONE, new Latency(500, 1_000), new Latency(3_000, 2_000)));
+    }
+  }
+
+  /** A task that waits for its requests. */
+  private record Task(SimNode process, TaskThread thread) {}
+
+  /** A PUT or DELETE of the object at a URL, which is not that of an alias. */
   public record Change(String url, boolean isPut) {}
 
-  private final MemoryBuckets objects;
+  private final StoreContents contents;
   private final SimScheduler scheduler;
   private final SimRng rng;
   private final Trace trace;
   private final List<Runnable> postponed = new ArrayList<>();
+  private final List<Consumer<Change>> listeners = new ArrayList<>();
+  private final Set<Task> unfinished = new LinkedHashSet<>();
   private Faults faults = Faults.NONE;
-  private Consumer<Change> listener = _ -> {};
+  private Latency latency = Latency.NONE;
+  private Optional<Task> running = Optional.empty();
   private Predicate<Change> isPostponed = _ -> false;
   private Predicate<Workers.Lane> isBlocked = _ -> false;
   private long outageUntilMs;
 
   public FaultyStore(MemoryBuckets objects, SimScheduler scheduler, SimRng rng, Trace trace) {
-    this.objects = objects;
+    this(new StoreContents(objects), scheduler, rng, trace);
+  }
+
+  public FaultyStore(StoreContents contents, SimScheduler scheduler, SimRng rng, Trace trace) {
+    this.contents = contents;
     this.scheduler = scheduler;
     this.rng = rng;
     this.trace = trace;
@@ -70,16 +100,35 @@ public final class FaultyStore implements Bucket.Factory {
 
   /** Returns access without faults. */
   public MemoryBuckets objects() {
-    return objects;
+    return contents.objects();
+  }
+
+  public StoreContents contents() {
+    return contents;
+  }
+
+  /** Sets the latency. The run must then end with {@link #close}. */
+  public void setLatency(Latency next) {
+    latency = next;
+  }
+
+  /** Ends the tasks that still wait for a request. */
+  public void close() {
+    for (Task task : unfinished) {
+      running = Optional.of(task);
+      task.thread().abandon();
+    }
+    unfinished.clear();
+    running = Optional.empty();
   }
 
   public void setFaults(Faults next) {
     faults = next;
   }
 
-  /** Sets the listener, which is called after the task that has made a change. */
+  /** Adds a listener, which is called in the step after a change. */
   public void onChange(Consumer<Change> next) {
-    listener = next;
+    listeners.add(next);
   }
 
   /** Makes the matching changes time out, and take effect in {@link #deliverPostponed}. */
@@ -119,14 +168,66 @@ public final class FaultyStore implements Bucket.Factory {
     }
     if (process.isFrozen() || isBlocked.test(lane)) {
       scheduler.afterMs(rng.between(1, 20), () -> run(process, lane, task, isCanceled));
-    } else {
+    } else if (latency.equals(Latency.NONE)) {
       task.run();
+    } else {
+      var started = new Task(process, new TaskThread(task));
+      unfinished.add(started);
+      resume(started);
     }
+  }
+
+  private void resume(Task task) {
+    if (task.process().isDead()) {
+      return;
+    }
+    if (task.process().isFrozen()) {
+      scheduler.afterMs(rng.between(1, 20), () -> resume(task));
+      return;
+    }
+    running = Optional.of(task);
+    boolean hasEnded = task.thread().step();
+    running = Optional.empty();
+    if (hasEnded) {
+      unfinished.remove(task);
+    }
+  }
+
+  /** Sends a request, which reaches the store even if its process dies meanwhile. */
+  private <T> T request(long sentBytes, long receivedBytes, Supplier<T> effect) {
+    if (running.isEmpty()) {
+      admit();
+      return effect.get();
+    }
+    Task task = running.get();
+    var response = new CompletableFuture<T>();
+    scheduler.afterUs(
+        travelUs(sentBytes),
+        () -> {
+          try {
+            admit();
+            response.complete(effect.get());
+          } catch (BackupException e) {
+            response.completeExceptionally(e);
+          }
+          scheduler.afterUs(travelUs(receivedBytes), () -> resume(task));
+        });
+    task.thread().suspend();
+    if (response.isCompletedExceptionally()) {
+      throw (BackupException) response.exceptionNow();
+    }
+    return response.resultNow();
+  }
+
+  private long travelUs(long bytes) {
+    long maxUs =
+        rng.below(4_000) < faults.stalls() ? 1_000 * faults.maxFaultMs() : latency.requestUs();
+    return rng.between(0, maxUs) + bytes * latency.byteNs() / 1_000;
   }
 
   @Override
   public Bucket open(String url) {
-    Bucket bucket = objects.open(url);
+    Bucket bucket = contents.open(url);
     return new Bucket() {
       @Override
       public String urlOf(String key) {
@@ -136,24 +237,22 @@ public final class FaultyStore implements Bucket.Factory {
       @Override
       public void put(String key, Content content) {
         Content sent = Content.of(ByteBuffer.wrap(MemoryBuckets.bytesOf(content)));
-        change(new Change(urlOf(key), true), () -> bucket.put(key, sent));
+        request(sent.sizeBytes(), 0, () -> change(urlOf(key), true, () -> bucket.put(key, sent)));
       }
 
       @Override
       public void delete(String key) {
-        change(new Change(urlOf(key), false), () -> bucket.delete(key));
+        request(0, 0, () -> change(urlOf(key), false, () -> bucket.delete(key)));
       }
 
       @Override
       public ByteBuffer get(String key, long position, int length) {
-        admit();
-        return bucket.get(key, position, length);
+        return request(0, length, () -> bucket.get(key, position, length));
       }
 
       @Override
       public List<BucketReader.Entry> list(String prefix, String after, int limit) {
-        admit();
-        return bucket.list(prefix, after, limit);
+        return request(0, 0, () -> bucket.list(prefix, after, limit));
       }
     };
   }
@@ -168,25 +267,35 @@ public final class FaultyStore implements Bucket.Factory {
     }
   }
 
-  private void change(Change change, Runnable effect) {
-    admit();
-    Runnable apply =
+  private Change change(String url, boolean isPut, Runnable effect) {
+    Supplier<Change> apply =
         () -> {
-          trace.log("store", () -> (change.isPut() ? "PUT " : "DELETE ") + change.url());
+          var change = new Change(contents.resolve(url), isPut);
           effect.run();
-          scheduler.afterUs(0, () -> listener.accept(change));
+          trace.log("store", () -> (isPut ? "PUT " : "DELETE ") + change.url());
+          scheduler.afterUs(0, () -> listeners.forEach(it -> it.accept(change)));
+          return change;
         };
-    if (isPostponed.test(change)) {
-      postponed.add(apply);
+    if (isPostponed.test(new Change(contents.resolve(url), isPut))) {
+      postponed.add(() -> applyLate(apply));
     } else if (rng.chance(faults.late())) {
-      trace.log("store", () -> "delays " + change);
-      scheduler.afterMs(rng.between(1, faults.maxFaultMs()), apply);
+      trace.log("store", () -> "delays a change of " + url);
+      scheduler.afterMs(rng.between(1, faults.maxFaultMs()), () -> applyLate(apply));
     } else {
-      apply.run();
+      Change change = apply.get();
       if (!rng.chance(faults.errors())) {
-        return;
+        return change;
       }
     }
     throw BackupException.retriable("The request has timed out.");
+  }
+
+  private void applyLate(Supplier<Change> apply) {
+    try {
+      Change change = apply.get();
+      trace.log("store", () -> "has applied late: " + change);
+    } catch (BackupException e) {
+      trace.log("store", () -> "rejects a late change: " + e.text());
+    }
   }
 }
