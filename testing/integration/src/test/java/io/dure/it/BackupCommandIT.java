@@ -88,9 +88,9 @@ class BackupCommandIT {
           .contains("is intact");
       assertThat(fails("backup restore --topic orders --as b --dry-run --point " + point))
           .contains("is missing", "1 gap", "--accept-gaps")
-          .containsPattern("orders +0 +0 +199");
+          .containsPattern("orders +0 +0 +99");
       assertThat(fails("backup restore --topic orders --as b --yes -o json --point " + point))
-          .containsPattern("\"end\": ?200");
+          .containsPattern("\"end\": ?100");
       assertThat(client.status().restore()).isEmpty();
       client.beginRestore(
           new PointRef(client.status().url().orElseThrow(), point),
@@ -100,7 +100,7 @@ class BackupCommandIT {
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
       assertThat(succeeds("topic describe b")).contains("records -");
       assertThat(succeeds("backup restore --accept-gaps")).contains("with 1 gap");
-      assertThat(succeeds("backup status")).contains("accepted gap: orders-0, offsets 0 to 199");
+      assertThat(succeeds("backup status")).contains("accepted gap: orders-0, offsets 0 to 99");
       succeeds("backup create --full");
       assertThat(succeeds("backup verify")).contains("is intact");
     }
