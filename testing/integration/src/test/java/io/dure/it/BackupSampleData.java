@@ -115,7 +115,7 @@ final class BackupSampleData {
     client.admin().alterConsumerGroupOffsets("reader", position).all().get();
   }
 
-  private static void storeTable(BackupClient client) throws Exception {
+  static void storeTable(BackupClient client) throws Exception {
     client.create("table", 1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "500"));
     try (var producer = client.producer(Map.of("batch.size", 200))) {
       for (int i = 0; i < UPDATES; i++) {

@@ -2,13 +2,18 @@ package io.dure.it;
 
 import static io.dure.it.BackupSampleData.EVENTS;
 import static io.dure.it.BackupSampleData.TIME_MS;
+import static io.dure.it.MovedBackupSampleData.GROUP;
+import static io.dure.it.MovedBackupSampleData.HISTORY;
+import static io.dure.it.MovedBackupSampleData.SECOND_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.BackupClient.Row;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
+import io.dure.test.FreePorts;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores the archive that {@link BackupSampleData} has written in version 1 of the format. */
+/**
+ * Reads the archives that {@link BackupSampleData} and {@link MovedBackupSampleData} have written.
+ */
 @Tag("soak")
 class ReleasedBackupIT {
   @TempDir Path directory;
@@ -48,12 +55,7 @@ class ReleasedBackupIT {
       assertThat(client.admin().listTopics().names().get())
           .containsOnly("events", "table", "jobs", "output");
       assertThat(client.read("events")).isEqualTo(Map.of(0, rows(20, 100), 1, List.of()));
-      assertThat(client.read("table"))
-          .isEqualTo(
-              Map.of(
-                  0,
-                  rows(
-                      BackupSampleData.UPDATES - BackupSampleData.KEYS, BackupSampleData.UPDATES)));
+      checkTable(client);
       var committed = List.of(new Row(0, TIME_MS, "committed"));
       assertThat(client.read("output")).isEqualTo(Map.of(0, committed, 1, committed));
       var output = new TopicPartition("output", 0);
@@ -64,6 +66,71 @@ class ReleasedBackupIT {
       assertThat(ShareQueue.accept(queue.consumer(), 2)).hasToString("[d#1, e#1]");
       checkMetadata(client.admin());
     }
+  }
+
+  @Test
+  void movedBackupOfAReleaseIsReadContinuedAndRestored() throws Exception {
+    ReleasedDataIT.extract("3d4232ef-moved", directory);
+    var backups = new BackupDirectory(directory);
+    List<String> options = new ArrayList<>(ReleasedDataIT.withoutExpiration());
+    // At a new address, the backup waits until its last claim is two intervals old.
+    options.addAll(backups.options(MovedBackupSampleData.KEEP_POINTS, "backup.interval.ms=1000"));
+    BrokerFork broker = BrokerFork.start("data", FreePorts.next(), directory, options);
+    PointRef old;
+    try (var client = new BackupClient(broker.address(), Map.of())) {
+      assertThat(TieredTopics.offset(client, HISTORY, OffsetSpec.earliestLocal()))
+          .isGreaterThanOrEqualTo(TieredTopics.REMOTE);
+      assertThat(TieredTopics.read(client, HISTORY)).isEqualTo(MovedBackupSampleData.ROWS);
+      assertThat(epochAt(client, 0)).isLessThan(epochAt(client, SECOND_EPOCH));
+      assertThat(client.offsets(GROUP)).isEqualTo(Map.of(HISTORY, MovedBackupSampleData.POSITION));
+      checkTable(client);
+
+      assertThat(client.verify(client.takePoint())).isEmpty();
+      old = lastPointOfFirstEpoch(client);
+    } finally {
+      broker.kill();
+    }
+
+    try (ClusterFork cluster = backups.start(1, "restored");
+        var client = new BackupClient(cluster)) {
+      client.takePoint();
+      client.restore(old, RestoreOptions.CLUSTER);
+
+      assertThat(TieredTopics.read(client, HISTORY)).isEqualTo(MovedBackupSampleData.OLD_ROWS);
+      assertThat(client.offsets(GROUP))
+          .isEqualTo(Map.of(HISTORY, MovedBackupSampleData.OLD_POSITION));
+      checkTable(client);
+    }
+  }
+
+  private static int epochAt(BackupClient client, long offset) {
+    try (var consumer = TieredTopics.consumer(client)) {
+      consumer.assign(List.of(HISTORY));
+      consumer.seek(HISTORY, offset);
+      var records =
+          BackupClient.eventually()
+              .until(() -> consumer.poll(TieredTopics.POLL), it -> !it.isEmpty());
+      return records.iterator().next().leaderEpoch().orElseThrow();
+    }
+  }
+
+  private static PointRef lastPointOfFirstEpoch(BackupClient client) throws Exception {
+    var request = new BackupAdminRequest.ListRestorePoints(Optional.empty());
+    var backup = client.call(request).clusters().getFirst();
+    for (var listed : backup.points().reversed()) {
+      var point = new PointRef(backup.url(), listed.name());
+      if (client.call(new BackupAdminRequest.DescribeRestorePoint(point)).topics().stream()
+          .filter(it -> it.name().equals(HISTORY.topic()))
+          .anyMatch(it -> it.partitions().getFirst().end() == SECOND_EPOCH)) {
+        return point;
+      }
+    }
+    throw new AssertionError("no point ends with the first epoch: " + backup);
+  }
+
+  private static void checkTable(BackupClient client) {
+    int end = BackupSampleData.UPDATES;
+    assertThat(client.read("table")).isEqualTo(Map.of(0, rows(end - BackupSampleData.KEYS, end)));
   }
 
   private static List<Row> rows(int from, int end) {

@@ -74,7 +74,7 @@ final class SampleData {
         .waitFor();
   }
 
-  private static Process start(String home, String address, Path data, List<String> options)
+  static Process start(String home, String address, Path data, List<String> options)
       throws IOException {
     var builder = new ProcessBuilder(home + "/dure", "start", "--node", "1", "--listen", address);
     builder.command().addAll(List.of("--console", "off", "--data", data.toString()));
