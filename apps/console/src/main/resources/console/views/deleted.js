@@ -26,6 +26,7 @@ addWords({
     purgetitle: 'Purge {topic}',
     purgedtopic: 'Erased topic {topic}.',
     purgedkept: 'Erased topic {topic} from the cluster. The backup keeps it for up to {time}.',
+    purgedearlier: 'Erased topic {topic}. Its records may remain at other locations of the backup: {locations}',
     purgehint:
       'This erases the records of {topic} on every broker, and cannot be undone. If you have ALTER on the cluster, it also erases them from the backup. Type the topic name to confirm.',
   },
@@ -48,6 +49,7 @@ addWords({
     purgetitle: '{topic} 영구 삭제',
     purgedtopic: '{topic} 토픽을 영구 삭제했습니다.',
     purgedkept: '{topic} 토픽을 클러스터에서 영구 삭제했습니다. 백업에는 최대 {time} 동안 남습니다.',
+    purgedearlier: '{topic} 토픽을 영구 삭제했습니다. 백업의 다른 위치에 레코드가 남아 있을 수 있습니다: {locations}',
     purgehint:
       '{topic} 토픽의 레코드를 모든 브로커에서 지우며 되돌릴 수 없습니다. 클러스터에 ALTER 권한이 있으면 백업에서도 지웁니다. 확인하려면 토픽 이름을 입력하세요.',
   },
@@ -182,12 +184,12 @@ function purge(topic, done) {
     ),
     command: () => ['topic', 'delete', selecting(topic, '--purge')],
     async submit(data) {
-      const {keptInBackupMs} = await post('deleted/purge', {id: topic.id, confirm: data.get('confirm')});
-      done(
-        keptInBackupMs
-          ? t('purgedkept', {topic: topic.name, time: age(keptInBackupMs / 1000)})
-          : t('purgedtopic', {topic: topic.name}),
-      );
+      const request = {id: topic.id, confirm: data.get('confirm')};
+      const {keptInBackupMs, earlierLocations = []} = await post('deleted/purge', request);
+      const erased = earlierLocations.length
+        ? t('purgedearlier', {topic: topic.name, locations: earlierLocations.join(', ')})
+        : t('purgedtopic', {topic: topic.name});
+      done(keptInBackupMs ? t('purgedkept', {topic: topic.name, time: age(keptInBackupMs / 1000)}) : erased);
     },
   });
 }

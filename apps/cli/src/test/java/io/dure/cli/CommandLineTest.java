@@ -95,7 +95,8 @@ class CommandLineTest {
     var commands = DureCommand.line("backup").getSubcommands().get("backup").getSubcommands();
 
     assertThat(commands)
-        .containsOnlyKeys("status", "create", "list", "verify", "accept-damage", "restore");
+        .containsOnlyKeys(
+            "status", "create", "list", "verify", "accept-damage", "purge", "restore");
     assertThat(commands.values())
         .allSatisfy(it ->
             assertThat(it.getUsageMessage(Ansi.OFF))

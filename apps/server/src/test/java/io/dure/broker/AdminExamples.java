@@ -212,6 +212,7 @@ final class AdminExamples {
         of(AdminExamples::acceptTieredDamage, alter, topic(DELETE)),
         of(AdminExamples::describeTiers, topic(DESCRIBE)).hiding(TOPIC),
         of(AdminExamples::createPoint, alter),
+        of(AdminExamples::purgeFromBackup, alter),
         of(withPoint(new BackupAdminRequest.ListRestorePoints(Optional.empty())), alter),
         of(withPoint(new BackupAdminRequest.DescribeRestorePoint(POINT)), alter),
         of(
@@ -325,6 +326,15 @@ final class AdminExamples {
       RealController.attach(fixture.cluster);
       return request;
     };
+  }
+
+  private static AdminRequest<?> purgeFromBackup(AuthorizationFixture fixture) {
+    String ownUrl = POINT.url() + "/" + fixture.cluster.image().clusterIdText();
+    SavedPoint.write(fixture.buckets.open(ownUrl), List.of());
+    fixture.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
+    RealController.attach(fixture.cluster);
+    return new BackupAdminRequest.PurgeFromBackup(
+        SavedPoint.TOPIC, List.of(POINT.name()), Optional.empty(), false);
   }
 
   private static AdminRequest<?> cancelRestore(AuthorizationFixture fixture) {

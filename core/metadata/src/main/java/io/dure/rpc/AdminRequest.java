@@ -41,6 +41,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
   default boolean isRepeatable() {
     return switch (this) {
       case BackupAdminRequest.RestoreBackup it -> it.validateOnly();
+      case BackupAdminRequest.PurgeFromBackup it -> it.validateOnly();
       case RedriveRecords _,
           RemedyRecord _,
           RestoreTopic _,
@@ -413,8 +414,12 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
     /**
      * @param fromBackup whether the topic also leaves the backup
      * @param keptInBackupMs the retention of the restore points, if they keep the topic
+     * @param earlierLocations the directories outside the backup that may still have its records
      */
-    public record Response(@Tag(0) boolean fromBackup, @Tag(1) Optional<Long> keptInBackupMs) {}
+    public record Response(
+        @Tag(0) boolean fromBackup,
+        @Tag(1) Optional<Long> keptInBackupMs,
+        @Tag(2) List<String> earlierLocations) {}
   }
 
   /**

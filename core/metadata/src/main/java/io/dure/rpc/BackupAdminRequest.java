@@ -170,6 +170,34 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     public record Response(List<String> notices) {}
   }
 
+  /**
+   * Finds the topics with a name in some points of the cluster's own backup, and removes those that
+   * the cluster has erased from all points.
+   *
+   * @param points the names of at most {@link #MAX_POINTS} points
+   * @param id restricts the request to this topic
+   */
+  @Id(179)
+  record PurgeFromBackup(
+      String name, List<String> points, Optional<TopicId> id, boolean validateOnly)
+      implements BackupAdminRequest<PurgeFromBackup.Response> {
+    public static final int MAX_POINTS = 16;
+
+    /**
+     * @param erased the topics that are purged, unless the request is only validated
+     * @param existing the current names of the others, which the cluster still has
+     * @param problems the points that are missing or damaged
+     */
+    public record Response(
+        List<ErasedTopic> erased, List<String> existing, List<String> problems) {}
+  }
+
+  /**
+   * @param point the newest of the searched points that has the topic
+   * @param earlierLocations the directories outside the backup that may still have its records
+   */
+  record ErasedTopic(TopicId id, String point, List<String> earlierLocations) {}
+
   /** Requests the usage of the tiered topics among these that the client may describe. */
   @Id(177)
   record DescribeTiers(List<String> topics) implements BackupAdminRequest<DescribeTiers.Response> {

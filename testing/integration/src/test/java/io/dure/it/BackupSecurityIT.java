@@ -241,6 +241,41 @@ class BackupSecurityIT {
   }
 
   @Test
+  void onlyAnAdministratorPurgesAnErasedTopicByItsName() throws Exception {
+    try (SecureFork cluster = start("source", SECRET);
+        var client = client(cluster, "admin")) {
+      client.create("orders", 1, Map.of());
+      client.produce("orders", 0, 10);
+      cluster.create("shop", "--read", "orders");
+      assertSuccess(cluster.dure("admin", "", "acl", "add", "shop", "delete", "topic", "*"));
+      PointRef point = client.takePoint();
+      String id = client.id("orders").toString();
+      List<Path> chunks = BackupDirectory.chunks(point.url(), client.id("orders"));
+
+      assertThat(cluster.dure("admin", "", "backup", "purge", "orders", "--yes").errors())
+          .contains("still has this topic", "topic delete orders --purge");
+      assertThat(cluster.dure("shop", "", "topic", "delete", "orders", "--purge").out())
+          .contains("backup purge");
+      assertThat(cluster.dure("shop", "", "backup", "purge", "orders", "--yes").status())
+          .isNotZero();
+      assertThat(cluster.dure("admin", "", "backup", "purge", "orders").errors()).contains("--yes");
+      assertThat(cluster.dure("admin", "", "backup", "purge", "other", "--yes").errors())
+          .contains("has an erased topic other");
+      client.takePoint();
+      assertThat(chunks).isNotEmpty().allMatch(Files::exists);
+
+      var purged = cluster.dure("admin", "", "backup", "purge", "orders", "--yes", "-o", "json");
+
+      assertThat(assertSuccess(purged).out()).startsWith("{").contains(id, point.url());
+      BackupClient.eventually().untilAsserted(() -> assertThat(chunks).noneMatch(Files::exists));
+      assertThat(cluster.data(1).resolve("audit.log"))
+          .content()
+          .containsOnlyOnce("purged the erased topic")
+          .contains("orders (" + id + ") from the backup " + point.url() + "\n");
+    }
+  }
+
+  @Test
   void streamsGroupKeepsItsOffsetsAndAcceptsMembers() throws Exception {
     PointRef point;
     try (ClusterFork source = directory.start(1, "source");

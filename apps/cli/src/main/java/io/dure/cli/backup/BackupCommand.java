@@ -35,6 +35,7 @@ import picocli.CommandLine.ScopeType;
       BackupCommand.ListPoints.class,
       BackupVerifyCommand.class,
       AcceptDamageCommand.class,
+      BackupPurgeCommand.class,
       BackupRestoreCommand.class
     })
 public final class BackupCommand {

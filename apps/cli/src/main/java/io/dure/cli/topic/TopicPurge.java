@@ -7,6 +7,7 @@ import io.dure.base.TopicId;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.EarlierLocationsText;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.text.Units;
@@ -83,17 +84,19 @@ final class TopicPurge {
         keptMs
             .map(ms ->
                 (" from the cluster%nThe backup keeps erased topics for up to %s"
-                        + " (backup.retention.ms). A purge erases them there only for a user with"
-                        + " ALTER on the cluster, and only if restore.window.ms is not 0.")
-                    .formatted(Units.formatDuration(ms)))
+                        + " (backup.retention.ms). To erase one there, a user with ALTER on the"
+                        + " cluster can run: %s backup purge TOPIC")
+                    .formatted(Units.formatDuration(ms), DURE))
             .orElse(fromBackup ? " from the cluster and the backup" : "");
+    List<String> earlier = results.stream().flatMap(it -> it.earlierLocations().stream()).toList();
     cluster.print(
         object(
             "deleted", names,
             "purged", true,
             "purgedFromBackup", fromBackup,
-            "keptInBackupMs", keptMs),
-        "erased " + String.join(", ", names) + backup);
+            "keptInBackupMs", keptMs,
+            "earlierLocations", earlier),
+        "erased " + String.join(", ", names) + backup + EarlierLocationsText.of(earlier));
   }
 
   private static Optional<Uuid> idOf(Admin admin, String name)

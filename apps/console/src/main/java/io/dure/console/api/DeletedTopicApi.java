@@ -62,8 +62,14 @@ record DeletedTopicApi(ClusterReader reader, UserPermissions permissions, boolea
     ListDeletedTopics.Topic topic = find(query);
     query.confirm(topic.name(), "topic name");
     var erased = client.send(new PurgeTopic(topic.id()), ClusterClient.RESPONSE_TIMEOUT_MS);
-    record Result(String topic, boolean purgedFromBackup, Optional<Long> keptInBackupMs) {}
-    return Response.of(new Result(topic.name(), erased.fromBackup(), erased.keptInBackupMs()));
+    record Result(
+        String topic,
+        boolean purgedFromBackup,
+        Optional<Long> keptInBackupMs,
+        List<String> earlierLocations) {}
+    return Response.of(
+        new Result(
+            topic.name(), erased.fromBackup(), erased.keptInBackupMs(), erased.earlierLocations()));
   }
 
   private ListDeletedTopics.Topic find(Query query) {

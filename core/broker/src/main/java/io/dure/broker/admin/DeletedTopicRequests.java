@@ -22,6 +22,8 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupRetention;
+import io.dure.metadata.backup.EarlierLocations;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
 import io.dure.rpc.AdminRequest.PurgeTopic;
 import io.dure.rpc.AdminRequest.RestoreTopic;
@@ -70,15 +72,17 @@ public final class DeletedTopicRequests {
   }
 
   private String backupNote(Optional<PurgeTopic.Response> result, ClusterImage image) {
-    String backup =
-        "the backup"
-            + settings.backup().url().map(it -> " " + it + "/" + image.clusterIdText()).orElse("");
+    String backup = "the backup" + ownUrl(image).map(it -> " " + it).orElse("");
     if (result.isEmpty()) {
       return hasBackup(image) ? ", possibly also from " + backup : "";
     } else if (result.get().fromBackup()) {
       return ", also from " + backup;
     }
     return result.get().keptInBackupMs().isPresent() ? ", but not from the backup" : "";
+  }
+
+  private Optional<String> ownUrl(ClusterImage image) {
+    return settings.backup().url().map(it -> it + "/" + image.clusterIdText());
   }
 
   /** A backup that begins later has no point from which a topic that is deleted now is restored. */
@@ -190,23 +194,37 @@ public final class DeletedTopicRequests {
           new Denial(
               WireError.INVALID_REQUEST, "Only a deleted topic can be erased. Delete it first."));
     } else if (topic.isEmpty()) {
-      done.accept(response(image.backup().purged().get(request.topic()).isPresent(), image));
+      boolean isPending = image.backup().purged().get(request.topic()).isPresent();
+      done.accept(response(request.topic(), isPending, isAdministrator, image));
     } else {
       Optional<String> cause =
           Optional.of("purge by a user without ALTER on the cluster")
               .filter(_ -> hasBackup(image) && !isAdministrator);
       var purge = new PeerRequest.PurgeTopics(List.of(deletion(topic.get())), cause);
-      Runnable respond = () -> done.accept(response(isAdministrator, image));
+      Runnable respond =
+          () -> done.accept(response(request.topic(), isAdministrator, isAdministrator, image));
       denial(context.access(), DELETE, topic.get().name())
           .ifPresentOrElse(rejected, () -> change(purge, topic.get(), context, respond, rejected));
     }
   }
 
-  private PurgeTopic.Response response(boolean leavesBackup, ClusterImage image) {
+  /**
+   * @param image the metadata from before the erasure
+   */
+  private PurgeTopic.Response response(
+      TopicId id, boolean leavesBackup, boolean isAdministrator, ClusterImage image) {
+    List<RemoteRange> ranges =
+        image.deletedTopic(id).stream()
+            .flatMap(it -> it.partitions().stream())
+            .map(it -> image.backup().remoteOf(it.id()))
+            .toList();
     return new PurgeTopic.Response(
         hasBackup(image) && leavesBackup,
         Optional.of(BackupRetention.of(image, settings.backup().retentionMs()))
-            .filter(_ -> hasBackup(image) && !leavesBackup));
+            .filter(_ -> hasBackup(image) && !leavesBackup),
+        isAdministrator
+            ? EarlierLocations.of(id, ranges, image.backup(), ownUrl(image).orElse(""))
+            : List.of());
   }
 
   private static Optional<Denial> denial(Access access, AclOperation operation, String topic) {

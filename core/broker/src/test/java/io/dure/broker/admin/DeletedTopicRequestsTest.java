@@ -6,6 +6,7 @@ import static io.dure.security.AclOperation.DESCRIBE;
 import static io.dure.security.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
@@ -16,6 +17,8 @@ import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.RemoteRange;
+import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.ListDeletedTopics;
@@ -31,11 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the permissions of the requests for deleted topics. */
 class DeletedTopicRequestsTest {
   private static final PurgeTopic.Response KEPT =
-      new PurgeTopic.Response(false, Optional.of(5_000L));
+      new PurgeTopic.Response(false, Optional.of(5_000L), List.of());
   private static final Set<ResourcePermission> ADMINISTRATOR =
       Set.of(
           on(DELETE, "secret"),
@@ -133,13 +138,39 @@ class DeletedTopicRequestsTest {
     beginBackup();
 
     assertThat(call(new PurgeTopic(secret), ADMINISTRATOR))
-        .isEqualTo(new PurgeTopic.Response(true, Optional.empty()));
+        .isEqualTo(new PurgeTopic.Response(true, Optional.empty(), List.of()));
 
     assertThat(cause()).isEmpty();
     assertThat(cluster.audited)
         .containsExactly(
             "erased the deleted topic secret, also from the backup file:///backup/"
                 + cluster.image().clusterIdText());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyAnAdministratorLearnsTheEarlierLocations(boolean isAdministrator) {
+    List<String> urls = List.of("file:///backup/" + cluster.image().clusterIdText(), "file:///old");
+    var history = Optional.of(new BackupClaim.History(List.of(), 1, urls, Optional.empty()));
+    var claim =
+        new BackupClaim(1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0, history);
+    var span =
+        RemoteRange.Span.of(
+            "file:///older", new Chunk(ChunkSeries.NONE, 0, 1, 0, 0, 9), 0, 1, 9, 0);
+    cluster.write(
+        new MetadataRecord.BackupClaimed(claim),
+        new MetadataRecord.RemoteRangeChanged(
+            new PartitionId(secret, 1), RemoteRange.NONE.plus(span, List.of())));
+
+    Object response =
+        call(
+            new PurgeTopic(secret), isAdministrator ? ADMINISTRATOR : Set.of(on(DELETE, "secret")));
+
+    String directory = "/log/" + secret.value() + "/";
+    var earlier = List.of("file:///old" + directory, "file:///older" + directory);
+    assertThat(response)
+        .isEqualTo(
+            isAdministrator ? new PurgeTopic.Response(true, Optional.empty(), earlier) : KEPT);
   }
 
   @Test

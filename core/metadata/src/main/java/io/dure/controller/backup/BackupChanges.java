@@ -51,6 +51,7 @@ public final class BackupChanges {
     return switch (change) {
       case BackupChange.Claim c -> decided(claim(c));
       case BackupChange.SetRange c -> decided(setRange(c));
+      case BackupChange.Purge c -> decided(purge(c.topic()));
       case BackupChange.ForgetPurged c -> decided(forget(c.topics()));
       case BackupChange.BeginRestore c -> decided(begin(c));
       case BackupChange.RestoreRecords c -> decided(addRecords(c));
@@ -86,6 +87,14 @@ public final class BackupChanges {
       return rejected(WireError.INVALID_UPDATE_VERSION, "The tiered partition has changed.");
     }
     context.append(List.of(new MetadataRecord.RemoteRangeChanged(id, change.range())));
+    return DONE;
+  }
+
+  private CommandResult purge(TopicId topic) {
+    if (context.image().topic(topic).isPresent()) {
+      return rejected(WireError.INVALID_REQUEST, "The cluster still has the topic.");
+    }
+    context.append(List.of(new MetadataRecord.BackupPurgeChanged(topic, true)));
     return DONE;
   }
 

@@ -30,6 +30,10 @@ public sealed interface BackupChange {
   @Id(2)
   record ForgetPurged(List<TopicId> topics) implements BackupChange {}
 
+  /** Removes a topic that the cluster no longer has from the backup. */
+  @Id(12)
+  record Purge(TopicId topic) implements BackupChange {}
+
   /**
    * Starts a restore.
    *

@@ -163,6 +163,21 @@ class BackupChangesTest {
   }
 
   @Test
+  void onlyAnErasedTopicIsPurgedByItsId() {
+    accept(claim(Optional.empty(), FIRST));
+    TopicId erased = erase("erased", Optional.of("restore window"));
+    TopicId live = cluster.create("live", 1, 3).id();
+    TopicId deleted = cluster.create("deleted", 1, 3).id();
+    delete("deleted");
+
+    reject(new BackupChange.Purge(live), WireError.INVALID_REQUEST);
+    reject(new BackupChange.Purge(deleted), WireError.INVALID_REQUEST);
+    accept(new BackupChange.Purge(erased));
+
+    assertThat(cluster.image.backup().purged().values()).containsExactly(erased);
+  }
+
+  @Test
   void topicsAreReadOnlyUntilTheirOwnRestoreEnds() {
     TopicId earlier = restore(FIRST, "earlier", SOURCE);
     accept(begin(SECOND, SOURCE));

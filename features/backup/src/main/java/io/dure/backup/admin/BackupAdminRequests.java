@@ -36,6 +36,7 @@ import io.dure.rpc.BackupAdminRequest.DescribeRestorePoint;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.ListRestorePoints;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
+import io.dure.rpc.BackupAdminRequest.PurgeFromBackup;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
 import io.dure.rpc.BackupAdminRequest.VerifyRestorePoint;
 import io.dure.rpc.BackupRequest;
@@ -76,6 +77,7 @@ public final class BackupAdminRequests {
   public void addTo(Operations table) {
     Permission administrator = Permission.ADMINISTRATOR;
     var damage = new DamageRequests(services);
+    var purges = new PurgeRequests(services);
     table
         .read(
             DescribeBackup.class,
@@ -87,6 +89,11 @@ public final class BackupAdminRequests {
             administrator,
             (it, _, _) -> Optional.of(auditText(it)),
             limited(this::create))
+        .change(
+            PurgeFromBackup.class,
+            administrator,
+            (it, response, _) -> purges.auditText(it, response),
+            limited(purges::purge))
         .read(ListRestorePoints.class, administrator, limited(this::list))
         .read(DescribeRestorePoint.class, administrator, limited(this::describe))
         .read(VerifyRestorePoint.class, administrator, limited(this::verify))
