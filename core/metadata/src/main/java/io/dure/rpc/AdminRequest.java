@@ -52,6 +52,7 @@ public sealed interface AdminRequest<R> extends TypedRequest<R>
           UseAuthority _,
           DropAuthority _,
           BackupAdminRequest.CancelRestore _,
+          BackupAdminRequest.AcceptRestoreGaps _,
           BackupAdminRequest.AcceptDamage _,
           MirrorAdminRequest.CreateMirror _,
           MirrorAdminRequest.AlterMirror _,
