@@ -99,10 +99,18 @@ final class Clients {
   /** Sets a group's setting. The group does not have to exist. */
   void configureGroup(String group, String key, String value)
       throws ExecutionException, InterruptedException {
-    var set = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-    var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    configure(new ConfigResource(ConfigResource.Type.GROUP, group), Map.of(key, value));
+  }
+
+  void configure(ConfigResource resource, Map<String, String> settings)
+      throws ExecutionException, InterruptedException {
+    List<AlterConfigOp> changes =
+        settings.entrySet().stream()
+            .map(it -> new ConfigEntry(it.getKey(), it.getValue()))
+            .map(it -> new AlterConfigOp(it, AlterConfigOp.OpType.SET))
+            .toList();
     try (Admin admin = admin()) {
-      admin.incrementalAlterConfigs(Map.of(resource, List.of(set))).all().get();
+      admin.incrementalAlterConfigs(Map.of(resource, changes)).all().get();
     }
   }
 
@@ -218,6 +226,21 @@ final class Clients {
                 TopicPartitionInfo::leader,
                 LinkedHashMap::new,
                 mapping(TopicPartitionInfo::partition, toList())));
+  }
+
+  /** Returns the size of a topic's replicas on the disk of one broker, in MiB. */
+  static double mibOn(Admin admin, int node, String topic)
+      throws ExecutionException, InterruptedException {
+    return admin.describeLogDirs(List.of(node)).descriptions().get(node).get().values().stream()
+            .flatMap(it -> it.replicaInfos().entrySet().stream())
+            .filter(it -> it.getKey().topic().equals(topic))
+            .mapToLong(it -> it.getValue().size())
+            .sum()
+        / (double) (1 << 20);
+  }
+
+  int replicationFactor(String topic) throws ExecutionException, InterruptedException {
+    return partitions(topic).getFirst().replicas().size();
   }
 
   /** Returns the leader of the topic's first partition. */

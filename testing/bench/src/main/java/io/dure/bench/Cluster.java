@@ -8,14 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The brokers of one system, run as child processes on free loopback ports in a temporary
@@ -52,6 +50,7 @@ final class Cluster implements AutoCloseable {
   private final List<Integer> ports;
   private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
   private final List<String> options = new ArrayList<>();
+  private final List<String> jvmOptions = new ArrayList<>(List.of(MAX_HEAP, WarmTurn.JVM_FLAG));
   private final List<String> environment = new ArrayList<>(List.of("env"));
 
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls)
@@ -81,6 +80,12 @@ final class Cluster implements AutoCloseable {
   /** Adds variables, as NAME=VALUE, to the environment of Dure brokers. */
   Cluster withEnvironment(List<String> variables) {
     environment.addAll(variables);
+    return this;
+  }
+
+  /** Spares Dure brokers the optimizing compiler. Their times must not be measured. */
+  Cluster withQuickCompiler() {
+    jvmOptions.add("-XX:TieredStopAtLevel=1");
     return this;
   }
 
@@ -200,7 +205,7 @@ final class Cluster implements AutoCloseable {
   private BrokerCommand dureCommand(int node, String address, String console) {
     String listen = (tls.isPresent() ? "SSL://" : "") + address;
     return BrokerCommand.of(Path.of(home, "dure"), listen, directory.resolve("node-" + node))
-        .withJvmOptions(MAX_HEAP, WarmTurn.JVM_FLAG)
+        .withJvmOptions(jvmOptions.toArray(String[]::new))
         .withNodeId(node)
         .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
         .withArguments(List.of("--console", console))
@@ -275,13 +280,6 @@ final class Cluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     killAll();
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
+    Leftovers.delete(directory);
   }
 }

@@ -52,6 +52,15 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
   }
 
   private Figures writeToAll(long startedNs, double cpu) throws Exception {
+    writeToAll();
+    return new Figures()
+        .put("all written to ms", (System.nanoTime() - startedNs) / 1e6)
+        .put("brokers CPU s", ProcStat.cpuSeconds(cluster.pids()) - cpu);
+  }
+
+  /** Writes one record to each partition, and waits for the topic if it is not available yet. */
+  void writeToAll() throws Exception {
+    long startedNs = System.nanoTime();
     Set<Integer> left = IntStream.range(0, partitions).boxed().collect(Collectors.toSet());
     Map<Integer, Wire> brokers = new TreeMap<>();
     try {
@@ -66,9 +75,6 @@ record FirstWrites(Cluster cluster, String topic, int partitions) {
         }
         Thread.sleep(RETRY_MS);
       }
-      return new Figures()
-          .put("all written to ms", (System.nanoTime() - startedNs) / 1e6)
-          .put("brokers CPU s", ProcStat.cpuSeconds(cluster.pids()) - cpu);
     } finally {
       for (Wire broker : brokers.values()) {
         broker.close();

@@ -1,6 +1,10 @@
 package io.dure.bench;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** Waits for the work that a turn leaves behind, so that it does not affect the next turn. */
 final class Leftovers {
@@ -11,6 +15,18 @@ final class Leftovers {
   private static final double IDLE_CORES = 0.25;
 
   private Leftovers() {}
+
+  /** Deletes a directory with its contents, if it exists. */
+  static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
 
   /** Writes the page cache to disk. */
   static void sync() throws IOException, InterruptedException {

@@ -27,9 +27,11 @@ record LoadTopic(
   static LoadTopic create(Clients clients, String name)
       throws ExecutionException, InterruptedException {
     clients.createTopic(name, PARTITIONS);
+    Map<Node, List<Integer>> leaders = clients.leaders(name);
+    int partitions = leaders.values().stream().mapToInt(List::size).sum();
     Map<Integer, Long> ends = new HashMap<>();
     try (var producer = clients.producer(Map.of("acks", "all", "linger.ms", 0))) {
-      for (int partition = 0; partition < PARTITIONS; partition++) {
+      for (int partition = 0; partition < partitions; partition++) {
         var record = new ProducerRecord<byte[], byte[]>(name, partition, null, new byte[1]);
         ends.put(partition, producer.send(record).get().offset() + 1);
       }

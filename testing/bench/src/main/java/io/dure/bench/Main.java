@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
       Mirroring.class,
       Backups.class,
       Tiering.class,
+      DistantStore.class,
       CommandLine.HelpCommand.class
     },
     footer = "%nWithout clients: ./dev bench controller, and ./dev bench micro.",
-    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered)")
+    synopsisSubcommandLabel = "(compare | load | cost | mirror | backup | tiered | store)")
 final class Main {
   static final Map<String, Object> ACKS_ALL = Map.of("acks", "all");
 

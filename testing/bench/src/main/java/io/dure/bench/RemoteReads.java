@@ -1,108 +1,112 @@
 package io.dure.bench;
 
 import io.dure.bench.ProduceFrames.Shape;
-import io.dure.s3.S3Server;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Reads a topic that is only in the store: with a consumer, and by downloading its objects. */
-record RemoteReads(Cluster cluster, S3Server store) {
-  private static final int RANGE_BYTES = 4 << 20;
+/** Compares a consumer of a partition that is only in the store with one of a local partition. */
+record RemoteReads(BackedUpCluster cluster, StoreProcess store) {
+  private static final String REMOTE = "remote";
+  private static final String LOCAL = "local";
   private static final long TURN_MS = 4_000;
-  private static final long LIMITED_BYTES_PER_SECOND = 10 << 20;
+  private static final long LIMITED_BYTES_PER_SECOND = 30 << 20;
+  private static final double GIB = 1 << 30;
 
-  /** The AWS SDK needs thousands of requests until it is compiled. */
-  void warmUp(int reads) throws Exception {
-    for (int i = 0; i < reads; i++) {
-      System.out.println(
-          "warming up: " + Report.format(metered(() -> consume(Long.MAX_VALUE)).values()));
-    }
+  /** Starts the cluster. Followers take no part in a read, so the partitions have none. */
+  void prepare(int mib) throws Exception {
+    cluster.start();
+    System.out.println("writing twice " + mib + " MiB");
+    Map<Integer, List<Integer>> onFirstBroker = Map.of(0, List.of(1));
+    cluster.create(
+        new NewTopic(REMOTE, onFirstBroker)
+            .configs(Map.of("remote.storage.enable", "true", "local.retention.ms", "1")));
+    cluster.create(new NewTopic(LOCAL, onFirstBroker).configs(Map.of("backup.enable", "false")));
+    cluster.write(REMOTE, mib);
+    cluster.takePoint();
+    cluster.write(LOCAL, mib);
+    cluster.awaitOffload(REMOTE, 0);
   }
 
   void measureRates(Turns turns, int turn) throws Exception {
-    turns.measure("read", as("consumer"), turn, () -> metered(() -> consume(Long.MAX_VALUE)));
-    turns.measure("read", as("1 download"), turn, () -> metered(() -> download(1)));
-    turns.measure("read", as("6 downloads"), turn, () -> metered(() -> download(6)));
+    for (String topic : List.of(REMOTE, LOCAL)) {
+      turns.measure("read", cluster.as(topic), turn, () -> read(topic));
+    }
   }
 
-  /** The downloads show the delay that a busy store on the same cores causes without a broker. */
+  /** The shares from the store and the disk show whether a cache has served the records. */
+  private Figures read(String topic) throws Exception {
+    List<Long> brokers = cluster.brokers().pids();
+    List<Long> storePid = List.of(store.pid());
+    StoreProcess.Usage before = store.usage();
+    long diskBefore = ProcStat.diskReadBytes(brokers);
+    double storeBefore = ProcStat.cpuSeconds(storePid);
+    var meter = new CpuMeter(brokers);
+    long bytes = consume(topic, Long.MAX_VALUE);
+    CpuMeter.Usage cpu = meter.read();
+    double storeSeconds = ProcStat.cpuSeconds(storePid) - storeBefore;
+    StoreProcess.Usage used = store.usage().since(before);
+    double gib = bytes / GIB;
+    return new Figures()
+        .put("MB/s", bytes / 1e6 / cpu.elapsed())
+        .put("brokers CPU s/GiB", cpu.brokers() / gib)
+        .put("store CPU s/GiB", storeSeconds / gib)
+        .put("consumer CPU s/GiB", cpu.client() / gib)
+        .put("requests/GiB", used.allRequests() / gib)
+        .put("% from the store", 100.0 * used.downloadedBytes() / bytes)
+        .put("% from the disk", 100.0 * (ProcStat.diskReadBytes(brokers) - diskBefore) / bytes);
+  }
+
   void measureLatencies(Turns turns, int turn, int rate) throws Exception {
     Callable<Long> idle =
         () -> {
           Thread.sleep(TURN_MS);
           return 0L;
         };
-    Callable<Long> consumer = () -> consume(TURN_MS);
-    turns.measure("produce", as("with consumer"), turn, () -> produce(rate, consumer));
+    Callable<Long> consumer = () -> consume(REMOTE, TURN_MS);
+    turns.measure("produce", cluster.as("with consumer"), turn, () -> produce(rate, consumer));
     limitReads(LIMITED_BYTES_PER_SECOND);
-    turns.measure("produce", as("with limited consumer"), turn, () -> produce(rate, consumer));
+    turns.measure(
+        "produce", cluster.as("with limited consumer"), turn, () -> produce(rate, consumer));
     limitReads(Long.MAX_VALUE);
-    turns.measure("produce", as("with downloads"), turn, () -> produce(rate, () -> download(6)));
-    turns.measure("produce", as("alone"), turn, () -> produce(rate, idle));
+    turns.measure("produce", cluster.as("alone"), turn, () -> produce(rate, idle));
   }
 
   private void limitReads(long bytesPerSecond) throws Exception {
-    var entry =
-        new ConfigEntry("remote.log.manager.fetch.max.bytes.per.second", "" + bytesPerSecond);
-    var all = new ConfigResource(ConfigResource.Type.BROKER, "");
-    try (Admin admin = cluster.clients().admin()) {
-      var change = new AlterConfigOp(entry, AlterConfigOp.OpType.SET);
-      admin.incrementalAlterConfigs(Map.of(all, List.of(change))).all().get();
-    }
+    var allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    var limit = Map.of("remote.log.manager.fetch.max.bytes.per.second", "" + bytesPerSecond);
+    cluster.clients().configure(allBrokers, limit);
   }
 
-  private Subject as(String name) {
-    return new Subject(name, cluster);
-  }
-
-  private Figures produce(int rate, Callable<Long> other) throws Exception {
+  /** Produces while a read runs, which returns its bytes. */
+  private Figures produce(int rate, Callable<Long> read) throws Exception {
     var topic = LoadTopic.create(cluster.clients(), "latency");
-    var task = new FutureTask<>(() -> metered(other));
+    var task = new FutureTask<>(read);
+    long startedNs = System.nanoTime();
     Thread.ofPlatform().daemon().start(task);
     var latencies = new PacedProducer(new Shape(1, 1_024), rate).runUntil(topic, task::isDone);
-    double read = task.get().values().getOrDefault("MiB/s", 0.0);
-    return new Figures().latencies(latencies).put("read MiB/s", read > 0 ? read : Double.NaN);
+    double seconds = (System.nanoTime() - startedNs) / 1e9;
+    return new Figures().latencies(latencies).put("read MB/s", task.get() / 1e6 / seconds);
   }
 
-  /** Runs a read, which returns its bytes. */
-  private Figures metered(Callable<Long> read) throws Exception {
-    Map<String, List<Long>> programs =
-        Map.of(
-            "brokers", cluster.pids(),
-            "store", List.of(store.pid()),
-            "client", List.of(ProcessHandle.current().pid()));
-    List<String> names = programs.keySet().stream().sorted().toList();
-    List<Double> before = names.stream().map(it -> ProcStat.cpuSeconds(programs.get(it))).toList();
+  /**
+   * Reads to the end, or for this long, with a Java consumer that has default settings. Returns the
+   * size of the values.
+   */
+  private long consume(String topic, long maxMs) throws Exception {
     long startedNs = System.nanoTime();
-    double mib = read.call() / (double) (1 << 20);
-    var figures = new Figures().put("MiB/s", mib * 1e9 / (System.nanoTime() - startedNs));
-    for (int i = 0; i < names.size(); i++) {
-      double seconds = ProcStat.cpuSeconds(programs.get(names.get(i))) - before.get(i);
-      figures.put(names.get(i) + " CPU s/GiB", 1_024 * seconds / mib);
-    }
-    return figures;
-  }
-
-  /** Reads to the end, or for this long, with a Java consumer that has default settings. */
-  private long consume(long maxMs) throws Exception {
-    long startedNs = System.nanoTime();
-    try (Admin admin = cluster.clients().admin();
-        var consumer = cluster.clients().consumer()) {
-      Map<TopicPartition, Long> ends = Backlog.ends(admin, Tiering.TOPIC, LoadTopic.PARTITIONS);
-      consumer.assign(ends.keySet());
-      ends.keySet().forEach(it -> consumer.seek(it, 0));
+    var partition = new TopicPartition(topic, 0);
+    try (var consumer = cluster.clients().consumer()) {
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 0);
       long bytes = 0;
-      long left = ends.values().stream().mapToLong(Long::longValue).sum();
+      long left = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
       while (left > 0 && (System.nanoTime() - startedNs) / 1_000_000 < maxMs) {
         var records = consumer.poll(Duration.ofSeconds(30));
         if (records.isEmpty()) {
@@ -113,29 +117,9 @@ record RemoteReads(Cluster cluster, S3Server store) {
         }
         left -= records.count();
       }
+      // Closing waits for the fetch at the end of the log, unless it has no time for that.
+      consumer.close(CloseOptions.timeout(Duration.ZERO));
       return bytes;
     }
-  }
-
-  private long download(int connections) throws Exception {
-    var objects = new StoredObjects(store);
-    List<StoredObjects.Entry> chunks =
-        objects.list().stream().filter(it -> it.sizeBytes() >= RANGE_BYTES).toList();
-    var buffers = ThreadLocal.withInitial(() -> new byte[RANGE_BYTES]);
-    long bytes = 0;
-    try (var threads = Executors.newFixedThreadPool(connections)) {
-      List<Future<Long>> downloads =
-          chunks.stream()
-              .map(it ->
-                  threads.submit(() -> {
-                    objects.download(it, buffers.get());
-                    return it.sizeBytes();
-                  }))
-              .toList();
-      for (Future<Long> each : downloads) {
-        bytes += each.get();
-      }
-    }
-    return bytes;
   }
 }

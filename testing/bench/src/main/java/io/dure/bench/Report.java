@@ -44,11 +44,11 @@ final class Report {
           row.append(' ').append(number(median(bySystem, system, figure))).append(" |");
         }
         for (String system : compared) {
+          double ratio = median(bySystem, system, figure) / median(bySystem, last, figure);
           row.append(
-              String.format(
-                  " %.2f%s |",
-                  median(bySystem, system, figure) / median(bySystem, last, figure),
-                  spread(bySystem, system, last, figure)));
+              Double.isFinite(ratio)
+                  ? String.format(" %.2f%s |", ratio, spread(bySystem, system, last, figure))
+                  : " - |");
         }
         System.out.println(row);
       }

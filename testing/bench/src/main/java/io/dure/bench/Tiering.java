@@ -5,11 +5,9 @@ import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -21,25 +19,13 @@ import picocli.CommandLine.Option;
     name = "tiered",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
-    description = "Measures reads from tiered storage, and the time to fill a fourth broker.")
+    description = "Measures the time to fill a fourth broker, with and without tiered storage.")
 final class Tiering implements Callable<Integer> {
-  enum Part {
-    READ,
-    LATENCY,
-    FILL
-  }
-
-  static final String TOPIC = "history";
+  private static final String TOPIC = "history";
   private static final int NODES = 3;
   private static final int MAX_WRITE_SECONDS = 3_600;
   private static final long SEGMENT_BYTES = 8 << 20;
   private static final int POLL_MS = 100;
-
-  @Option(names = "--what", split = ",", description = "Any of: ${COMPLETION-CANDIDATES}.")
-  Set<Part> parts = EnumSet.allOf(Part.class);
-
-  @Option(names = "--read-mib", description = "MiB that a turn reads from the store.")
-  int readMib = 1_024;
 
   @Option(names = "--history-mib", description = "MiB in the topic when the fourth broker joins.")
   int historyMib = 5_120;
@@ -47,19 +33,8 @@ final class Tiering implements Callable<Integer> {
   @Option(names = "--local-mib", description = "MiB of these that stay on the disks.")
   int localMib = 200;
 
-  @Option(names = "--warm", description = "Reads of the topic before the first turn.")
-  int warm = 10;
-
   @Option(names = "--runs", description = "Counted turns.")
   int runs = 3;
-
-  @Option(names = "--rate", description = "Records of 1 KB per second in a latency turn.")
-  int rate = 2_000;
-
-  @Option(
-      names = "--flame-graphs",
-      description = "Profile the brokers in the last turns, into this directory.")
-  Optional<Path> flameGraphs = Optional.empty();
 
   @Option(names = "--timeout", description = "Seconds after which the run fails.")
   int timeout = 1_800;
@@ -70,24 +45,8 @@ final class Tiering implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Turns.limit(timeout);
-    var rates = new Turns(runs, flameGraphs);
-    var latencies = new Turns(runs, flameGraphs);
     var fills = new Turns(runs, Optional.empty());
-    if (parts.contains(Part.READ) || parts.contains(Part.LATENCY)) {
-      try (Cluster cluster = cluster();
-          S3Server store = startStore(cluster)) {
-        startTiered(cluster, store, readMib, 0);
-        var reads = new RemoteReads(cluster, store);
-        reads.warmUp(warm);
-        for (int turn = -1; parts.contains(Part.READ) && turn < runs; turn++) {
-          reads.measureRates(rates, turn);
-        }
-        for (int turn = -2; parts.contains(Part.LATENCY) && turn < runs; turn++) {
-          reads.measureLatencies(latencies, turn, rate);
-        }
-      }
-    }
-    for (int turn = 0; parts.contains(Part.FILL) && turn < runs; turn++) {
+    for (int turn = 0; turn < runs; turn++) {
       try (Cluster cluster = cluster();
           S3Server store = startStore(cluster)) {
         startTiered(cluster, store, historyMib, localMib);
@@ -99,7 +58,7 @@ final class Tiering implements Callable<Integer> {
         fills.measure("fourth broker", new Subject("local", cluster), turn, () -> fill(cluster));
       }
     }
-    List.of(rates, latencies, fills).forEach(Turns::print);
+    fills.print();
     return 0;
   }
 
@@ -124,7 +83,6 @@ final class Tiering implements Callable<Integer> {
         .produce(TOPIC, MAX_WRITE_SECONDS, (long) mib << 20, false);
   }
 
-  /** Writes the history, and waits until only about {@code localMib} of it are on the disks. */
   private static S3Server startStore(Cluster cluster) throws IOException, InterruptedException {
     return S3Server.start(
         Path.of(System.getenv("DURE_HOME")),
@@ -132,6 +90,7 @@ final class Tiering implements Callable<Integer> {
         FreePorts.next(S3Server.PORTS));
   }
 
+  /** Writes the history, and waits until only about {@code localMib} of it are on the disks. */
   private static void startTiered(Cluster cluster, S3Server store, int mib, int localMib)
       throws Exception {
     cluster
@@ -148,7 +107,7 @@ final class Tiering implements Callable<Integer> {
     double mostMib = 1 + localMib + (localMib > 0 ? LoadTopic.PARTITIONS * SEGMENT_BYTES >> 21 : 0);
     try (Admin admin = cluster.clients().admin()) {
       for (int node = 1; node <= NODES; node++) {
-        while (mibOn(admin, node) > mostMib) {
+        while (Clients.mibOn(admin, node, TOPIC) > mostMib) {
           Thread.sleep(POLL_MS);
         }
       }
@@ -157,20 +116,11 @@ final class Tiering implements Callable<Integer> {
     Leftovers.sync();
   }
 
-  private static double mibOn(Admin admin, int node) throws Exception {
-    return admin.describeLogDirs(List.of(node)).descriptions().get(node).get().values().stream()
-            .flatMap(it -> it.replicaInfos().entrySet().stream())
-            .filter(it -> it.getKey().topic().equals(TOPIC))
-            .mapToLong(it -> it.getValue().size())
-            .sum()
-        / (double) (1 << 20);
-  }
-
   /** Measures from the launch of a fourth broker until it has its share, and no replica moves. */
   private static Figures fill(Cluster cluster) throws Exception {
     int share = NODES * LoadTopic.PARTITIONS / (NODES + 1);
     try (Admin admin = cluster.clients().admin(Map.of("retry.backoff.ms", POLL_MS))) {
-      double localMib = mibOn(admin, 1);
+      double localMib = Clients.mibOn(admin, 1, TOPIC);
       long startedNs = System.nanoTime();
       int node = cluster.join();
       var figures = new Figures();
@@ -187,7 +137,9 @@ final class Tiering implements Callable<Integer> {
           figures.values().putIfAbsent("until " + inSync + " in sync", seconds);
         }
       }
-      return figures.put("local MiB", localMib).put("copied MiB", mibOn(admin, node));
+      return figures
+          .put("local MiB", localMib)
+          .put("copied MiB", Clients.mibOn(admin, node, TOPIC));
     }
   }
 

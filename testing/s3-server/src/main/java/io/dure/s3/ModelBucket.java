@@ -1,5 +1,8 @@
 package io.dure.s3;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +47,8 @@ public final class ModelBucket {
 
   record InFile(Path file, long sizeBytes) implements Body {}
 
+  static final int MAX_IN_MEMORY_BYTES = 16 << 10;
+
   private static final int PAGE = 1_000;
 
   private final String region;
@@ -70,6 +75,16 @@ public final class ModelBucket {
   /** Moves an object to a storage class from which it cannot be read. */
   public synchronized void archive(String key, String storageClass) {
     archived.put(key, storageClass);
+  }
+
+  /** Stores a copy of a file as an object, without a request. */
+  public void load(String key, Path file) throws IOException {
+    long sizeBytes = Files.size(file);
+    put(
+        key,
+        sizeBytes <= MAX_IN_MEMORY_BYTES
+            ? new InMemory(Files.readString(file, ISO_8859_1))
+            : new InFile(Files.copy(file, newFile(), REPLACE_EXISTING), sizeBytes));
   }
 
   /** The region in a signature's scope stands for the regional endpoint that Amazon would have. */

@@ -27,7 +27,6 @@ import javax.net.ssl.SSLSocket;
 
 /** Serves the requests of one connection to an {@link S3Model}, on the connection's thread. */
 final class ModelConnection {
-  private static final int MAX_IN_MEMORY_BYTES = 16 << 10;
 
   /** The bandwidth is limited by a pause before each step. */
   private static final int STEP_BYTES = 512 << 10;
@@ -111,7 +110,9 @@ final class ModelConnection {
     }
     bucket.put(
         request.key(),
-        unread <= MAX_IN_MEMORY_BYTES ? receiveSmall(request) : receiveLarge(bucket.newFile()));
+        unread <= ModelBucket.MAX_IN_MEMORY_BYTES
+            ? receiveSmall(request)
+            : receiveLarge(bucket.newFile()));
     respond(200, "", "");
   }
 
@@ -188,6 +189,7 @@ final class ModelConnection {
         }
       }
     }
+    model.downloaded(stop - start);
     if (stop < end) {
       throw new IOException("the download is cut");
     }

@@ -39,6 +39,7 @@ public final class S3Model implements AutoCloseable {
   private final Map<String, Long> requests = new TreeMap<>();
   private final Map<Thread, Socket> open = new HashMap<>();
   private long connections;
+  private long downloadedBytes;
   private long endedCpuNs;
 
   private S3Model(Path directory, Optional<SSLContext> tls) throws IOException {
@@ -140,6 +141,11 @@ public final class S3Model implements AutoCloseable {
     return new TreeMap<>(requests);
   }
 
+  /** Returns the bytes of objects that the finished downloads have sent. */
+  public synchronized long downloadedBytes() {
+    return downloadedBytes;
+  }
+
   /** Returns the number of connections that have been accepted. */
   public synchronized long connections() {
     return connections;
@@ -156,6 +162,10 @@ public final class S3Model implements AutoCloseable {
 
   long bytesPerSecond() {
     return bytesPerSecond;
+  }
+
+  synchronized void downloaded(long bytes) {
+    downloadedBytes += bytes;
   }
 
   boolean takeCut() {
