@@ -233,6 +233,7 @@ final class AdminExamples {
                     BackupAdminRequest.FindRestoreGaps.Position.START)),
             alter),
         of(AdminExamples::acceptRestoreGaps, alter),
+        of(AdminExamples::listRestoringTopics, onCopy(DESCRIBE)).hiding("copy"),
         of(
             withPoint(RESTORE),
             alter,
@@ -344,6 +345,11 @@ final class AdminExamples {
   private static AdminRequest<?> acceptRestoreGaps(AuthorizationFixture fixture) {
     var gap = new RestoreGap(SavedPoint.TOPIC, 0, 0, 1);
     return new BackupAdminRequest.AcceptRestoreGaps(restoring(fixture), List.of(gap));
+  }
+
+  private static AdminRequest<?> listRestoringTopics(AuthorizationFixture fixture) {
+    restoring(fixture);
+    return new BackupAdminRequest.ListRestoringTopics(List.of("copy"));
   }
 
   /** Starts a restore, creates its topic, and returns the ID of the restore. */

@@ -198,6 +198,13 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
    */
   record ErasedTopic(TopicId id, String point, List<String> earlierLocations) {}
 
+  /** Requests the topics among these that are being restored, and that the client may describe. */
+  @Id(187)
+  record ListRestoringTopics(List<String> topics)
+      implements BackupAdminRequest<ListRestoringTopics.Response> {
+    public record Response(List<String> topics) {}
+  }
+
   /** Requests the usage of the tiered topics among these that the client may describe. */
   @Id(177)
   record DescribeTiers(List<String> topics) implements BackupAdminRequest<DescribeTiers.Response> {

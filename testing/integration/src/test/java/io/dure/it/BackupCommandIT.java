@@ -98,7 +98,12 @@ class BackupCommandIT {
       client.awaitRestore(it -> it.problem().isPresent());
       assertThat(fails("backup restore --topic orders --as c")).contains("Another restore");
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
-      assertThat(succeeds("topic describe b")).contains("records -");
+      assertThat(succeeds("topic describe b")).contains("records -", "being restored");
+      for (String command : List.of("produce b -m early", "consume b --to-end")) {
+        assertThat(fails(command + " --timeout 2s"))
+            .contains("topic b is being restored")
+            .doesNotContain("The brokers did not respond");
+      }
       assertThat(succeeds("backup restore --accept-gaps")).contains("with 1 gap");
       assertThat(succeeds("backup status")).contains("accepted gap: orders-0, offsets 0 to 99");
       succeeds("backup create --full");

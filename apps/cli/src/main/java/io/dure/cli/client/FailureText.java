@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -34,7 +35,10 @@ public final class FailureText {
     if (cause instanceof TimeoutException) {
       RequiredAccess used = access.get();
       Optional<String> reason =
-          used.cluster().lostMajority().or(() -> used.cluster().missingLeaders(used.topics()));
+          used.cluster()
+              .lostMajority()
+              .or(() -> RestoringTopics.explain(used.cluster(), used.topics()))
+              .or(() -> used.cluster().missingLeaders(used.topics()));
       if (reason.isPresent()) {
         return reason.get();
       }
@@ -45,6 +49,10 @@ public final class FailureText {
           + " doctor to find the cause, or increase --timeout. A cluster is unavailable while a"
           + " majority of its brokers is offline, and after an unclean shutdown a bare majority"
           + " waits for up to unclean.restart.wait.ms.";
+    }
+    if (cause instanceof NotEnoughReplicasException) {
+      RequiredAccess used = access.get();
+      return RestoringTopics.explain(used.cluster(), used.topics()).orElse(message);
     }
     for (String limit : List.of("max.request.size", "buffer.memory")) {
       if (cause instanceof RecordTooLargeException && message.contains(limit)) {

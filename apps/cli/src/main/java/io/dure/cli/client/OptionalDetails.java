@@ -13,7 +13,7 @@ import org.apache.kafka.common.KafkaFuture;
  * not respond.
  */
 public final class OptionalDetails {
-  private static final int TIMEOUT_MS = 3_000;
+  static final int TIMEOUT_MS = 3_000;
 
   private OptionalDetails() {}
 

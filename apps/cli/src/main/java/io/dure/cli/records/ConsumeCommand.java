@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.RestoringTopics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.StandardStreams;
@@ -201,6 +202,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
 
   private Map<String, Object> client() {
     Map<String, Object> settings = cluster.client();
+    RestoringTopics.warnLater(cluster, topics);
     clientId.ifPresent(id -> settings.put("client.id", id));
     return settings;
   }

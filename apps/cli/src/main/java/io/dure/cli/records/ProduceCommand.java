@@ -5,6 +5,7 @@ import static io.dure.text.Json.object;
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.RestoringTopics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
@@ -144,6 +145,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
         target.createOrWarn(create);
       }
     }
+    RestoringTopics.warnLater(cluster, List.of(topic));
     producerSettings.apply(settings, cluster.timeoutMs, input.largestValueFileBytes());
     deliveryMs = ProduceSettings.millis(settings, "delivery.timeout.ms");
     resultMs = deliveryMs + TIMEOUT_MARGIN_MS;

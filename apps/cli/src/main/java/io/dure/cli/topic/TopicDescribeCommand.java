@@ -8,6 +8,7 @@ import io.dure.cli.client.DamageRemedy;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.client.RestoringTopics;
 import io.dure.cli.client.TopicNames;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
@@ -19,6 +20,7 @@ import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.Json;
+import io.dure.text.ProgramName;
 import io.dure.text.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +70,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   private final Map<String, Map<String, String>> overrides = new HashMap<>();
 
   private DescribeTiers.Response tiers = new DescribeTiers.Response(Map.of());
+  private List<String> restoring = List.of();
 
   @Override
   public RequiredAccess requiredAccess() {
@@ -82,6 +85,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
       List<TopicView> topics = TopicView.read(cluster, admin, names);
       readOverrides(admin);
       readTiers(topics);
+      readRestoring(topics);
       TerminalOutput output = TerminalOutput.standard();
       if (cluster.json()) {
         output.line(Json.write(topics.stream().map(this::asMap).toList()));
@@ -123,6 +127,16 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
             .filter(name -> !overrides.containsKey(name) || isTiered(name))
             .toList();
     tiers = OptionalDetails.tiers(cluster, candidates);
+  }
+
+  /** Sends no request if all offsets are known. */
+  private void readRestoring(List<TopicView> topics) throws InterruptedException {
+    List<String> candidates =
+        topics.stream()
+            .filter(it -> !it.stats().isEmpty() && it.total(PartitionStats::end).isEmpty())
+            .map(TopicView::name)
+            .toList();
+    restoring = RestoringTopics.among(cluster, candidates);
   }
 
   private boolean isTiered(String topic) {
@@ -171,6 +185,9 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
     if (isTiered(topic.name())) {
       map.putAll(tierFields(tiers.total(topic.name(), partitions.size())));
     }
+    if (restoring.contains(topic.name())) {
+      map.put("restoring", true);
+    }
     map.put("overrides", Optional.ofNullable(overrides.get(topic.name())));
     return map;
   }
@@ -200,6 +217,13 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
                 TopicView.text(topic.total(PartitionStats::records)),
                 TopicView.sizeText(topic.total(PartitionStats::bytes)),
                 TopicView.rateText(topic.total(PartitionStats::recent))));
+    if (restoring.contains(topic.name())) {
+      output.line(
+          cluster.addressCommands(
+              "  being restored from a backup, and unavailable until that is complete; see "
+                  + ProgramName.DURE
+                  + " backup status"));
+    }
     if (isTiered(topic.name())) {
       Optional<TierUsage> total = tiers.total(topic.name(), topic.partitions().size());
       output.line(

@@ -35,6 +35,7 @@ import io.dure.rpc.BackupAdminRequest.DescribeBackup;
 import io.dure.rpc.BackupAdminRequest.DescribeRestorePoint;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.ListRestorePoints;
+import io.dure.rpc.BackupAdminRequest.ListRestoringTopics;
 import io.dure.rpc.BackupAdminRequest.PointTopic;
 import io.dure.rpc.BackupAdminRequest.PurgeFromBackup;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
@@ -113,6 +114,10 @@ public final class BackupAdminRequests {
             FindRestoreGaps.class,
             administrator,
             limited(it -> restores.findGaps(it, valid(it.point()))))
+        .read(
+            ListRestoringTopics.class,
+            Permission.topic(AclOperation.DESCRIBE),
+            withAccess(access -> handler(it -> Async.of(restores.restoring(it, access)))))
         .change(
             AcceptRestoreGaps.class,
             administrator,

@@ -28,9 +28,12 @@ import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest.AcceptRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.CancelRestore;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
+import io.dure.rpc.BackupAdminRequest.ListRestoringTopics;
 import io.dure.rpc.BackupAdminRequest.RestoreBackup;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
 import java.util.HashMap;
@@ -227,6 +230,17 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
       }
     }
     return GapNotices.of(point, gaps);
+  }
+
+  ListRestoringTopics.Response restoring(ListRestoringTopics request, Access access) {
+    ClusterImage image = services.image();
+    return new ListRestoringTopics.Response(
+        request.topics().stream()
+            .distinct()
+            .filter(it -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, it))
+            .filter(name ->
+                image.topic(name).flatMap(it -> image.backup().restoring(it.id())).isPresent())
+            .toList());
   }
 
   Async<CancelRestore.Response> cancel(CancelRestore request, Access access) {
