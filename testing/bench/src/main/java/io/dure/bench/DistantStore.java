@@ -68,10 +68,10 @@ final class DistantStore implements Callable<Integer> {
   int localMib = 200;
 
   @Option(names = "--interval-ms", description = "idle: interval between restore points.")
-  int intervalMs = 1_000;
+  int intervalMs = 2_000;
 
   @Option(names = "--idle-points", description = "idle: points that are counted.")
-  int idlePoints = 24;
+  int idlePoints = 12;
 
   @Option(
       names = "--flame-graphs",

@@ -26,7 +26,8 @@ final class Turns {
 
   /** Ends the process with an error after this time. */
   static void limit(int seconds) {
-    CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS)
+    // The shutdown hooks wait for processes, which needs the common pool, so the exit has a thread.
+    CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, Thread.ofPlatform()::start)
         .execute(() -> {
           System.err.println("The run did not finish within " + seconds + " s. See --timeout.");
           System.exit(1);
