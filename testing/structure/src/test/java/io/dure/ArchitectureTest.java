@@ -83,6 +83,8 @@ class ArchitectureTest {
 
   /**
    * The packages that run on event loops. {@code mirror.link} owns sockets, as {@code net} does.
+   * {@code backup.cache} and {@code backup.read} are exceptions too: all event loops read the
+   * pieces of remote records, and other threads fill them, so these packages use locks.
    */
   private static final Set<String> HANDLERS =
       union(FEATURES, Set.of("broker")).stream()

@@ -106,6 +106,10 @@ public final class SweepRules {
         chunks.stream()
             .filter(it -> floor.filter(its -> its.admits(it.series(), it.end() - 1)).isEmpty())
             .toList();
+    return requireUnread(needs, unneeded);
+  }
+
+  private static List<Chunk> requireUnread(Needs needs, List<Chunk> unneeded) {
     for (Span span : unneeded.isEmpty() ? List.<Span>of() : needs.spans()) {
       for (Chunk chunk : unneeded) {
         Check.that(
@@ -125,7 +129,7 @@ public final class SweepRules {
    */
   public static List<Chunk> belowStart(Needs needs, List<Chunk> chunks) {
     long start = startIn(needs, chunks);
-    return chunks.stream().filter(it -> it.end() <= start).toList();
+    return requireUnread(needs, chunks.stream().filter(it -> it.end() <= start).toList());
   }
 
   private static long startIn(Needs needs, List<Chunk> chunks) {
