@@ -38,11 +38,14 @@ final class LogRetention {
     IntToLongFunction timeMs =
         index -> {
           long largestMs = largestMs(index);
-          return largestMs >= 0 && largestMs <= wallMs
-              ? largestMs
-              : logState.segments.get(index).changeTimeMs();
+          return largestMs >= 0 && largestMs <= wallMs ? largestMs : changeTimeMs(index);
         };
     return expiredEnd(retention, committed, Long.MAX_VALUE, wallMs, timeMs);
+  }
+
+  private long changeTimeMs(int index) {
+    String name = Segment.name(logState.segments.get(index).base());
+    return logState.disk.changeTimeNs(logState.directory + "/" + name) / 1_000_000;
   }
 
   /**

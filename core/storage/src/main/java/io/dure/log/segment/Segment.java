@@ -176,11 +176,6 @@ public final class Segment {
     return firstTimestamp;
   }
 
-  /** Returns when the file last changed, in milliseconds since 1970. */
-  public long changeTimeMs() {
-    return disk.changeTimeNs(path(LOG)) / 1_000_000;
-  }
-
   public int offsetEntries() {
     return indexes.map(i -> i.offsets().entries.count()).orElse(trust.offsetEntries());
   }
