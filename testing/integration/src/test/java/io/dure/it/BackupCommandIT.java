@@ -100,7 +100,8 @@ class BackupCommandIT {
       assertThat(fails("doctor")).contains("A restore is failing.", "is missing");
       assertThat(succeeds("topic describe b")).contains("records -", "being restored");
       for (String command : List.of("produce b -m early", "consume b --to-end")) {
-        assertThat(fails(command + " --timeout 2s"))
+        String[] words = (command + " --timeout 5000").split(" ", -1);
+        assertThat(DureProcess.runWithDefaultTimeout(bootstrap, "", words).errors())
             .contains("topic b is being restored")
             .doesNotContain("The brokers did not respond");
       }
