@@ -101,6 +101,10 @@ final class BackupWorld {
       topicRestore.get().checkLeaders();
     }
     StoredPoint point = chosen.orElseThrow();
+    if (profile.retentionMs() < STABLE_MS) {
+      // The first point after the faults begins new series for other reasons than erasure.
+      erasure = new Erasure(source);
+    }
     rules.awaitCleanup(first);
     erasure.await();
     incidents.forEach(Incident::checkAfterExpiry);
