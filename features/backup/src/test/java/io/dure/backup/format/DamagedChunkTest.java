@@ -63,6 +63,17 @@ class DamagedChunkTest {
     assertThat(chunks.read(series.getLast(), 2)).hasSize(5);
   }
 
+  /** The checksum does not cover the base offset, which may precede the chunk in such a batch. */
+  @Test
+  void movedEmptyBatchDoesNotHideTheRecordsAfterIt() {
+    Chunk chunk = chunks.upload(List.of(empty(4, 12, 1), batch(12, 13, 1)), 8, 13);
+    String url = chunks.urlOf(chunk);
+
+    ByteBuffer.wrap(chunks.store.objects.get(url)).putLong(0, 5);
+
+    assertDamage(() -> chunks.read(chunk, 8), url, "the base offset");
+  }
+
   @Test
   void missingChunkIsNamedWithItsOffsets() {
     Chunk first = chunks.upload(log, 0, 2);
