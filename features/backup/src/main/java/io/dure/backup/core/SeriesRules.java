@@ -59,7 +59,7 @@ public final class SeriesRules {
   private SeriesRules() {}
 
   public static Decision decide(Readings in) {
-    Optional<Tip> tip = in.tip().filter(it -> canContinue(it, in));
+    Optional<Tip> tip = in.tip().filter(it -> !isRestored(it, in.log()) && canContinue(it, in));
     long highest = Math.max(in.highest().number(), in.floor().series().number());
     if (tip.isEmpty() && highest == Long.MAX_VALUE) {
       return new Exhausted();
@@ -92,6 +92,12 @@ public final class SeriesRules {
         && hasTombstones
         && tip.bytes() <= in.maxBytes()
         && in.floor().admits(chunk.series(), log.start());
+  }
+
+  /** The copies of borrowed chunks have the leader epochs of another partition. */
+  private static boolean isRestored(Tip tip, Log log) {
+    return log.remote().spans().stream()
+        .anyMatch(it -> it.isRestored() && it.last().series().equals(tip.chunk().series()));
   }
 
   /** Chunks are compared by their ends, because merging replaces a chunk with a larger one. */

@@ -42,6 +42,13 @@ class SeriesRulesTest {
   }
 
   @Test
+  void seriesOfARestoredSpanEnds() {
+    var span = new RemoteRange.Span("file:///own", TIP, 0, 5, 1, 0, true, List.of());
+    remote = new RemoteRange(1, List.of(span), List.of());
+    assertThat(decide()).isEqualTo(NEXT);
+  }
+
+  @Test
   void seriesOfAnotherHistoryEnds() {
     history = EpochHistory.EMPTY.append(1, 9).append(2, 20);
     assertThat(decide()).isEqualTo(NEXT);
