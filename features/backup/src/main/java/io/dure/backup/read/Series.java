@@ -204,9 +204,16 @@ public final class Series {
     String reason =
         rejected.entrySet().stream()
             .filter(it -> it.getKey().contains(from))
+            // The home location is not expected to have what is still to be copied.
+            .filter(it -> directories.size() == 1 || !it.getKey().directory().equals(home()))
             .map(Map.Entry::getValue)
             .reduce((_, later) -> later)
             .orElse("The object " + url + "_* is missing or incomplete.");
+    if (directories.size() > 1 && Keys.newestClaim(source.bucket()).isEmpty()) {
+      reason +=
+          " The whole backup in %s has disappeared; mount or restore it."
+              .formatted(source.bucket().urlOf(""));
+    }
     return new GapException(new Gap(home().partition(), last.series(), from, end), reason);
   }
 
