@@ -232,7 +232,7 @@ class BackupSecurityIT {
       }
       assertThat(assertSuccess(denied).out())
           .contains("erased live, deleted from the cluster", "for up to 7d", "ALTER");
-      assertThat(assertSuccess(allowed).out()).contains("from the cluster and the backup");
+      assertThat(assertSuccess(allowed).out()).contains("and began to purge the backup");
       assertThat(cluster.data(1).resolve("audit.log"))
           .content()
           .contains("topic erased, also from the backup " + point.url() + "\n")

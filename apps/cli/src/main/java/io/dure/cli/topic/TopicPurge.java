@@ -87,7 +87,7 @@ final class TopicPurge {
                         + " (backup.retention.ms). To erase one there, a user with ALTER on the"
                         + " cluster can run: %s backup purge TOPIC")
                     .formatted(Units.formatDuration(ms), DURE))
-            .orElse(fromBackup ? " from the cluster and the backup" : "");
+            .orElse(fromBackup ? " from the cluster, and began to purge the backup" : "");
     List<String> earlier = results.stream().flatMap(it -> it.earlierLocations().stream()).toList();
     cluster.print(
         object(
