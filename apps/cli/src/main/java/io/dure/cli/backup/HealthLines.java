@@ -2,8 +2,8 @@ package io.dure.cli.backup;
 
 import static io.dure.text.Units.formatDuration;
 
-import io.dure.cli.client.DamageRemedy;
 import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.DamageRemedy;
 import io.dure.cli.terminal.Plural;
 import io.dure.doctor.BackupCheck;
 import io.dure.model.BackupHealth;

@@ -1,7 +1,7 @@
 package io.dure.cli.records;
 
-import io.dure.cli.client.DamageRemedy;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.DamageRemedy;
 import io.dure.cli.terminal.Plural;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -68,7 +69,7 @@ final class ConsumeStalls {
     reported.entrySet().removeIf(it -> !isAt(it.getKey(), it.getValue().offset()));
     List<TopicPartition> stalled =
         positions.keySet().stream()
-            .filter(it -> positions.get(it).equals(earlier.get(it)))
+            .filter(it -> Objects.equals(positions.get(it), earlier.get(it)))
             .filter(it -> !isLost(it) && consumer.currentLag(it).orElse(1) > 0)
             .toList();
     if (!stalled.isEmpty()) {

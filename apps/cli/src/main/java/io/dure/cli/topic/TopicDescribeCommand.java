@@ -4,12 +4,12 @@ import static io.dure.text.Json.object;
 
 import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.ClusterView;
-import io.dure.cli.client.DamageRemedy;
 import io.dure.cli.client.OptionalDetails;
 import io.dure.cli.client.PartitionStats;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.RestoringTopics;
 import io.dure.cli.client.TopicNames;
+import io.dure.cli.terminal.DamageRemedy;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;

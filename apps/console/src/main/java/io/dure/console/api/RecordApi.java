@@ -32,6 +32,7 @@ import io.dure.text.JsonWriter;
 import io.dure.text.JsonWriter.Inline;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -154,8 +155,11 @@ record RecordApi(NodeView nodeView) {
             .map(it -> it.of(topic.name()))
             .orElse(Map.of());
     return partitions.stream()
-        .filter(tiers::containsKey)
-        .flatMap(index -> tiers.get(index).lost().map(it -> new Lost(index, it)).stream())
+        .flatMap(index ->
+            Optional.ofNullable(tiers.get(index))
+                .flatMap(it -> it.lost())
+                .map(it -> new Lost(index, it))
+                .stream())
         .toList();
   }
 

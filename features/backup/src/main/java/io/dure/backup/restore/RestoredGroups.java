@@ -64,11 +64,11 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
                         : Optional.empty())
             : submit(group, new GroupCommand.RestoreOffsets(group, offsets))
                 .map(it -> it.message().filter(_ -> it.error() != WireError.NONE));
-    String format =
-        "Group '%.200s' cannot be restored: %s Otherwise, cancel the restore, and repeat it with --without-groups.";
     return problem.accept(it ->
         BackupServices.require(
-            it.map(text -> format.formatted(PrintableText.escape(group), text))));
+            it.map(text ->
+                "Group '%.200s' cannot be restored: %s Otherwise, cancel the restore, and repeat it with --without-groups."
+                    .formatted(PrintableText.escape(group), text))));
   }
 
   private <R extends GroupResponse> Async<R> submit(String group, GroupCommand<R> command) {

@@ -77,7 +77,8 @@ class SweepRulesTest {
     assertThat(SweepRules.replacements(needs(point(0, 20, range())), ALL)).isEmpty();
     assertThat(SweepRules.replacements(needs(point(20, 30, range(span(0, 20)))), ALL)).isEmpty();
     assertThat(SweepRules.replacements(needs(point(0, 30, range())), ALL))
-        .containsExactly(new SweepRules.Replacement(MERGED, 0, chunk(29, 30), SMALL));
+        .containsExactly(
+            new SweepRules.Replacement(/* chunk= */ MERGED, 0, /* named= */ chunk(29, 30), SMALL));
   }
 
   /** The next point may have a span that was verified with an earlier chunk than its own last. */

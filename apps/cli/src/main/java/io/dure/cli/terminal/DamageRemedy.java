@@ -1,4 +1,4 @@
-package io.dure.cli.client;
+package io.dure.cli.terminal;
 
 import static io.dure.text.ProgramName.DURE;
 
