@@ -229,7 +229,6 @@ final class AdminExamples {
                 new BackupAdminRequest.FindRestoreGaps(
                     POINT,
                     RestoreOptions.CLUSTER,
-                    true,
                     BackupAdminRequest.FindRestoreGaps.Position.START)),
             alter),
         of(AdminExamples::acceptRestoreGaps, alter),

@@ -120,14 +120,9 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     public record Response() {}
   }
 
-  /**
-   * Checks the next keys of the objects that a restore needs.
-   *
-   * @param withBorrowed whether the tiered records that the restore does not copy are included
-   */
+  /** Checks the next keys of the objects that a restore needs. */
   @Id(185)
-  record FindRestoreGaps(
-      PointRef point, RestoreOptions options, boolean withBorrowed, Position position)
+  record FindRestoreGaps(PointRef point, RestoreOptions options, Position position)
       implements BackupAdminRequest<FindRestoreGaps.Response> {
     /**
      * How far a search has come. It numbers the partitions of all selected topics consecutively.

@@ -83,6 +83,27 @@ class OnlyCopyIT {
 
   /** No further point is due, so only {@code verify} reads the objects. */
   @Test
+  void restoreListsAndSkipsAGapInTheRecordsThatItDoesNotCopy() throws Exception {
+    var directory = new BackupDirectory(root);
+    try (ClusterFork cluster = directory.start(1, "cluster", SETTINGS[0], SETTINGS[1], CHUNK_SIZE);
+        var client = new BackupClient(cluster)) {
+      client.takePoint();
+      offloaded(client, "logs");
+      client.takePoint();
+      long all = run(cluster, "consume logs -e").lines().filter(it -> it.contains("v")).count();
+      Files.delete(chunkWith(directory, LOST_OFFSET));
+      Damage damage = awaitDamage(client);
+      String restore = "backup restore --topic logs --as copy --yes";
+
+      assertThat(fails(cluster, restore)).contains("--accept-gaps");
+      assertThat(run(cluster, restore + " --accept-gaps")).contains("with 1 gap");
+
+      assertThat(run(cluster, "consume copy -e").lines().filter(it -> it.contains("v")).count())
+          .isEqualTo(all - (damage.end() - damage.from()));
+    }
+  }
+
+  @Test
   void verifyRecordsEveryGapAndClearsThoseThatAreRepaired() throws Exception {
     var directory = new BackupDirectory(root);
     try (ClusterFork cluster = directory.start(1, "cluster", SETTINGS[0], SETTINGS[1], CHUNK_SIZE);

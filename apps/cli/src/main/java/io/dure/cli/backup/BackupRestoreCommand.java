@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -154,7 +155,7 @@ final class BackupRestoreCommand extends BackupClient {
       show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
     }
     plan.notices().forEach(it -> show("notice", it));
-    gaps.search(point, applied, dryRun);
+    gaps.search(point, applied);
     gaps.show();
     Optional<String> obstacle = gaps.obstacle(acceptGaps);
     if (dryRun || obstacle.isPresent()) {
@@ -188,7 +189,7 @@ final class BackupRestoreCommand extends BackupClient {
 
   private void resume(Restore running) throws Exception {
     if (acceptGaps) {
-      gaps.search(running.from(), running.options(), false);
+      gaps.search(running.from(), running.options());
       gaps.addUnaccepted(running);
       gaps.show();
       gaps.accept(running.id());
@@ -207,6 +208,11 @@ final class BackupRestoreCommand extends BackupClient {
       Restore ended = await(progress, () -> poll(id, progress));
       if (ended.phase() != Phase.FINISHED) {
         throw failure("the restore was canceled, and its topics were erased");
+      }
+      if (!ended.gaps().isEmpty() && status().url().isPresent()) {
+        try (Admin admin = cluster.admin()) {
+          gaps.acceptBorrowed(ended, admin);
+        }
       }
       String omitted =
           ended.gaps().isEmpty() ? "" : " with " + Plural.count(ended.gaps().size(), "gap");

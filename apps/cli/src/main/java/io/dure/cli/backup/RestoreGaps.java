@@ -2,6 +2,9 @@ package io.dure.cli.backup;
 
 import static io.dure.text.ProgramName.DURE;
 
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.broker.request.InternalTopics;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -9,10 +12,12 @@ import io.dure.model.BackupStatus.Restore;
 import io.dure.model.PointRef;
 import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
+import io.dure.rpc.BackupAdminRequest.AcceptDamage;
 import io.dure.rpc.BackupAdminRequest.AcceptRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Finds, shows and accepts the gaps of a restore. */
@@ -46,16 +54,12 @@ final class RestoreGaps {
     this.client = client;
   }
 
-  /**
-   * Has a broker check the keys of the objects.
-   *
-   * @param withBorrowed whether the tiered records that the restore does not copy are included
-   */
-  void search(PointRef point, RestoreOptions options, boolean withBorrowed) throws Exception {
+  /** Has a broker check the keys of the objects. */
+  void search(PointRef point, RestoreOptions options) throws Exception {
     try (var progress = new ProgressLines(client.messages(), "no changes were made")) {
       var position = FindRestoreGaps.Position.START;
       while (causes.size() <= RestoreGap.MAX_ACCEPTED) {
-        var request = new FindRestoreGaps(point, options, withBorrowed, position);
+        var request = new FindRestoreGaps(point, options, position);
         var step = client.await(progress, () -> Optional.of(client.send(request)));
         step.gaps().forEach(it -> causes.put(it.gap(), it.cause()));
         notices.addAll(step.notices());
@@ -137,6 +141,30 @@ final class RestoreGaps {
           if (notices.add(notice)) {
             client.show("notice", notice);
           }
+        }
+      }
+    }
+  }
+
+  /**
+   * Gives up the accepted offsets among the tiered records that a restore has not copied. The
+   * controller reads them again, and keeps those that are intact.
+   */
+  void acceptBorrowed(Restore finished, Admin admin) throws Exception {
+    String interrupted = "consumers may wait at the gaps; see " + DURE + " backup status";
+    Map<String, TopicId> topics = new HashMap<>();
+    for (TopicListing it : admin.listTopics().listings().get()) {
+      Uuid id = it.topicId();
+      var value = new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+      topics.put(it.name(), new TopicId(value));
+    }
+    try (var progress = new ProgressLines(client.messages(), interrupted)) {
+      for (RestoreGap gap : finished.gaps()) {
+        TopicId topic = topics.get(finished.options().newName().orElse(gap.topic()));
+        if (topic != null && !gap.topic().equals(InternalTopics.OFFSETS)) {
+          var id = new PartitionId(topic, gap.partition());
+          var request = new AcceptDamage(id, gap.from(), gap.end());
+          client.await(progress, () -> Optional.of(client.send(request)));
         }
       }
     }

@@ -253,8 +253,14 @@ public final class BackupChanges {
     return new RemoteRange(1, renumbered, List.of(epoch));
   }
 
+  /** A restore does not wait at the gaps of borrowed records, so it may have finished already. */
   private CommandResult acceptGaps(BackupChange.AcceptGaps change) {
-    Optional<RestoreImage> restore = running(change.id());
+    Optional<RestoreImage> restore =
+        context
+            .image()
+            .backup()
+            .restore()
+            .filter(it -> it.id().equals(change.id()) && it.phase() != BackupStatus.Phase.CANCELED);
     if (restore.isEmpty()) {
       return ENDED;
     }

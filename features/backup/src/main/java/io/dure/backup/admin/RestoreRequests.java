@@ -196,7 +196,7 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
             () -> {
               OpenedPoint opened = OpenedPoint.open(services, ref);
               RestorePlan plan = RestorePlan.of(services, image, opened, id, options);
-              return new GapSearch(services, downloads, plan, request.withBorrowed());
+              return new GapSearch(services, downloads, plan);
             })
         .then(search -> search.step(request.position()));
   }

@@ -47,30 +47,22 @@ public final class GapSearch {
   private int nextPartition;
   private long deadlineMs;
 
-  /**
-   * Reads the markers of damage. Blocks.
-   *
-   * @param withBorrowed whether the records that the restore does not copy are included
-   */
-  public GapSearch(
-      BackupServices services, Downloads downloads, RestorePlan plan, boolean withBorrowed) {
+  /** Reads the markers of damage. Blocks. */
+  public GapSearch(BackupServices services, Downloads downloads, RestorePlan plan) {
     this.services = services;
     this.downloads = downloads;
     this.plan = plan;
-    this.partitions = partitionsOf(plan, withBorrowed);
+    this.partitions = partitionsOf(plan);
     this.markers =
         Keys.damage(plan.opened().bucket()).stream()
             .map(Keys.DamageKey::gap)
             .collect(Collectors.groupingBy(Gap::partition));
   }
 
-  private static List<SourcePartition> partitionsOf(RestorePlan plan, boolean withBorrowed) {
+  private static List<SourcePartition> partitionsOf(RestorePlan plan) {
     List<SourcePartition> all = new ArrayList<>();
     for (BackupChange.TopicCopy topic : plan.topics()) {
-      for (SourcePartition it : plan.partitionsOf(topic)) {
-        boolean isOmitted = !withBorrowed && topic.borrowed().containsKey(it.id().index());
-        all.add(isOmitted ? it.withoutRemote() : it);
-      }
+      all.addAll(plan.partitionsOf(topic));
     }
     all.addAll(plan.offsetPartitions());
     return all;

@@ -55,10 +55,6 @@ record SourcePartition(
     return holes;
   }
 
-  SourcePartition withoutRemote() {
-    return new SourcePartition(id, topic, url, List.of(), local);
-  }
-
   Series series(BackupServices services, Span span) {
     return Series.of(services::reader, Optional.of(url), id, span);
   }

@@ -194,6 +194,18 @@ final class DamageLog {
 
   /** Gives up the damaged offsets within a range, and returns their number. */
   Async<Long> accept(PartitionId id, long from, long end) {
+    // A restore has found these gaps, which the copy of the borrowed records may not have reached.
+    List<Gap> borrowed =
+        services.image().backup().remoteOf(id).spans().stream()
+            .filter(it -> !it.origins().isEmpty())
+            .map(it -> it.within(from, end))
+            .filter(it -> it.from() < it.end())
+            .map(it -> new Gap(id, it.last().series(), it.from(), it.end()))
+            .toList();
+    return Async.each(borrowed, 1, this::suspect).then(_ -> acceptFindings(id, from, end));
+  }
+
+  private Async<Long> acceptFindings(PartitionId id, long from, long end) {
     long[] offsets = {0};
     List<Gap> listed =
         findings().stream()

@@ -14,16 +14,16 @@ import io.dure.model.ChunkSeries;
 import io.dure.model.RestoreGap;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
+import io.dure.rpc.BackupRequest;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.broker.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Restores of tiered topics, which do not copy the remote records. */
-class BorrowedHistoryTest extends TierScenario {
+class BorrowedHistoryTest extends SweepScenario {
   private static final RestoreOptions AS_COPY = RestoreOptions.of(List.of("t")).as("copy");
   private static final RestoreOptions UNTIERED =
       new RestoreOptions(
@@ -76,7 +76,7 @@ class BorrowedHistoryTest extends TierScenario {
   }
 
   @Test
-  void onlyADryRunLooksAtTheBorrowedRecords() {
+  void gapInTheBorrowedRecordsIsFoundAndCanBeAcceptedAtOnce() {
     create("k=0", "k=1");
     site.point();
     site.produce("t", "k=2", "k=3");
@@ -84,18 +84,17 @@ class BorrowedHistoryTest extends TierScenario {
     StoredPoint point = site.point();
     removeChunksBelow(2);
 
-    Function<Boolean, List<RestoreGap.Found>> find =
-        all -> {
-          var request =
-              new FindRestoreGaps(point.ref(), AS_COPY, all, FindRestoreGaps.Position.START);
-          return site.call(() -> site.brokers.call(request)).gaps();
-        };
-    assertThat(find.apply(true))
+    var request = new FindRestoreGaps(point.ref(), AS_COPY, FindRestoreGaps.Position.START);
+
+    assertThat(site.call(() -> site.brokers.call(request)).gaps())
         .map(RestoreGap.Found::gap)
         .containsExactly(new RestoreGap("t", 0, 0, 2));
-    assertThat(find.apply(false)).isEmpty();
+
     site.restore(point, AS_COPY);
-    site.awaitRestore();
+    site.await("the end of the restore", () -> site.image().backup().runningRestore().isEmpty());
+    assertThat(atController(new BackupRequest.Accept(site.partition("copy"), 0, 2)).offsets())
+        .isEqualTo(2);
+    assertThat(rangeOfCopy().spans().getFirst().from()).isEqualTo(2);
     assertThat(values("copy", 2)).containsExactly("2", "3");
   }
 

@@ -56,8 +56,7 @@ class RestoreGapsTest {
 
   private FindRestoreGaps.Response find(StoredPoint point) {
     var request =
-        new FindRestoreGaps(
-            point.ref(), RestoreOptions.CLUSTER, true, FindRestoreGaps.Position.START);
+        new FindRestoreGaps(point.ref(), RestoreOptions.CLUSTER, FindRestoreGaps.Position.START);
     FindRestoreGaps.Response response = target.call(() -> target.brokers.call(request));
     assertThat(response.isComplete()).isTrue();
     return response;
