@@ -46,7 +46,9 @@ addWords({
 const ago = ms => (ms === undefined ? t('unknown') : t('bk_ago', {age: age(Math.max(1, ms) / 1000)}));
 
 const locations = all =>
-  all.length ? all.map(it => h('div', {}, t('bk_location', {url: it.url, bytes: bytes(it.bytes)}))) : t('bk_nolocation');
+  all.length
+    ? all.map(it => h('div', {}, t('bk_location', {url: it.url, bytes: bytes(it.bytes)})))
+    : t('bk_nolocation');
 
 const damageTable = damage =>
   table(

@@ -4,7 +4,6 @@ import static io.dure.text.ProgramName.DURE;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.InternalTopics;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -36,6 +35,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 final class RestoreGaps {
   /** An admin request is limited to 64 KiB. */
   private static final int GAPS_PER_REQUEST = 200;
+
+  private static final String OFFSETS_TOPIC = "__consumer_offsets";
 
   /** A gap in the JSON output. */
   record Fields(String topic, int partition, long from, long end, String cause) {}
@@ -161,7 +162,7 @@ final class RestoreGaps {
     try (var progress = new ProgressLines(client.messages(), interrupted)) {
       for (RestoreGap gap : finished.gaps()) {
         TopicId topic = topics.get(finished.options().newName().orElse(gap.topic()));
-        if (topic != null && !gap.topic().equals(InternalTopics.OFFSETS)) {
+        if (topic != null && !gap.topic().equals(OFFSETS_TOPIC)) {
           var id = new PartitionId(topic, gap.partition());
           var request = new AcceptDamage(id, gap.from(), gap.end());
           client.await(progress, () -> Optional.of(client.send(request)));
