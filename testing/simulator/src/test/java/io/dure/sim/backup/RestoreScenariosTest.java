@@ -91,12 +91,15 @@ class RestoreScenariosTest {
     assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isEqualTo(1);
 
     target.call(() -> target.client.commitOffset("group", "t", 0, 0));
+    var delayed = (BackupRequest.RestoreGroup) requests.getFirst();
+    var response = new SimClient.Pending<Optional<BackupRequest.Step>>();
     target
         .admin
         .controller()
         .requests()
-        .request(target.node(0), requests.getFirst(), Long.MAX_VALUE / 2, Runnable::run, _ -> {});
-    target.cluster.runForMs(100);
+        .request(target.node(0), delayed, Long.MAX_VALUE / 2, Runnable::run, response);
+    target.await("the response", response::isDone);
+    assertThat(response.get().orElseThrow().problem()).isPresent();
     assertThat(target.call(() -> target.client.fetchOffset("group", "t", 0))).isZero();
   }
 
