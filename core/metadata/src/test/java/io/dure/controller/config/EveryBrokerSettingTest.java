@@ -187,6 +187,7 @@ class EveryBrokerSettingTest {
                 || name.equals(TopicKeys.DURABILITY.key())
                 || name.equals(TopicKeys.RESTORE_WINDOW_MS.key())
                 || name.equals("log.backup.enable")
+                || name.equals("backup.retention.ms")
                 || name.equals(BalanceKeys.COPY_RATE.key()));
   }
 }

@@ -59,6 +59,14 @@ class SweepRulesTest {
   }
 
   @Test
+  void spanKeepsItsChunksWhateverItsUrlIs() {
+    RemoteRange moved = range(span(10, 20).at("file:///old"));
+
+    assertThat(SweepRules.unneeded(needs(point(20, 30, moved)), SMALL))
+        .containsExactly(chunk(0, 10));
+  }
+
+  @Test
   void purgeOutranksTheLoansOfPointsButNotThoseOfPartitions() {
     Optional<BackupFloor> loan = Optional.of(new BackupFloor(SERIES, 10));
     List<PointNeeds> bounds = List.of(point(29, 30, range()));

@@ -242,6 +242,20 @@ class TierScenariosTest extends TierScenario {
   }
 
   @Test
+  void remoteRecordsOfAnEarlierEpochStayInTheHistoryOfTheirSeries() {
+    create("k=0", "k=1");
+    offload(1);
+    site.electFirstOf("t", follower, leader, site.node(0));
+    site.produce("t", "k=2", "k=3");
+    offload(3);
+    site.produce("t", "k=4");
+    offload(4);
+    site.cluster.runForMs(11_000); // the cache forgets the pieces
+
+    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
+  }
+
+  @Test
   void deletedRecordsStayDeletedAndTheirChunksExpire() {
     createOffloaded();
     RemoteRange before = range();
