@@ -126,7 +126,7 @@ class TierLimitsTest extends TierScenario {
   }
 
   @Test
-  void exhaustedBudgetDelaysOnlyTheRestoreThatNeedsIt() {
+  void exhaustedBudgetStopsNeitherOffloadingNorReadsNorARestore() {
     createOffloaded();
     List<MemoryBudget> budgets =
         site.cluster.voters().stream()
@@ -136,15 +136,12 @@ class TierLimitsTest extends TierScenario {
 
     site.restore(
         site.point(), new RestoreOptions(Optional.of("t"), Optional.of("copy"), Map.of(), false));
-    site.cluster.runForMs(15_000);
+    site.awaitRestore();
     site.produce("t", "k=4");
     offload(4);
     assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
-    assertThat(site.image().backup().runningRestore()).isPresent();
-
-    budgets.forEach(it -> it.release(it.limitBytes()));
-    site.awaitRestore();
     assertThat(values("copy", 0)).containsExactly("0", "1", "2", "3");
+    assertThat(budgets).allMatch(it -> it.usedBytes() == it.limitBytes());
   }
 
   private void produceAt(long timeMs) {
