@@ -15,4 +15,15 @@ public interface FileSink extends WritableByteChannel {
    * transferred, which is 0 if the channel is full.
    */
   long transferFrom(FileChannel source, long position, long count) throws IOException;
+
+  /**
+   * Implements {@link DiskFile#transferTo} for a real file. The JDK alone would copy the bytes to
+   * any channel other than its own, in steps of 8 KiB.
+   */
+  static long transfer(FileChannel source, long position, long count, WritableByteChannel target)
+      throws IOException {
+    return target instanceof FileSink sink
+        ? sink.transferFrom(source, position, count)
+        : source.transferTo(position, count, target);
+  }
 }

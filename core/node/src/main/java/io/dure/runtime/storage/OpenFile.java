@@ -63,9 +63,7 @@ record OpenFile(String name, Path path, FileChannel channel) implements DiskFile
   @Override
   public long transferTo(long position, long count, WritableByteChannel target) {
     try {
-      return target instanceof FileSink sink
-          ? sink.transferFrom(channel, position, count)
-          : channel.transferTo(position, count, target);
+      return FileSink.transfer(channel, position, count, target);
     } catch (IOException rejected) {
       throw new UncheckedIOException(
           "cannot send " + path + ": " + rejected.getMessage(), rejected);

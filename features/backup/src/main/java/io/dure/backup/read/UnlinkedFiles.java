@@ -1,6 +1,7 @@
 package io.dure.backup.read;
 
 import io.dure.base.DiskException;
+import io.dure.base.FileSink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -101,7 +102,7 @@ public record UnlinkedFiles(Path directory, LongSupplier usableBytes) implements
     @Override
     public long transferTo(long position, long count, WritableByteChannel target) {
       try {
-        return channel.transferTo(position, count, target);
+        return FileSink.transfer(channel, position, count, target);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

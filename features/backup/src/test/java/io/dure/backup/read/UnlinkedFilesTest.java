@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.base.FileSink;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,35 @@ class UnlinkedFilesTest {
     file.close();
     assertThatThrownBy(() -> file.read(0, ByteBuffer.allocate(1)))
         .isInstanceOf(DiskException.class);
+  }
+
+  @Test
+  void connectionReceivesTheFileAndNoCopy() {
+    var connection =
+        new FileSink() {
+          @Override
+          public long transferFrom(FileChannel source, long position, long count) {
+            return count;
+          }
+
+          @Override
+          public int write(ByteBuffer source) {
+            throw new AssertionError("the bytes were copied");
+          }
+
+          @Override
+          public boolean isOpen() {
+            return true;
+          }
+
+          @Override
+          public void close() {}
+        };
+    try (ScratchFiles.File file = new UnlinkedFiles(directory, () -> 0).create()) {
+      file.write(0, ByteBuffer.allocate(3));
+
+      assertThat(file.transferTo(0, 3, connection)).isEqualTo(3);
+    }
   }
 
   @Test
