@@ -93,8 +93,9 @@ final class BackedUpCluster implements AutoCloseable {
 
   /** Waits until at most this much of a topic is on the disks of all brokers together. */
   void awaitOffload(String topic, double maxLocalMib) throws Exception {
+    var polling = new Polling("records to leave the disks", POLL_MS);
     while (localMib(topic) > maxLocalMib) {
-      Thread.sleep(POLL_MS);
+      polling.pause();
     }
   }
 
@@ -114,13 +115,14 @@ final class BackedUpCluster implements AutoCloseable {
 
   /** Returns the first status that satisfies the condition. */
   BackupStatus await(Predicate<BackupStatus> condition) throws Exception {
+    var polling = new Polling("the backup", STATUS_POLL_MS);
     BackupStatus status = status();
     while (!condition.test(status)) {
       Optional<BackupStatus.Problem> problem = status.problem();
       if (problem.filter(BackupStatus.Problem::isPermanent).isPresent()) {
         throw new IOException("the backup has failed: " + problem.get().text());
       }
-      Thread.sleep(STATUS_POLL_MS);
+      polling.pause();
       status = status();
     }
     return status;

@@ -98,8 +98,9 @@ record HistoryRestore(List<Sample> samples, double localMib) {
         });
     try (Admin admin = clients.admin()) {
       admin.alterPartitionReassignments(moves).all().get();
+      var polling = new Polling("the new followers", POLL_MS);
       do {
-        Thread.sleep(POLL_MS);
+        polling.pause();
       } while (!admin.listPartitionReassignments().reassignments().get().isEmpty());
     }
     clients.awaitReplicas(TOPIC);

@@ -106,9 +106,10 @@ final class Tiering implements Callable<Integer> {
     DureCommand.run(cluster, "backup", "create");
     double mostMib = 1 + localMib + (localMib > 0 ? LoadTopic.PARTITIONS * SEGMENT_BYTES >> 21 : 0);
     try (Admin admin = cluster.clients().admin()) {
+      var polling = new Polling("records to leave the disks", POLL_MS);
       for (int node = 1; node <= NODES; node++) {
         while (Clients.mibOn(admin, node, TOPIC) > mostMib) {
-          Thread.sleep(POLL_MS);
+          polling.pause();
         }
       }
     }
@@ -125,7 +126,8 @@ final class Tiering implements Callable<Integer> {
       int node = cluster.join();
       var figures = new Figures();
       long inSync = 0;
-      for (boolean moves = false; moves || inSync < share; Thread.sleep(POLL_MS)) {
+      var polling = new Polling("the replicas of the new broker", POLL_MS);
+      for (boolean moves = false; moves || inSync < share; polling.pause()) {
         inSync = inSyncOn(admin, node);
         moves = !admin.listPartitionReassignments().reassignments().get().isEmpty();
         double seconds = (System.nanoTime() - startedNs) / 1e9;
