@@ -16,13 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** {@code dure backup accept-damage}: gives up the damaged offsets that it has shown. */
 @Command(
     name = "accept-damage",
     description = "Give up the offsets of lost objects, so that consumers skip them.")
 final class AcceptDamageCommand extends BackupClient {
+  @Spec CommandSpec command;
+
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the damage of this topic.")
   Optional<String> topic = Optional.empty();
 
@@ -46,7 +51,7 @@ final class AcceptDamageCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     if (partition.isPresent() && topic.isEmpty()) {
-      throw failure("--partition requires --topic");
+      throw new ParameterException(command.commandLine(), "--partition requires --topic");
     }
     BackupHealth health = health();
     cluster.announceFallback();
@@ -61,7 +66,7 @@ final class AcceptDamageCommand extends BackupClient {
     if (dryRun || selected.isEmpty()) {
       cluster.print(
           object("damage", selected, "accepted", List.of()),
-          selected.isEmpty() ? "no damage was found" : "no changes were made");
+          selected.isEmpty() ? "the backup has no damage in any topic" : "no changes were made");
       return 0;
     }
     if (!yes) {
