@@ -18,7 +18,6 @@ import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.metadata.format.MetadataFormatException;
-import io.dure.model.BackupFloor;
 import io.dure.model.PartitionBackup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -119,10 +117,6 @@ public record RestorePoint(
 
   public PointNeeds needs() {
     return new PointNeeds(timeMs, previousMs, nextSeries, partitions(), ranges());
-  }
-
-  public Function<PartitionId, BackupFloor> floors() {
-    return needs()::floorOf;
   }
 
   /** Stores this point, and returns it. */

@@ -167,7 +167,7 @@ class RestorePointTest {
     var later = new BackupFloor(new ChunkSeries(120, 0), 0);
 
     assertThat(List.of(0, 1, 2))
-        .map(it -> point.floors().apply(new PartitionId(PARTITION.topic(), it)))
+        .map(it -> point.needs().floorOf(new PartitionId(PARTITION.topic(), it)))
         .containsExactly(new BackupFloor(SERIES, 3), later, later);
   }
 }

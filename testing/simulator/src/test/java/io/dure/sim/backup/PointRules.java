@@ -252,7 +252,7 @@ final class PointRules {
 
   /** Checks that everything that precedes this point is eventually released. */
   void awaitCleanup(StoredPoint first) {
-    Function<PartitionId, BackupFloor> floors = first.point().floors();
+    Function<PartitionId, BackupFloor> floors = first.point().needs()::floorOf;
     BucketReader bucket = site.store.contents().open(site.url());
     site.await(
         "the earlier points and claims are deleted",
