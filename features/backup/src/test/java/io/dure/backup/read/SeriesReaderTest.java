@@ -172,6 +172,20 @@ class SeriesReaderTest {
   }
 
   @Test
+  void gapOfASpanSaysThatItsWholeLocationHasDisappeared() {
+    Chunk last = chunks.upload(log(2, 1), 0, 2);
+    Span span = Span.of("file:///backup", last, 0, 2, 0, -1);
+    Series series =
+        Series.of(chunks.store::open, Optional.of("file:///own"), Chunks.PARTITION, span);
+    assertThat(Gaps.missing(series, 0, 2).gaps()).isEmpty();
+
+    chunks.store.objects.clear();
+
+    assertThat(Gaps.missing(series, 0, 2).gaps().getFirst().text())
+        .contains("The whole backup in file:///backup/ has disappeared");
+  }
+
+  @Test
   void batchesBeforeADamagedOneAreDelivered() {
     List<ByteBuffer> log = log(10, 1);
     Chunk last = chunks.upload(log, 0, 10);
