@@ -55,8 +55,11 @@ public final class RemoteCache {
   private static final int MIN_FEEDS = 32;
   private static final int MAX_FEEDS = 2_000;
 
-  /** Receives the failures of reads, on the home event loop. */
+  /** Receives the outcomes of downloads, on the home event loop. */
   public interface Listener {
+    /** The offsets from {@code from} (inclusive) to {@code end} (exclusive) have been verified. */
+    void onRead(PartitionId id, long from, long end);
+
     void onFailure(PartitionId id, StepException e);
   }
 
@@ -215,6 +218,7 @@ public final class RemoteCache {
 
   private void onLoaded(Feed feed, Piece piece) {
     failures.clear();
+    listener.onRead(feed.id, piece.from(), piece.end());
     List<Runnable> woken;
     synchronized (this) {
       pieces

@@ -86,7 +86,7 @@ public final class Offloader {
     this.downloads = downloads;
     this.tips = tips;
     this.problems = new RecentProblems(services);
-    this.cache = new RemoteCache(services, downloads, problems::add);
+    this.cache = new RemoteCache(services, downloads, problems);
     this.expiry = new RemoteExpiry(services);
   }
 
@@ -192,7 +192,7 @@ public final class Offloader {
             id ->
                 step(id, expires)
                     .accept(it -> hasChanged[0] |= it)
-                    .onFailure(e -> problems.add(id, e))
+                    .onFailure(e -> problems.onFailure(id, e))
                     .orElse(Unit.UNIT, failed::add))
         .andAlways(() -> {
           long idleMs = Math.min(ROUND_MS, services.settings().intervalMs());

@@ -1,5 +1,6 @@
 package io.dure.backup.tier;
 
+import io.dure.backup.cache.RemoteCache;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.read.GapException;
 import io.dure.base.PartitionId;
@@ -13,7 +14,7 @@ import java.util.Optional;
  * The last failure of each tiered partition, for operators. It also reports gaps to the controller,
  * which keeps them until they are resolved. Confined to the home event loop.
  */
-public final class RecentProblems {
+public final class RecentProblems implements RemoteCache.Listener {
   /** Longer than the backoff between attempts, so that a lasting failure is always reported. */
   private static final long KEPT_MS = 60_000;
 
@@ -30,7 +31,17 @@ public final class RecentProblems {
     this.services = services;
   }
 
-  void add(PartitionId id, StepException e) {
+  /** Forgets a gap whose object is back. */
+  @Override
+  public void onRead(PartitionId id, long from, long end) {
+    entries.computeIfPresent(
+        id,
+        (_, it) ->
+            it.failure() instanceof GapException e && e.gap().overlaps(from, end) ? null : it);
+  }
+
+  @Override
+  public void onFailure(PartitionId id, StepException e) {
     long nowMs = services.nowMs();
     entries.put(id, new Entry(e, nowMs + KEPT_MS));
     if (e instanceof GapException found && reportDueMs.getOrDefault(id, nowMs) <= nowMs) {

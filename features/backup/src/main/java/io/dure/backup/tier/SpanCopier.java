@@ -76,7 +76,7 @@ public final class SpanCopier {
             partition ->
                 new Turn(partition)
                     .run()
-                    .onFailure(e -> problems.add(partition.id(), e))
+                    .onFailure(e -> problems.onFailure(partition.id(), e))
                     .orElse(Unit.UNIT, failed::add))
         .andAlways(() -> {
           long idleMs = Math.min(ROUND_MS, services.settings().intervalMs());
@@ -144,7 +144,7 @@ public final class SpanCopier {
             if (!(e instanceof GapException lost)) {
               return progress.then(_ -> Async.failure(e));
             }
-            problems.add(id, e);
+            problems.onFailure(id, e);
             Span rest = span.within(lost.gap().end(), span.end());
             return progress
                 .then(_ -> services.pause(1))

@@ -63,7 +63,7 @@ public final class Tiers implements RemoteLogs {
           services
               .work(Lane.READ, SEARCH_TIMEOUT_MS, task)
               .always(() -> searches--)
-              .onFailure(e -> offloader.problems().add(id, e))
+              .onFailure(e -> offloader.problems().onFailure(id, e))
               .run(it -> done.accept(Optional.of(it)), _ -> done.accept(Optional.empty()));
         });
   }

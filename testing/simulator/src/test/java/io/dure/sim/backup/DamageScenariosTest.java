@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.format.Keys;
 import io.dure.config.BackupKeys;
+import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Lost and damaged objects are found, stay visible, and cost only their own offsets. */
@@ -41,6 +44,28 @@ class DamageScenariosTest extends SweepScenario {
     site.point();
 
     assertThat(damage()).containsExactly("t:2-4!");
+  }
+
+  @Test
+  void leaderStopsReportingAGapWhenItHasReadTheOffsets() {
+    createThreeChunks();
+    String url = urlOf("t", "2-4");
+    byte[] lost = objects().remove(url);
+    assertThat(errorAt(2)).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
+    assertThat(leadersProblem()).isPresent();
+
+    objects().put(url, lost);
+    site.cluster.runForMs(1_000); // a failed download is not repeated sooner
+
+    assertThat(values("t", 0)).containsExactly("0", "1", "2", "3", "4");
+    assertThat(leadersProblem()).isEmpty();
+  }
+
+  private Optional<String> leadersProblem() {
+    return site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeTiers(List.of("t"))))
+        .total("t", 1)
+        .orElseThrow()
+        .problem();
   }
 
   @Test
