@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,18 +114,16 @@ class BackupFailuresIT {
   void restoreResumesAfterLeadersAndControllerAreKilled() throws Exception {
     PointRef point;
     Map<Integer, List<BackupClient.Row>> rows;
-    List<Path> withheld = new ArrayList<>();
+    Uuid topic;
+    List<Path> early;
     try (ClusterFork source = directory.start(3, "source");
         var client = new BackupClient(source)) {
       client.create("input", PARTITIONS, Map.of());
       client.produce("input", 0, 10_000);
       PointRef first = client.takePoint();
-      List<Path> early = BackupDirectory.chunks(first.url(), client.id("input"));
-      client.produce("input", 10_000, 20_000);
-      client.takePoint();
-      withheld.addAll(BackupDirectory.chunks(first.url(), client.id("input")));
-      withheld.removeAll(early);
-      client.produce("input", 20_000, 60_000);
+      topic = client.id("input");
+      early = BackupDirectory.chunks(first.url(), topic);
+      client.produce("input", 10_000, 60_000);
       client
           .admin()
           .alterConsumerGroupOffsets("app", Map.of(INPUT, new OffsetAndMetadata(7)))
@@ -133,6 +132,9 @@ class BackupFailuresIT {
       point = client.takePoint();
       rows = client.read("input");
     }
+    // Listed only now, because the source merges chunks into further ones while it runs.
+    List<Path> withheld = new ArrayList<>(BackupDirectory.chunks(point.url(), topic));
+    withheld.removeAll(early);
     Path aside = directory.directory("aside");
     for (int i = 0; i < withheld.size(); i++) {
       Files.move(withheld.get(i), aside.resolve("" + i));
