@@ -478,7 +478,7 @@ public final class SimNode {
         .execute(() -> {
           try {
             for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {
-              if (!lost.test(message)) {
+              if (!dead && !lost.test(message)) {
                 node.onPeerMessage(from, message);
               }
             }
