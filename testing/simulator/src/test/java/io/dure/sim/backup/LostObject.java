@@ -1,6 +1,7 @@
 package io.dure.sim.backup;
 
 import io.dure.backup.format.Keys;
+import io.dure.backup.host.BackupServices;
 import io.dure.sim.SimRng;
 import io.dure.sim.store.StoreContents.Damage;
 import io.dure.sim.store.StoreContents.Flaw;
@@ -15,8 +16,11 @@ import java.util.stream.Stream;
 final class LostObject implements Incident {
   private static final long STEP_MS = 100;
 
-  /** The time without faults within which a loss is reported, and then resolved. */
-  private static final long LIMIT_MS = 10_000;
+  /**
+   * The time without faults within which a loss is reported, and then resolved. A request that the
+   * faults have lost must time out first.
+   */
+  private static final long LIMIT_MS = BackupServices.PEER_TIMEOUT_MS + 10_000;
 
   private final Deployment site;
   private final PointRules rules;
