@@ -14,20 +14,18 @@ import io.dure.rpc.BackupAdminRequest.AcceptDamage;
 import io.dure.text.JsonWriter.Inline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code dure backup accept-damage}: gives up the damaged offsets that it has shown. */
 @Command(
     name = "accept-damage",
     description = "Give up the offsets of lost objects, so that consumers skip them.")
 final class AcceptDamageCommand extends BackupClient {
-  @Spec CommandSpec command;
-
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the damage of this topic.")
   Optional<String> topic = Optional.empty();
 
@@ -51,6 +49,7 @@ final class AcceptDamageCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     if (partition.isPresent() && topic.isEmpty()) {
+      CommandSpec command = Objects.requireNonNull(cluster.command);
       throw new ParameterException(command.commandLine(), "--partition requires --topic");
     }
     BackupHealth health = health();
