@@ -25,6 +25,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * instant. They must leave the store within a bounded time.
  */
 final class Erasure {
+  private static final int POINTS = 6;
+
   /**
    * @param start the log start offset of both tiers
    * @param end the offset up to which {@code kept} is complete
@@ -79,13 +81,25 @@ final class Erasure {
 
   /**
    * Waits until no chunk has them. A series is replaced within half the retention, the points that
-   * use it expire after another, and each step waits for a point.
+   * use it expire after another, and each step waits for a point. Points are counted, because they
+   * fail while the balancer moves leaders.
    */
   void await() {
     BackupProfile profile = site.profile;
+    long dueMs = site.wallMs() + 3 * profile.retentionMs() + POINTS * profile.intervalMs() + 3_000;
+    BucketReader bucket = site.store.contents().open(site.url());
+    long earlier = Keys.points(bucket).size();
+    Set<Long> points = new HashSet<>();
+    site.await(
+        "points are stored",
+        () -> {
+          points.addAll(Keys.points(bucket));
+          return firstRemoved().isEmpty()
+              || (site.wallMs() >= dueMs && points.size() - earlier > POINTS);
+        });
     site.cluster.await(
         () -> "removed records leave the store: " + firstRemoved().orElse(""),
-        3 * profile.retentionMs() + 6 * profile.intervalMs() + 3_000,
+        profile.intervalMs(),
         () -> firstRemoved().isEmpty());
   }
 
