@@ -87,10 +87,14 @@ final class LostObject implements Incident {
     }
   }
 
-  /** Only {@code dure.version} 2 has gaps. */
+  /** Only {@code dure.version} 2 has gaps, and a deleted topic is not uploaded again. */
   private void respond() {
     boolean isUnreadable = site.health.damage().stream().anyMatch(it -> it.isUnreadable());
-    if (putsBack || (isUnreadable && !site.isFinalized())) {
+    boolean isDeleted =
+        lost.flatMap(Deployment::chunkAt)
+            .flatMap(it -> site.image().deletedTopic(it.partition().topic()))
+            .isPresent();
+    if (putsBack || isDeleted || (isUnreadable && !site.isFinalized())) {
       site.log(() -> "the object is put back");
       site.store.contents().putBack(lost.orElseThrow());
     } else {
