@@ -112,14 +112,17 @@ public final class SeriesRules {
   }
 
   /**
-   * Returns whether a series has records that its log no longer has. Sizes would not show this,
-   * because compaction also enlarges batches.
+   * Returns whether a series may have records that its log, which lacks some offsets, no longer
+   * has. Sizes would not show this, because compaction also enlarges batches.
    *
    * @param inSeries the number of records in the series; empty if release 0.2.0 has written to it
    * @param inLog the number of records in the log, up to the end of the series
+   * @param mayBeOfAnotherReplica whether another replica may have begun the series. Replicas
+   *     compact independently, so their logs can have equal numbers of different records
    */
-  public static boolean hasRemovedRecords(Optional<Long> inSeries, long inLog) {
-    return inSeries.map(it -> it > inLog).orElse(true);
+  public static boolean hasRemovedRecords(
+      Optional<Long> inSeries, long inLog, boolean mayBeOfAnotherReplica) {
+    return mayBeOfAnotherReplica || inSeries.map(it -> it != inLog).orElse(true);
   }
 
   /** Returns the floor that admits only the series after its own. */

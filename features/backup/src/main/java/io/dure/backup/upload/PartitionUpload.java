@@ -100,6 +100,9 @@ final class PartitionUpload {
   Async<Boolean> isOutdated(Pin pin, long end, ChunkSeries series) {
     var records = new RecordCount(services, id, viewOf(pin));
     long start = pin.view().batchStart();
+    boolean mayBeOfAnotherReplica =
+        series.epoch() != pin.epoch()
+            && services.image().partition(id).filter(it -> it.replicas().size() > 1).isPresent();
     return records
         .between(start, end)
         .then(all -> {
@@ -116,7 +119,9 @@ final class PartitionUpload {
                           .map(later ->
                               later.isPresent()
                                   && SeriesRules.hasRemovedRecords(
-                                      tip.get().state().records(), all.get() - later.get())));
+                                      tip.get().state().records(),
+                                      all.get() - later.get(),
+                                      mayBeOfAnotherReplica)));
         });
   }
 

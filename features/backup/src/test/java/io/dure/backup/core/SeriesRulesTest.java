@@ -90,10 +90,15 @@ class SeriesRulesTest {
   }
 
   @Test
-  void seriesWithMoreRecordsOrAnUnknownNumberHasRemovedOnes() {
-    assertThat(SeriesRules.hasRemovedRecords(Optional.of(5L), 4)).isTrue();
-    assertThat(SeriesRules.hasRemovedRecords(Optional.empty(), 4)).isTrue();
-    assertThat(SeriesRules.hasRemovedRecords(Optional.of(4L), 4)).isFalse();
-    assertThat(SeriesRules.hasRemovedRecords(Optional.of(3L), 4)).isFalse();
+  void seriesWithAnotherOrAnUnknownNumberOfRecordsHasRemovedOnes() {
+    assertThat(SeriesRules.hasRemovedRecords(Optional.of(5L), 4, false)).isTrue();
+    assertThat(SeriesRules.hasRemovedRecords(Optional.empty(), 4, false)).isTrue();
+    assertThat(SeriesRules.hasRemovedRecords(Optional.of(3L), 4, false)).isTrue();
+    assertThat(SeriesRules.hasRemovedRecords(Optional.of(4L), 4, false)).isFalse();
+  }
+
+  @Test
+  void equalNumbersOfTwoReplicasProveNothing() {
+    assertThat(SeriesRules.hasRemovedRecords(Optional.of(4L), 4, true)).isTrue();
   }
 }
