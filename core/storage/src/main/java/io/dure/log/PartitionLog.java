@@ -363,6 +363,10 @@ public final class PartitionLog implements AutoCloseable {
     return reads().firstAtOrAfter(timestampMs, endExclusive);
   }
 
+  public long offsetBefore(long timestampMs) {
+    return new TimeLookup(logState).offsetBefore(timestampMs);
+  }
+
   /**
    * Returns the aborted transactions that a read from {@code from} (inclusive) to {@code end}
    * (exclusive) must skip, ordered by first offset.

@@ -46,6 +46,19 @@ final class TimeLookup {
     return Optional.empty();
   }
 
+  /** Returns the offset at which {@link #firstAtOrAfter} begins to read, from the indexes. */
+  long offsetBefore(long timestampMs) {
+    for (int i = 0; i < segments.size(); i++) {
+      Segment segment = segments.get(i);
+      if (logState.endOf(i) > start
+          && segment.largest(Long.MAX_VALUE, logState.endOf(i), settings).timestampMs()
+              >= timestampMs) {
+        return Math.max(start, segment.offsetBefore(timestampMs, settings));
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
   private Optional<TimedOffset> firstIn(Segment segment, long timestampMs, long endExclusive) {
     long indexed = segment.offsetBefore(timestampMs, settings);
     BatchCursor cursor = cursor(segment, Math.max(start, indexed));

@@ -1,17 +1,16 @@
 package io.dure.runtime.host;
 
-import io.dure.base.DiskException;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
-import io.dure.log.segment.UncachedRange;
 import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.storage.RecentRecords;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log of a replica together with its {@link DurabilityHost}. All changes go through this class
@@ -37,6 +36,9 @@ public final class GroupCommitLog {
 
   /** Empty while no follower needs records from memory. */
   private Optional<RecentRecords> tail = Optional.empty();
+
+  /** Created on first use, because most replicas are idle followers. */
+  private @Nullable DeviceLoads loads;
 
   private int working;
   private boolean compacting;
@@ -171,33 +173,12 @@ public final class GroupCommitLog {
         : Optional.of(log.readSpan(from, maxBytes, upTo));
   }
 
-  /**
-   * Runs {@code read} once the records from {@code offset} are in memory, so that the event loop
-   * does not wait for the device. The log may be closing by then.
-   */
-  public void whenInMemory(long offset, int maxBytes, Runnable read) {
-    Optional<UncachedRange> range;
-    try {
-      range = log.uncached(offset, maxBytes);
-    } catch (DiskException e) {
-      range = Optional.empty(); // the read reports it
+  /** Returns the means to read this log without waiting for the device on the event loop. */
+  public DeviceLoads loads() {
+    if (loads == null) {
+      loads = new DeviceLoads(context, this);
     }
-    if (range.isEmpty() || !beginWork()) {
-      read.run();
-      return;
-    }
-    if (range.get().recent()) {
-      durability.on(new DurabilityEvent.ReaderLagged(context.clock().nowMs()));
-    }
-    context
-        .reads()
-        .submit(
-            range.get()::load,
-            context.loop(),
-            () -> {
-              endWork();
-              read.run();
-            });
+    return loads;
   }
 
   /** Drops the cached records, because no follower will need them soon. */

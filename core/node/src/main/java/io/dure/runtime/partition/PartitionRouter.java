@@ -336,7 +336,8 @@ public final class PartitionRouter implements Partitions {
     Runnable read = () -> readNow(partition, request, caller, done);
     onServedReplica(
         partition,
-        (_, host) -> host.groupCommitLog().whenInMemory(request.offset(), request.maxBytes(), read),
+        (_, host) ->
+            host.groupCommitLog().loads().whenInMemory(request.offset(), request.maxBytes(), read),
         read);
   }
 
@@ -407,6 +408,21 @@ public final class PartitionRouter implements Partitions {
 
   @Override
   public void locate(
+      PartitionId partition,
+      Locate what,
+      int leaderEpoch,
+      Executor caller,
+      Consumer<LocateOutcome> done) {
+    Runnable locate = () -> locateNow(partition, what, leaderEpoch, caller, done);
+    if (what instanceof Locate.AtTime at) {
+      onServedReplica(
+          partition, (_, host) -> PartitionReads.whenInMemory(host, at, locate), locate);
+    } else {
+      locate.run();
+    }
+  }
+
+  private void locateNow(
       PartitionId partition,
       Locate what,
       int leaderEpoch,

@@ -14,6 +14,15 @@ public record UncachedRange(DiskFile file, long position, int sizeBytes, boolean
   /** The bytes are never examined, so all threads share this buffer. */
   private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(128 << 10);
 
+  /** Returns whether the range is in the page cache now. */
+  public boolean isLoaded() {
+    try {
+      return file.isCached(position, sizeBytes);
+    } catch (DiskException _) {
+      return false;
+    }
+  }
+
   /**
    * Blocks until the range is in the page cache. May run on any thread. A failure is left to the
    * read that follows, which reports it to the client and starts a repair.

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class PartitionReads {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReads.class);
 
+  /** Covers the distance between two entries of the time index, and a usual batch. */
+  private static final int LOOKUP_BYTES = 128 << 10;
+
   private PartitionReads() {}
 
   /**
@@ -239,6 +242,17 @@ public final class PartitionReads {
     } else {
       withRemote(host, what, outcome, done);
     }
+  }
+
+  /** Runs a lookup by time once the batches with which it begins are in memory. */
+  public static void whenInMemory(ReplicaHost host, Locate.AtTime at, Runnable locate) {
+    long offset;
+    try {
+      offset = host.log().offsetBefore(at.timestampMs());
+    } catch (DiskException _) {
+      offset = host.log().endOffset(); // the lookup reports it
+    }
+    host.groupCommitLog().loads().whenInMemory(offset, LOOKUP_BYTES, locate);
   }
 
   private static void withRemote(

@@ -142,6 +142,10 @@ final class FollowerSender {
     if (allowed == 0) {
       return Optional.empty();
     }
+    if (!groupCommitLog.loads().isInMemory(from, allowed)) {
+      groupCommitLog.loads().afterLoad(retry);
+      return Optional.empty();
+    }
     Optional<BatchSpan> old = groupCommitLog.readForPush(from, upTo, true, allowed);
     old.ifPresent(span -> window.onSent(id, span.end(), span.sizeBytes()));
     return old;
