@@ -126,11 +126,11 @@ public final class InProcessRecordReader implements LocalRecordReader {
         request,
         Runnable::run,
         outcome -> {
-          if (!(outcome instanceof ReadOutcome.Found found && found.slice().isLoading())) {
+          if (!(outcome instanceof ReadOutcome.Loading loading)) {
             done.accept(outcome);
           } else if (attempts > 0) {
             Runnable again = () -> read(all, id, request, attempts - 1, done);
-            all.watch(id, found.slice().end(), request.isolation(), Runnable::run, again);
+            all.watch(id, loading.offset(), request.isolation(), Runnable::run, again);
           }
         });
   }

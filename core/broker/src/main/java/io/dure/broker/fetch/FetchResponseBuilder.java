@@ -140,6 +140,16 @@ final class FetchResponseBuilder {
         }
         yield data;
       }
+      case ReadOutcome.Loading l -> {
+        var none =
+            new ReadOutcome.Found(
+                LogSlice.emptyAt(l.offset()),
+                l.highWatermark(),
+                l.logStart(),
+                l.lastStable(),
+                List.of());
+        yield of(key, none, false, hasWaited);
+      }
       case ReadOutcome.PreferredReplica n ->
           empty(key, n.highWatermark(), n.logStart())
               .setLastStableOffset(n.lastStable())

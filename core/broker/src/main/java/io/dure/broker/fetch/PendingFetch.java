@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -170,6 +171,7 @@ public final class PendingFetch {
         switch (slot.outcome.orElseThrow()) {
           case ReadOutcome.Found found ->
               bytes += Math.max(recordBytes(slot), isFull(found) ? slot.item.maxBytes() : 0);
+          case ReadOutcome.Loading _ -> {}
           case ReadOutcome.Rejected rejected when !paused && builder.lacksRedirect(rejected) -> {}
           case ReadOutcome.PreferredReplica _, ReadOutcome.Diverged _, ReadOutcome.Rejected _ -> {
             return true;
@@ -212,21 +214,31 @@ public final class PendingFetch {
     }
     for (int i = 0; i < slots.size(); i++) {
       Slot slot = slots.get(i);
-      if (!slot.watched
-          && slot.outcome.orElse(null) instanceof ReadOutcome.Found found
-          && !isFull(found)) {
+      OptionalLong awaited = slot.outcome.map(this::awaitedOffset).orElse(OptionalLong.empty());
+      if (!slot.watched && awaited.isPresent()) {
         int index = i;
         slot.watched = true;
         slot.watch =
             Optional.of(
                 partitions.watch(
                     slot.partition.orElseThrow(),
-                    found.slice().end(),
+                    awaited.getAsLong(),
                     limits.isolation(),
                     loop,
                     () -> wake(index)));
       }
     }
+  }
+
+  /** Returns the offset whose arrival would enlarge a read. */
+  private OptionalLong awaitedOffset(ReadOutcome outcome) {
+    return switch (outcome) {
+      case ReadOutcome.Found found ->
+          isFull(found) ? OptionalLong.empty() : OptionalLong.of(found.slice().end());
+      case ReadOutcome.Loading loading -> OptionalLong.of(loading.offset());
+      case ReadOutcome.PreferredReplica _, ReadOutcome.Diverged _, ReadOutcome.Rejected _ ->
+          OptionalLong.empty();
+    };
   }
 
   private static boolean isRejected(Slot slot) {

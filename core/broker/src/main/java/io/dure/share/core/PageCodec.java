@@ -6,19 +6,36 @@ import io.dure.codec.MalformedData;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareSummary;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The stored forms of a page, as described in {@code docs/formats.md}. */
 final class PageCodec {
+  /**
+   * The records of a stored page that are in effect.
+   *
+   * @param from the first offset that no earlier page covers
+   * @param dueMs the wall-clock time before which none is due
+   */
+  record Content(long from, Runs runs, long dueMs, KnownRecords known) {
+    ByteBuffer encode() {
+      FieldWriter out = new FieldWriter().int8(known.isEmpty() ? 1 : 2).varlong(dueMs);
+      if (!known.isEmpty()) {
+        known.write(out);
+      }
+      return out.raw(runs.bytes()).toBuffer();
+    }
+  }
+
   private PageCodec() {}
 
   /** Encodes a page that contains no completed records. */
-  static ByteBuffer encode(Page page, ShareSettings settings) {
+  static ByteBuffer encode(Page page, ShareSettings settings, KnownRecords known) {
     Runs runs = page.runs(_ -> true);
     if (settings.isUpgraded()) {
       // With key order, the time of a record depends on other pages.
       long dueMs = settings.keyOrder() ? 0 : page.earliestDueMs();
-      return new FieldWriter().int8(1).varlong(dueMs).raw(runs.bytes()).toBuffer();
+      return new Content(page.from, runs, dueMs, known).encode();
     }
     var out = new FieldWriter().int8(0);
     long[] previousEnd = {page.from};
@@ -43,27 +60,44 @@ final class PageCodec {
    *
    * @throws MalformedData if a page is invalid
    */
-  static PendingRecords decode(ShareSummary summary, List<SharePage> pages) {
-    var records = new PendingRecords();
+  static List<Content> contents(ShareSummary summary, List<SharePage> pages) {
+    List<Content> contents = new ArrayList<>();
     long covered = 0;
     for (SharePage page : pages) {
       var in = new FieldReader(page.entries());
       int version = in.int8();
-      long dueMs = version == 1 ? in.varlong() : 0;
+      long dueMs = version > 0 ? in.varlong() : 0;
+      KnownRecords known = version == 2 ? KnownRecords.read(in) : KnownRecords.NONE;
       Runs runs =
           switch (version) {
             case 0 -> version0(in, page.from());
-            case 1 -> Runs.parse(rest(in));
+            case 1, 2 -> Runs.parse(rest(in));
             default -> throw new MalformedData("unknown version of a share group's page");
           };
       if (!runs.isWithin(page.from(), page.to())) {
         throw new MalformedData("invalid offsets in a share group's page");
       }
-      // Version 1 ignores the start, or an interrupted redrive would forget a dead record.
+      // Later versions ignore the start, or an interrupted redrive would forget a dead record.
       long from = Math.max(Math.max(covered, page.from()), version == 0 ? summary.start() : 0);
-      records.restore(from, clip(runs, from, summary.end()), dueMs);
+      Runs kept = clip(runs, from, summary.end());
+      if (kept.size() > 0) {
+        var within = new KnownRecords.Builder().add(known.within(from, kept.end()));
+        contents.add(new Content(from, kept, dueMs, within.build()));
+      }
       covered = Math.max(covered, page.to());
     }
+    return contents;
+  }
+
+  /** Decodes the {@link #contents}. */
+  static PendingRecords decode(ShareSummary summary, List<SharePage> pages) {
+    var records = new PendingRecords();
+    var known = new KnownRecords.Builder();
+    for (Content content : contents(summary, pages)) {
+      records.restore(content.from(), content.runs(), content.dueMs());
+      known.add(content.known().within(0, Long.MAX_VALUE));
+    }
+    records.known = known.build();
     return records;
   }
 

@@ -3,12 +3,15 @@ package io.dure.share.core;
 import io.dure.base.Identity;
 import io.dure.rpc.SharePage;
 import io.dure.share.core.PendingRecord.Flag;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class PendingRecords {
   final StateCounts counts = new StateCounts();
 
+  /** What the stored pages have said about their records, until none of these is shelved. */
+  KnownRecords known = KnownRecords.NONE;
+
   private List<Page> pages = new ArrayList<>(List.of(new Page(0, counts)));
   private long nextDueMs = Long.MAX_VALUE;
 
@@ -28,11 +34,8 @@ final class PendingRecords {
   /** The only page whose shelved records may be in its arrays. */
   private @Nullable Page opened;
 
-  /** Appends a stored page, whose records are not due before {@code dueMs}. */
+  /** Appends a stored page with records, which are not due before {@code dueMs}. */
   void restore(long from, Runs runs, long dueMs) {
-    if (runs.size() == 0) {
-      return;
-    }
     if (from > 0) {
       pages.add(new Page(from, counts));
     }
@@ -272,13 +275,14 @@ final class PendingRecords {
 
   /**
    * Returns the first record from {@code offset} on that must be scanned, even if it is shelved, or
-   * {@link Long#MAX_VALUE}. Skips the pages that have nothing due by {@code dueMs}.
+   * {@link Long#MAX_VALUE}. Skips the pages that have nothing due by their {@code keptMs}.
    *
    * @param previous the last result in this scan
    */
-  long nextToRead(long previous, long offset, long dueMs) {
+  long nextToRead(long previous, long offset, ToLongFunction<Page> keptMs) {
     for (int p = indexOfPage(previous); p < pages.size(); p++) {
       Page page = pages.get(p);
+      long dueMs = keptMs.applyAsLong(page);
       if (page.unreadWakeMs > dueMs) {
         page.wakeMs = Math.min(page.wakeMs, page.unreadWakeMs);
         wakeMs = Math.min(wakeMs, page.wakeMs);
@@ -296,6 +300,20 @@ final class PendingRecords {
       page.unreadWakeMs = Long.MAX_VALUE;
     }
     return Long.MAX_VALUE;
+  }
+
+  /** Leaves the pages with these offsets to the first scan that begins after {@code dueMs}. */
+  void wakeAt(long from, long to, long dueMs) {
+    for (int p = indexOfPage(from); p < pages.size() && pages.get(p).from < to; p++) {
+      pages.get(p).wakeMs = Math.min(pages.get(p).wakeMs, dueMs);
+    }
+    wakeMs = Math.min(wakeMs, dueMs);
+  }
+
+  /** Returns the offset at which the next page begins, or {@link Long#MAX_VALUE}. */
+  long endOfPage(long offset) {
+    int next = indexOfPage(offset) + 1;
+    return next < pages.size() ? pages.get(next).from : Long.MAX_VALUE;
   }
 
   /** Returns the number of shelved records in pages that have nothing due at {@code wallMs}. */
@@ -324,11 +342,17 @@ final class PendingRecords {
 
   // ---- time
 
-  /** Delays a record until its due time. */
-  void delay(PendingRecord record) {
+  /** Delays a record until its due time, which its page checks at {@code checkMs} at the latest. */
+  void delay(PendingRecord record, long checkMs) {
     record.setState(RecordState.DELAYED);
-    record.page().nextDueMs = Math.min(record.page().nextDueMs, record.dueMs());
-    nextDueMs = Math.min(nextDueMs, record.dueMs());
+    record.page().nextDueMs = Math.min(record.page().nextDueMs, checkMs);
+    nextDueMs = Math.min(nextDueMs, checkMs);
+  }
+
+  /** Makes the next {@link #releaseDue} check the page of this offset. */
+  void checkAgain(long offset) {
+    pages.get(indexOfPage(offset)).nextDueMs = 0;
+    nextDueMs = 0;
   }
 
   /** Returns a wall-clock time before which no delayed record is due. */
@@ -364,14 +388,14 @@ final class PendingRecords {
    * the stored pages that start within its range, so the records that such a page had beyond that
    * range must be written first.
    */
-  List<SharePage> takeChanges(ShareSettings settings) {
+  List<SharePage> takeChanges(Function<Page, ByteBuffer> encoder) {
     settle();
     List<SharePage> changes = new ArrayList<>();
     long to = Long.MAX_VALUE;
     for (Page page : pages.reversed()) {
       if (page.isDirty) {
         page.isDirty = false;
-        changes.add(new SharePage(page.from, to, PageCodec.encode(page, settings)));
+        changes.add(new SharePage(page.from, to, encoder.apply(page)));
       }
       to = page.from;
     }
@@ -392,6 +416,7 @@ final class PendingRecords {
     }
     pages = merged;
     opened = null;
+    known = counts.unscanned > 0 ? known : KnownRecords.NONE;
   }
 
   /** A large page absorbs only a similar one, so that a record is encoded only a few times. */
@@ -435,7 +460,7 @@ final class PendingRecords {
   }
 
   long sizeBytes(boolean keyOrder) {
-    long bytes = 0;
+    long bytes = known.sizeBytes();
     for (Page page : pages) {
       bytes += page.sizeBytes(keyOrder);
     }

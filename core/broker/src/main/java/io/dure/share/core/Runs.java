@@ -82,6 +82,14 @@ final class Runs {
     return dead;
   }
 
+  /** Returns the offset of the first record that is not dead, or {@link Long#MAX_VALUE}. */
+  long firstPending() {
+    long[] found = {Long.MAX_VALUE};
+    forEach((start, _, code, _) ->
+        found[0] = RecordCode.state(code).isPending() ? Math.min(found[0], start) : found[0]);
+    return found[0];
+  }
+
   /** Returns whether all records are between these offsets, of which the second is exclusive. */
   boolean isWithin(long from, long to) {
     return first >= from && end <= to;

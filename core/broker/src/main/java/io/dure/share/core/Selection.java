@@ -84,6 +84,25 @@ public final class Selection {
     return records.size() > before;
   }
 
+  /**
+   * Sets available records aside, because the log cannot provide them now. They are available again
+   * by {@code untilMs}, a wall-clock time.
+   *
+   * @param to the offset (exclusive) up to which this concerns all records
+   * @param onlyRun whether it ends with the consecutive offsets from {@link #nextOffset} on
+   */
+  public void postpone(long to, boolean onlyRun, long untilMs) {
+    PendingRecord next = window.records.nextAvailable(position);
+    while (next != null && next.offset() < to) {
+      window.records.delay(next, untilMs);
+      position = next.offset() + 1;
+      next = window.records.nextAvailable(position);
+      if (onlyRun && next != null && next.offset() > position) {
+        return;
+      }
+    }
+  }
+
   private boolean admits(PendingRecord record) {
     boolean isSuspect =
         record.is(PendingRecord.Flag.UNANSWERED)

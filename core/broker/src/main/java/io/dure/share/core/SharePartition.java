@@ -30,6 +30,11 @@ public final class SharePartition {
   private long lapOffset;
   private long lapEnd;
   private long incomplete;
+  private boolean hasDelivered;
+  private boolean storesKnownRecords;
+
+  /** Initially true, so that the stored due times are discarded only if it turns out false. */
+  private boolean readsTimes = true;
 
   /** The offset from which every dead record is known; empty while none can be stored. */
   private Optional<Long> deadFrom;
@@ -75,6 +80,40 @@ public final class SharePartition {
     settings = changed;
   }
 
+  /**
+   * Sets the properties of the topic and the cluster.
+   *
+   * @param hasTimes whether records can have delivery times
+   * @param storesKnown whether pages may have {@link KnownRecords}
+   */
+  public void configure(boolean hasTimes, boolean storesKnown) {
+    storesKnownRecords = storesKnown;
+    if (hasTimes != readsTimes) {
+      readsTimes = hasTimes;
+      window.invalidate();
+    }
+  }
+
+  public boolean readsTimes() {
+    return readsTimes;
+  }
+
+  /**
+   * Scans the next record without the log, if its page has described it. Returns empty otherwise,
+   * and else the result of {@link Window#onRecord}.
+   */
+  public Optional<Boolean> scanKnownRecord() {
+    return records
+        .known
+        .find(window.scanOffset(), KnownRecords.mode(settings, readsTimes))
+        .map(it -> window.onHashedRecord(it.offset(), it.key(), it.dueMs()));
+  }
+
+  /** Ends the {@linkplain Selection#postpone postponement} of the records around an offset. */
+  public void resume(long offset) {
+    records.checkAgain(offset);
+  }
+
   /** Ends the locks that have expired, and makes the records available that are due. */
   public void onTime(Moment now) {
     window.setTime(now.wallMs());
@@ -92,6 +131,11 @@ public final class SharePartition {
   /** Returns whether a fetch would acquire a record. */
   public boolean canDeliver() {
     return records.counts.available > 0 && freeLocks() > 0;
+  }
+
+  /** Returns whether a member has acquired a record since the state was loaded. */
+  public boolean hasDelivered() {
+    return hasDelivered;
   }
 
   public boolean hasLocks() {
@@ -153,6 +197,7 @@ public final class SharePartition {
       Check.that(!record.is(PendingRecord.Flag.HAS_PREDECESSOR), "a record overtakes its key");
       record.setLastDeliverySize(selection.records.size());
     }
+    hasDelivered = true;
     lapOffset = selection.records.getLast().offset() + 1;
     return lock(memberId, selection.records, selection.isIsolating(), now);
   }
@@ -283,8 +328,13 @@ public final class SharePartition {
 
   /** Returns the first dead letters that are not committed yet. */
   public List<DeadLetter> deadLetters(int max) {
+    return deadLetters(0, max);
+  }
+
+  /** Like {@link #deadLetters(int)}, for the records from an offset on. */
+  public List<DeadLetter> deadLetters(long from, int max) {
     List<DeadLetter> letters = new ArrayList<>();
-    PendingRecord next = records.nextArchiving(0);
+    PendingRecord next = records.nextArchiving(from);
     while (next != null && letters.size() < max) {
       DeadLetter.Cause cause =
           switch (next.state()) {
@@ -357,7 +407,10 @@ public final class SharePartition {
             return true;
           });
     }
-    return records.takeChanges(settings);
+    int mode = KnownRecords.mode(settings, readsTimes);
+    return records.takeChanges(page ->
+        PageCodec.encode(
+            page, settings, storesKnownRecords ? records.known.of(page, mode) : KnownRecords.NONE));
   }
 
   public ShareSummary summary() {
@@ -400,6 +453,7 @@ public final class SharePartition {
 
   /** Shelves all records that no member holds. The scan reads them again when they are needed. */
   public void giveBack() {
+    records.known = KnownRecords.NONE;
     window.restartScan();
     records.settle();
   }

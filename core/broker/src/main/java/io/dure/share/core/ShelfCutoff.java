@@ -23,7 +23,7 @@ final class ShelfCutoff {
     this.records = records;
     this.chains = chains;
     // Reading many delayed records ahead of their time would hold up the due ones.
-    this.cutoffMs = summary.delayed() >= MAX_DELAYED && !keyOrder ? 0 : Long.MAX_VALUE;
+    this.cutoffMs = summary.delayed() > KnownRecords.MAX_STORED && !keyOrder ? 0 : Long.MAX_VALUE;
   }
 
   /** Returns the latest due time (inclusive) of a record that is not shelved. */

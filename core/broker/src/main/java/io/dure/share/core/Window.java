@@ -6,6 +6,7 @@ import io.dure.share.core.PendingRecord.Flag;
 import io.dure.share.core.ShelvedKeys.Answer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The scanned part of a share-partition. It decides when a pending record is available: when the
@@ -46,6 +47,7 @@ public final class Window {
   private int roomForNew = Integer.MAX_VALUE;
   private boolean lacksRoom;
   private long logStart;
+  private long localStart;
   private long deleted;
   private long wallMs;
 
@@ -136,9 +138,8 @@ public final class Window {
   /** Returns the offset at which the scan continues. */
   public long scanOffset() {
     if (isRescanning && scanned != searched) {
-      // With key order, the scan must see the keys of the records that stay shelved.
-      long dueMs = keyOrder ? Long.MAX_VALUE : cutoff.lastKeptMs(wallMs);
-      scanned = Math.min(end, records.nextToRead(searched, Math.max(scanned, logStart), dueMs));
+      long from = Math.max(scanned, logStart);
+      scanned = Math.min(end, records.nextToRead(searched, from, this::keptMs));
       searched = scanned;
       if (scanned == end) {
         isRescanning = false;
@@ -146,6 +147,32 @@ public final class Window {
       }
     }
     return scanned;
+  }
+
+  /** Returns the latest due time for which the scan reads a page. */
+  private long keptMs(Page page) {
+    if (keyOrder) {
+      return Long.MAX_VALUE; // the scan must see the keys of the records that stay shelved
+    }
+    return page.from < localStart ? wallMs : cutoff.lastKeptMs(wallMs);
+  }
+
+  /**
+   * Leaves the pending records up to {@code to} (exclusive) to a later scan, because the log cannot
+   * provide them now. Returns false if later records depend on them, or are not pending yet.
+   */
+  public boolean passOver(long to, long untilMs) {
+    boolean isPossible = !keyOrder && isRescanning();
+    if (isPossible) {
+      records.wakeAt(scanned, to, untilMs);
+      scanned = Math.min(end, to);
+    }
+    return isPossible;
+  }
+
+  /** Returns the end (exclusive) of the pending records that share a page with an offset. */
+  public long endOfPage(long offset) {
+    return records.endOfPage(offset);
   }
 
   /** Returns whether the scan has yet to pass records that are already pending. */
@@ -187,7 +214,7 @@ public final class Window {
   }
 
   /** Reads all records again, because a setting has changed their keys, times or visibility. */
-  public void invalidate() {
+  void invalidate() {
     restartScan();
     records.forgetDueTimes();
   }
@@ -216,6 +243,12 @@ public final class Window {
    * @param deliveryMs the wall-clock time before which the record is hidden, or 0
    */
   public boolean onRecord(long offset, Optional<ByteBuffer> key, long deliveryMs) {
+    OptionalLong hash =
+        key.isPresent() ? OptionalLong.of(KeyChains.hash(key.get())) : OptionalLong.empty();
+    return onHashedRecord(offset, hash, deliveryMs);
+  }
+
+  boolean onHashedRecord(long offset, OptionalLong key, long deliveryMs) {
     onNoRecords(offset, true);
     if (offset < scanOffset()) {
       return true;
@@ -228,7 +261,7 @@ public final class Window {
     boolean isHeld = known != null && known.state() != RecordState.UNSCANNED;
     boolean hasOwnTime = known != null && (known.failures() > 0 || known.is(Flag.EXPEDITED));
     long dueMs = known != null && hasOwnTime ? known.dueMs() : deliveryMs;
-    long hash = key.isPresent() ? KeyChains.hash(key.get()) : 0;
+    long hash = key.orElse(0);
     Answer follows = key.isPresent() ? shelvedKeys.find(hash) : Answer.NO;
     boolean stays = follows != Answer.NO || (!isHeld && cutoff.shelves(dueMs, wallMs));
     if (known == null || !(stays || isHeld)) {
@@ -304,6 +337,11 @@ public final class Window {
     }
     scanned = Math.max(scanned, to);
     end = Math.max(end, to);
+  }
+
+  /** Sets the first offset on the disk. Earlier records are read only when they are due. */
+  public void onLocalStart(long offset) {
+    localStart = offset > logStart ? offset : 0;
   }
 
   /** Counts and drops the waiting records below the log start offset, and drops the dead ones. */
@@ -410,7 +448,7 @@ public final class Window {
     } else if (record.is(Flag.HAS_PREDECESSOR)) {
       record.setState(RecordState.BLOCKED);
     } else if (record.dueMs() > wallMs) {
-      records.delay(record);
+      records.delay(record, record.dueMs());
     } else {
       record.setState(RecordState.AVAILABLE);
     }

@@ -18,25 +18,28 @@ public final class ConsumerBatches {
   private ConsumerBatches() {}
 
   /**
-   * Returns the batches for a consumer at {@code offset}, or a slice that is still loading.
+   * Returns the batches for a consumer at {@code offset}, or empty if the last call of {@code log}
+   * has.
    *
    * @param end the offset up to which the consumer may read (exclusive)
-   * @param log returns complete batches below {@code end}, from the one that contains an offset
+   * @param log returns complete batches below {@code end}, from the one that contains an offset, or
+   *     empty while they are being loaded
    */
-  public static LogSlice read(long offset, long end, LongFunction<LogSlice> log) {
-    LogSlice slice = log.apply(offset);
-    while (slice.sizeBytes() > 0) {
+  public static Optional<LogSlice> read(
+      long offset, long end, LongFunction<Optional<LogSlice>> log) {
+    Optional<LogSlice> read = log.apply(offset);
+    while (read.isPresent() && read.get().sizeBytes() > 0) {
+      LogSlice slice = read.get();
       Optional<LogSlice> selected = select(slice);
       if (selected.isPresent() && (slice.end() >= end || !endsBefore(slice, offset))) {
-        return selected.get();
+        return selected;
       }
-      LogSlice next = log.apply(slice.end());
-      if (next.sizeBytes() == 0 && !next.isLoading()) {
-        return lastBatch(slice);
+      read = log.apply(slice.end());
+      if (read.isPresent() && read.get().sizeBytes() == 0) {
+        return Optional.of(lastBatch(slice));
       }
-      slice = next;
     }
-    return slice;
+    return read;
   }
 
   /** Applies the rule to one slice. Returns empty if all of its batches are empty. */

@@ -24,15 +24,6 @@ public record LogSlice(
     return new LogSlice(NoFile.INSTANCE, 0, 0, offset, offset);
   }
 
-  /** Returns an empty slice in place of remote records that have not been downloaded yet. */
-  public static LogSlice loadingAt(long offset) {
-    return new LogSlice(NoFile.LOADING, 0, 0, offset, offset);
-  }
-
-  public boolean isLoading() {
-    return NoFile.LOADING.equals(file);
-  }
-
   /** Copies the batches to the heap. */
   public ByteBuffer bytes() {
     ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);

@@ -6,8 +6,7 @@ import java.nio.channels.WritableByteChannel;
 
 /** The file of an empty {@link LogSlice}. It has no content and cannot be written. */
 enum NoFile implements DiskFile {
-  INSTANCE,
-  LOADING;
+  INSTANCE;
 
   @Override
   public long size() {

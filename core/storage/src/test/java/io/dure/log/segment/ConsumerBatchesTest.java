@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -43,7 +44,7 @@ class ConsumerBatchesTest {
       List<Long> records = log.records.stream().filter(it -> it < end).toList();
 
       for (long offset = 0; offset <= end; offset++) {
-        consume("seed " + seed, offset, end, records, it -> log.read(it, maxBytes, end));
+        consume("seed " + seed, offset, end, records, it -> log.load(it, maxBytes, end));
       }
     }
   }
@@ -64,21 +65,23 @@ class ConsumerBatchesTest {
       assertThat(records).as("the log is compacted").hasSizeLessThan((int) end / 2);
 
       for (long offset = 0; offset <= end; offset++) {
-        consume("seed " + seed, offset, end, records, it -> log.read(it, maxBytes, end));
+        consume(
+            "seed " + seed, offset, end, records, it -> Optional.of(log.read(it, maxBytes, end)));
       }
     }
   }
 
   /** Reads to the end as a consumer does, and checks each response and the records received. */
   private static void consume(
-      String name, long start, long end, List<Long> records, LongFunction<LogSlice> log) {
+      String name, long start, long end, List<Long> records, LongFunction<Optional<LogSlice>> log) {
     List<Long> received = new ArrayList<>();
     long offset = start;
     while (offset < end) {
-      LogSlice slice = ConsumerBatches.read(offset, end, log);
-      if (slice.isLoading()) {
+      Optional<LogSlice> loaded = ConsumerBatches.read(offset, end, log);
+      if (loaded.isEmpty()) {
         continue;
       }
+      LogSlice slice = loaded.get();
       String read = "%s, offset %d".formatted(name, offset);
       String kinds = kindsIn(slice);
       List<Long> found = offsetsIn(slice, offset);
@@ -223,12 +226,15 @@ class ConsumerBatchesTest {
       return BatchFormat.endOffset(batches.get(random.nextInt(batches.size())), 0);
     }
 
-    LogSlice read(long offset, int maxBytes, long limit) {
+    Optional<LogSlice> load(long offset, int maxBytes, long limit) {
+      return offset < limit && loading.remove(offset)
+          ? Optional.empty()
+          : Optional.of(read(offset, maxBytes, limit));
+    }
+
+    private LogSlice read(long offset, int maxBytes, long limit) {
       if (offset >= limit) {
         return LogSlice.emptyAt(offset);
-      }
-      if (loading.remove(offset)) {
-        return LogSlice.loadingAt(offset);
       }
       ByteBuffer bytes = ByteBuffer.allocate(4_096);
       long reached = offset;

@@ -10,21 +10,18 @@ import io.dure.base.PartitionId;
 import io.dure.base.StepException;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.operation.Permission;
-import io.dure.log.format.BatchFormat;
-import io.dure.log.segment.LogSlice;
 import io.dure.metadata.TopicImage;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest.DescribeTiers;
 import io.dure.rpc.BackupRequest.MeasureTiers;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
-import io.dure.runtime.partition.api.LeaderLog;
-import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.LogReading;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.ResourceType;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,10 +37,7 @@ public record TierReports(BackupServices services, RecentProblems problems) {
   private static final long TIMEOUT_MS = 1_500;
 
   private static final int CONCURRENT_PARTITIONS = 64;
-  private static final int MAX_UNDATED_BATCHES = 16;
-
-  /** A producer's clock may be ahead by this much. */
-  private static final long MAX_CLOCK_SKEW_MS = 60_000;
+  private static final long AGE_TIMEOUT_MS = 1_000;
 
   private static final DescribeTiers.Response NONE = new DescribeTiers.Response(Map.of());
 
@@ -115,17 +109,18 @@ public record TierReports(BackupServices services, RecentProblems problems) {
             services.partitions().locate(id, new Locate.Uploaded(false), -1, services.home(), done);
     return located.then(outcome -> {
       long offset = outcome instanceof LocateOutcome.Found found ? found.offset() : -1;
-      long wallMs = services.wallMs();
       Optional<StepException> problem = problems.of(id);
-      return services.onLog(
-          id,
-          log ->
-              new TierUsage(
-                  log.sizeBytes(),
-                  log.remoteRange().sizeBytes(),
-                  services.partitions().leaderLog(id).flatMap(it -> ageMs(it, offset, wallMs)),
-                  problem.map(StepException::text),
-                  problem.flatMap(TierReports::lost)));
+      return ageMs(id, offset)
+          .then(ageMs ->
+              services.onLog(
+                  id,
+                  log ->
+                      new TierUsage(
+                          log.sizeBytes(),
+                          log.remoteRange().sizeBytes(),
+                          ageMs,
+                          problem.map(StepException::text),
+                          problem.flatMap(TierReports::lost))));
     });
   }
 
@@ -135,31 +130,17 @@ public record TierReports(BackupServices services, RecentProblems problems) {
         : Optional.empty();
   }
 
-  /**
-   * Returns the age of the first batch from {@code offset} on, which is 0 only if there is none. A
-   * timestamp that is missing or in the future says nothing, so a later batch is used instead.
-   */
-  private static Optional<Long> ageMs(LeaderLog log, long offset, long wallMs) {
+  private Async<Optional<Long>> ageMs(PartitionId id, long offset) {
     if (offset < 0) {
-      return Optional.empty();
+      return Async.of(Optional.empty());
     }
-    long next = Math.max(offset, log.startOffset());
-    int undated = 0;
-    while (next < log.highWatermark() && undated < MAX_UNDATED_BATCHES) {
-      LogSlice slice = log.read(next, 1, Isolation.READ_UNCOMMITTED).slice();
-      if (slice.sizeBytes() == 0) {
-        return Optional.empty();
-      } else if (!slice.isEmptyBatch()) {
-        ByteBuffer header = ByteBuffer.allocate(BatchFormat.HEADER_BYTES);
-        slice.file().read(slice.position(), header);
-        long timeMs = BatchFormat.firstTimestamp(header, 0);
-        if (timeMs >= 0 && timeMs <= wallMs + MAX_CLOCK_SKEW_MS) {
-          return Optional.of(Math.max(1, wallMs - timeMs));
-        }
-        undated++;
-      }
-      next = slice.end();
-    }
-    return undated == 0 ? Optional.of(0L) : Optional.empty();
+    var age = new BatchAge(offset, services.wallMs());
+    Partitions partitions = services.partitions();
+    return (done, _) ->
+        partitions
+            .loopOf(id)
+            .execute(() ->
+                LogReading.run(partitions, id, AGE_TIMEOUT_MS, age)
+                    .andAlways(() -> services.home().execute(() -> done.accept(age.ms()))));
   }
 }

@@ -12,7 +12,6 @@ import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
 import io.dure.base.StepException;
 import io.dure.config.BackupKeys;
-import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.runtime.loop.Async;
@@ -110,10 +109,9 @@ public final class RemoteCache {
   }
 
   /** See {@link RemoteLogs#read}. The headers are read outside the lock. */
-  public Batches read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
+  public Optional<Batches> read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
     return pieceAt(id, spans, offset)
-        .map(it -> new Batches(it.slice(offset, maxBytes), it.piece().aborted()))
-        .orElseGet(() -> new Batches(LogSlice.loadingAt(offset), List.of()));
+        .map(it -> new Batches(it.slice(offset, maxBytes), it.piece().aborted()));
   }
 
   private synchronized Optional<CachedPiece> pieceAt(

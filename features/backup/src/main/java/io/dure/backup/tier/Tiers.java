@@ -33,7 +33,7 @@ public final class Tiers implements RemoteLogs {
   }
 
   @Override
-  public Batches read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
+  public Optional<Batches> read(PartitionId id, List<Span> spans, long offset, int maxBytes) {
     return cache.read(id, spans, offset, maxBytes);
   }
 

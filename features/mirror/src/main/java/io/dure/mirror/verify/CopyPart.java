@@ -1,7 +1,7 @@
 package io.dure.mirror.verify;
 
-import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
+import io.dure.base.StepException;
 import io.dure.config.TopicKeys;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.ClusterImage;
@@ -11,10 +11,13 @@ import io.dure.metadata.TopicSettings;
 import io.dure.mirror.core.LogComparison;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.model.CopySeal;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,22 +37,40 @@ record CopyPart(
     boolean compacted,
     boolean writtenSince,
     LogComparison.Side side) {
+  private static final long LOAD_TIMEOUT_MS = 10_000;
 
   /**
-   * Reads the log. Must be called on the partition's event loop. Returns empty if this node is not
-   * the leader or the read fails.
+   * Reads the log. The step must be started on the partition's event loop, and completes there.
    *
    * @param offset the first offset to read, or -1 to read no batches
    */
-  static Optional<CopyPart> read(
+  static Async<CopyPart> read(
       MirrorServices services, PartitionId id, long offset, int maxBytes, boolean readCommitted) {
+    List<CopyPart> read = new ArrayList<>();
+    LogReading.Reader reader =
+        log -> {
+          switch (batches(log, offset, maxBytes, readCommitted)) {
+            case ReadOutcome.Loading loading -> {
+              return Optional.of(loading);
+            }
+            case ReadOutcome.Found found -> of(services, id, log, side(found)).ifPresent(read::add);
+          }
+          return Optional.empty();
+        };
+    return LogReading.run(services.partitions(), id, LOAD_TIMEOUT_MS, reader)
+        .map(_ ->
+            read.stream()
+                .findFirst()
+                .orElseThrow(() -> new StepException("The topic is no longer mirrored.")));
+  }
+
+  private static Optional<CopyPart> of(
+      MirrorServices services, PartitionId id, LeaderLog log, LogComparison.Side side) {
     ClusterImage image = services.cluster().image();
-    Optional<LeaderLog> found = services.partitions().leaderLog(id);
     Optional<TopicImage> topic = image.topic(id.topic());
-    if (found.isEmpty() || topic.isEmpty() || image.mirrors().topic(id.topic()).isEmpty()) {
+    if (topic.isEmpty() || image.mirrors().topic(id.topic()).isEmpty()) {
       return Optional.empty();
     }
-    LeaderLog log = found.get();
     MirroredPartition state = image.mirrors().partition(id);
     Optional<CopySeal> seal = image.mirrors().finalSeal(id);
     long end = seal.map(CopySeal::end).orElse(log.highWatermark());
@@ -63,35 +84,28 @@ record CopyPart(
     var settings =
         TopicSettings.effective(
             topic.get(), image, services.cluster().self(), services.settings().staticDefaults());
-    try {
-      return Optional.of(
-          new CopyPart(
-              log.startOffset(),
-              end,
-              Math.min(firstOpen, log.visibleEnd(Isolation.READ_COMMITTED)),
-              end >= state.origin().orElse(0L) ? state.epochs().lastAt(end) : -1,
-              settings.get(TopicKeys.CLEANUP_POLICY).contains("compact"),
-              log.highWatermark() > end,
-              batches(log, offset, maxBytes, readCommitted)));
-    } catch (DiskException e) {
-      return Optional.empty();
-    }
+    return Optional.of(
+        new CopyPart(
+            log.startOffset(),
+            end,
+            Math.min(firstOpen, log.visibleEnd(Isolation.READ_COMMITTED)),
+            end >= state.origin().orElse(0L) ? state.epochs().lastAt(end) : -1,
+            settings.get(TopicKeys.CLEANUP_POLICY).contains("compact"),
+            log.highWatermark() > end,
+            side));
   }
 
-  private static LogComparison.Side batches(
+  private static ReadOutcome.InLog batches(
       LeaderLog log, long offset, int maxBytes, boolean readCommitted) {
-    if (offset < 0 || offset > log.highWatermark()) {
-      return new LogComparison.Side(ByteBuffer.allocate(0), List.of());
-    }
-    ReadOutcome.Found found =
-        log.read(
-            Math.max(offset, log.startOffset()),
-            maxBytes,
-            readCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED);
+    long end = log.highWatermark();
+    return log.read(
+        offset < 0 ? end : Math.clamp(offset, Math.min(log.startOffset(), end), end),
+        maxBytes,
+        readCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED);
+  }
+
+  private static LogComparison.Side side(ReadOutcome.Found found) {
     LogSlice slice = found.slice();
-    if (slice.isLoading()) {
-      throw new DiskException("the records are still being loaded from tiered storage");
-    }
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     if (slice.sizeBytes() > 0) {
       slice.file().read(slice.position(), bytes);

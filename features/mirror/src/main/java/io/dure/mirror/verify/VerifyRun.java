@@ -324,15 +324,11 @@ final class VerifyRun {
     services
         .partitions()
         .loopOf(id)
-        .execute(() -> {
-          Optional<CopyPart> part = CopyPart.read(services, id, offset, maxBytes, readCommitted);
-          services
-              .home()
-              .execute(() ->
-                  part.ifPresentOrElse(
-                      then,
-                      () -> fail("The partition's leader has changed or cannot read its log.")));
-        });
+        .execute(() ->
+            CopyPart.read(services, id, offset, maxBytes, readCommitted)
+                .run(
+                    part -> services.home().execute(() -> then.accept(part)),
+                    e -> services.home().execute(() -> fail(e.text()))));
   }
 
   private void differ(String detail) {

@@ -10,7 +10,6 @@ import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +22,23 @@ final class BatchIterator {
 
   private static final int MAX_READ_BYTES = 1 << 20;
 
+  /** What the log has at an offset. */
+  sealed interface Next {}
+
+  /** The offset is at or after the end of the visible log. */
+  record End() implements Next {}
+
+  /** The batch is not in memory yet. */
+  record Waiting(ReadOutcome.Loading loading) implements Next {}
+
   /**
    * A batch in the log.
    *
    * @param records the number of records; less than the number of offsets after compaction
    * @param isAborted whether its transaction is aborted; false unless the reader skips those
    */
-  record Batch(LogSlice slice, int records, long crc, boolean isMarker, boolean isAborted) {
+  record Batch(LogSlice slice, int records, long crc, boolean isMarker, boolean isAborted)
+      implements Next {
     ByteBuffer read() {
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
       slice.file().read(slice.position(), bytes);
@@ -46,7 +55,6 @@ final class BatchIterator {
   private final Isolation isolation;
   private @Nullable Read current;
   private int readBytes = MIN_READ_BYTES;
-  private boolean isLoading;
 
   BatchIterator(LeaderLog log, Isolation isolation) {
     this.log = log;
@@ -54,31 +62,25 @@ final class BatchIterator {
   }
 
   /**
-   * Returns the first batch that ends after {@code offset}, or empty at the end of the visible log.
+   * Looks for the first batch that ends after {@code offset}.
    *
    * @param offset at least the log start offset, and at least the end of the previous batch
    */
-  Optional<Batch> seek(long offset) {
-    Optional<Batch> batch = seekLoaded(offset);
-    if (batch.isEmpty() && isLoading) {
-      throw new DiskException("they are still being loaded from tiered storage");
-    }
-    return batch;
-  }
-
-  /** Like {@link #seek}, but also returns empty while a remote batch is being loaded. */
-  Optional<Batch> seekLoaded(long offset) {
+  Next at(long offset) {
     Read read = current;
     if (read == null || offset >= read.slice().end()) {
       boolean continues = read != null && offset == read.slice().end();
       readBytes = continues ? Math.min(2 * readBytes, MAX_READ_BYTES) : MIN_READ_BYTES;
-      ReadOutcome.Found found = log.read(offset, readBytes, isolation);
-      LogSlice slice = found.slice();
-      isLoading = slice.isLoading();
-      if (slice.sizeBytes() == 0) {
-        return Optional.empty();
+      switch (log.read(offset, readBytes, isolation)) {
+        case ReadOutcome.Loading loading -> {
+          return new Waiting(loading);
+        }
+        case ReadOutcome.Found found when found.slice().sizeBytes() == 0 -> {
+          return new End();
+        }
+        case ReadOutcome.Found found ->
+            read = new Read(found.slice(), found.aborted(), found.slice().cursor());
       }
-      read = new Read(slice, found.aborted(), slice.cursor());
       current = read;
     }
     BatchCursor cursor = read.cursor().seek(offset);
@@ -92,8 +94,7 @@ final class BatchIterator {
     int records = cursor.records();
     boolean isMarker = BatchFormat.isControl(cursor.header(), cursor.headerAt());
     long crc = BatchFormat.crcOf(cursor.header(), cursor.headerAt());
-    return Optional.of(
-        new Batch(slice, records, crc, isMarker, !isMarker && isAborted(cursor, read.aborted())));
+    return new Batch(slice, records, crc, isMarker, !isMarker && isAborted(cursor, read.aborted()));
   }
 
   private static boolean isAborted(BatchCursor cursor, List<AbortedTxn> aborted) {

@@ -2,6 +2,7 @@ package io.dure.share.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.base.DiskException;
 import io.dure.broker.coordinator.CoordinatorCore;
 import io.dure.config.TopicKeys;
 import io.dure.log.format.BatchBuilder;
@@ -14,6 +15,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.DeadLetter;
 import io.dure.share.host.BatchIterator.Batch;
 import java.nio.ByteBuffer;
@@ -94,26 +96,33 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     return incomplete;
   }
 
-  /** Returns the batch, or empty if all of its letters are omitted. */
-  Optional<ByteBuffer> build(LeaderLog log) {
-    if (copies || holdsDeadLetters) {
-      read(log);
-    } else {
+  /**
+   * Adds the letters whose records are in memory, up to the first that is not. Returns the records
+   * that this one needs.
+   *
+   * @throws DiskException if the log cannot be read; the earlier letters remain added
+   */
+  Optional<Loading> read(LeaderLog log) {
+    if (!copies && !holdsDeadLetters) {
       while (hasNext()) {
         add(Optional.empty(), Optional.empty(), headers(List.of()));
       }
     }
-    return finish();
-  }
-
-  private void read(LeaderLog log) {
     var batches = new BatchIterator(log, Isolation.READ_UNCOMMITTED);
     addMissing(log.startOffset());
     while (hasNext() && readBytes < MAX_READ_BYTES) {
-      Optional<Batch> batch = batches.seek(next().offset());
-      batch.ifPresent(it -> addFrom(it.read()));
-      addMissing(batch.map(it -> it.slice().end()).orElse(Long.MAX_VALUE));
+      switch (batches.at(next().offset())) {
+        case BatchIterator.Waiting(Loading loading) -> {
+          return Optional.of(loading);
+        }
+        case BatchIterator.End _ -> addMissing(Long.MAX_VALUE);
+        case Batch batch -> {
+          addFrom(batch.read());
+          addMissing(batch.slice().end());
+        }
+      }
     }
+    return Optional.empty();
   }
 
   /** Adds the letters of the records in a batch of the source. */
@@ -124,6 +133,7 @@ final class DeadLetterBatch implements RecordWalk.Reader {
     RecordWalk.walkBounded(source, next().offset(), this);
   }
 
+  /** Returns the batch, or empty if it has no letter. */
   Optional<ByteBuffer> finish() {
     if (isEmpty) {
       return Optional.empty();

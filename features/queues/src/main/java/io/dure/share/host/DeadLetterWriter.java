@@ -13,7 +13,9 @@ import io.dure.rpc.PeerRequest;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.DeadLetter;
 import io.dure.share.core.SharePartition;
 import io.dure.share.core.ShareSettings;
@@ -51,22 +53,27 @@ final class DeadLetterWriter {
   private final ShareKey key;
   private final SharePartition core;
   private final StateWriter writer;
-  private final Runnable onArchived;
+  private final Runnable onProgress;
+  private final Obstacle obstacle;
   private Optional<Failure> failure = Optional.empty();
   private Optional<String> problem = Optional.empty();
   private boolean isWriting;
+
+  /** The offset from which the next attempt takes letters, because earlier ones are unreadable. */
+  private long from;
 
   DeadLetterWriter(
       ShareServices services,
       ShareKey key,
       SharePartition core,
       StateWriter writer,
-      Runnable onArchived) {
+      Runnable onProgress) {
     this.services = services;
     this.key = key;
     this.core = core;
     this.writer = writer;
-    this.onArchived = onArchived;
+    this.onProgress = onProgress;
+    this.obstacle = new Obstacle(services.clock(), this::onLoaded);
   }
 
   /** Returns why dead letters cannot be written. */
@@ -78,11 +85,14 @@ final class DeadLetterWriter {
   void writeNext() {
     if (isWriting
         || !core.hasDeadLetters()
+        || isLeftToSource()
         || failure.filter(it -> services.clock().nowMs() < it.retryMs()).isPresent()) {
       return;
     }
     isWriting = true;
-    List<DeadLetter> letters = core.deadLetters(MAX_LETTERS);
+    List<DeadLetter> later = core.deadLetters(from, MAX_LETTERS);
+    List<DeadLetter> letters = later.isEmpty() ? core.deadLetters(MAX_LETTERS) : later;
+    from = 0;
     writer.confirm(result -> {
       if (result != StateWriter.Result.COMMITTED) {
         isWriting = false;
@@ -90,6 +100,12 @@ final class DeadLetterWriter {
         write(letters);
       }
     });
+  }
+
+  /** The source of a mirror writes the dead letters of a copied state, until the switch. */
+  private boolean isLeftToSource() {
+    return !core.hasDelivered()
+        && services.cluster().image().mirrors().isReadOnly(key.partition().topic());
   }
 
   /** Takes the settings and their author from the same image, so that they belong together. */
@@ -124,19 +140,38 @@ final class DeadLetterWriter {
     var batch =
         new DeadLetterBatch(
             key, source.get(), settings.copiesRecord(), letters, maxBytes, services.now().wallMs());
-    Optional<ByteBuffer> bytes;
-    try {
-      bytes = batch.build(log.get());
-    } catch (DiskException e) {
-      fail("The records cannot be read: " + e.getMessage());
+    Optional<String> unread = read(batch, log.get());
+    if (unread.isPresent() && batch.letters().isEmpty()) {
+      from = Math.max(letters.getFirst().offset() + 1, log.get().localStartOffset());
+      fail(unread.get());
       return;
     }
+    Optional<ByteBuffer> bytes = batch.finish();
     if (bytes.isEmpty()) {
       archive(batch);
       return;
     }
     author.allowance(bytes.get().remaining()).countProduce();
     append(target.get(), bytes.get(), batch);
+  }
+
+  /** Fills a batch, and returns why it has ended early. */
+  private Optional<String> read(DeadLetterBatch batch, LeaderLog log) {
+    try {
+      Optional<Loading> awaited = batch.read(log);
+      awaited.ifPresent(it -> obstacle.onLoading(log, it));
+      return awaited.map(LogReading::late);
+    } catch (DiskException e) {
+      return Optional.of(LogReading.unreadable(e));
+    }
+  }
+
+  /** Ends the backoff, unless the store has been failing. */
+  private void onLoaded() {
+    if (obstacle.isWorthWaiting()) {
+      failure = failure.map(it -> new Failure(it.sinceMs(), Long.MIN_VALUE));
+      onProgress.run();
+    }
   }
 
   private void append(TopicImage topic, ByteBuffer batch, DeadLetterBatch letters) {
@@ -212,7 +247,7 @@ final class DeadLetterWriter {
     problem = Optional.empty();
     core.archive(letters);
     writer.write();
-    onArchived.run();
+    onProgress.run();
   }
 
   private void fail(String reason) {

@@ -6,11 +6,13 @@ import io.dure.base.Moment;
 import io.dure.memory.Budget;
 import io.dure.memory.Reservation;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ApplyRemedy;
 import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareStatus;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.share.core.Acknowledgement;
@@ -62,6 +64,7 @@ final class LoadedPartition {
   private final StateWriter writer;
   private final WindowFeed feed;
   private final DeadLetterWriter deadLetters;
+  private final Obstacle obstacle;
   private final Runnable onChange;
   private final Turn turn = new Turn();
   private ClusterImage configuredFrom = ClusterImage.EMPTY;
@@ -92,7 +95,13 @@ final class LoadedPartition {
     this.writer = new StateWriter(services, key, owner, core, onFenced);
     this.feed = new WindowFeed(services, key, core, writer, memory, this::proceed);
     this.deadLetters = new DeadLetterWriter(services, key, core, writer, this::proceed);
+    this.obstacle = new Obstacle(services.clock(), this::onLoaded);
     writer.write();
+  }
+
+  private void onLoaded() {
+    core.resume(obstacle.offset());
+    proceed();
   }
 
   /** Updates the core's settings, time and log start offset. Returns the log if it is readable. */
@@ -103,12 +112,15 @@ final class LoadedPartition {
       core.configure(services.defaults().forGroup(image, key.groupId()));
       image
           .topic(key.partition().topic())
-          .ifPresent(
-              it -> feed.setReadsTimes(DeliveryTime.isEnabled(services.settingsOf(image, it))));
+          .map(it -> DeliveryTime.isEnabled(services.settingsOf(image, it)))
+          .ifPresent(it -> core.configure(it, FeatureLevel.RELEASE_0_3.isReached(image)));
     }
     core.onTime(now);
     Optional<LeaderLog> log = services.partitions().leaderLog(key.partition());
-    log.ifPresent(it -> core.window().onLogStart(it.startOffset()));
+    if (log.isPresent()) {
+      core.window().onLogStart(log.get().startOffset());
+      core.window().onLocalStart(log.get().localStartOffset());
+    }
     return log;
   }
 
@@ -146,45 +158,82 @@ final class LoadedPartition {
     Moment now = services.now();
     Optional<LeaderLog> log = refresh(now);
     writer.verifyIfDue(now.nowMs());
-    long minLogEnd = 0;
+    Attempt attempt = new Attempt(demand, now);
     if (log.isPresent()
         && !turn.isPaused(now.nowMs())
         && !core.isolatedMembers(now.nowMs()).containsKey(demand.memberId())) {
-      try {
-        feed.scan(log.get(), demand.maxRecords());
-        Selection selection =
-            core.select(
-                demand.maxRecords(), demand.isExact(), demand.rangeRecords(), fetchers.count());
-        if (core.canDeliver()
-            && demand.minBytes() > 1
-            && !SelectedBatches.hasBytes(selection, log.get(), demand.minBytes())) {
-          minLogEnd = log.get().highWatermark() + 1;
-        } else {
-          List<Part> batches =
-              new SelectedBatches(
-                      services.readAhead(), key.partition(), demand, core.settings().keyOrder())
-                  .fill(selection, log.get());
-          if (selection.isIsolating() && !demand.isFirst()) {
-            return new Acquisition.Deferred();
-          }
-          if (!batches.isEmpty()) {
-            Lock lock = core.acquire(demand.memberId(), selection, now);
-            return new Acquisition.Records(
-                batches,
-                selection.ranges(),
-                selection.isIsolating(),
-                grant(demand.memberId(), lock));
-          }
-        }
-      } catch (DiskException e) {
-        return new Acquisition.Failed(RecordRequests.UNREADABLE);
+      Optional<Acquisition> result = attempt.run(log.get());
+      if (result.isPresent()) {
+        return result.get();
       }
     }
-    fetchers.await(demand, caller, minLogEnd);
+    fetchers.await(demand, caller, attempt.minLogEnd);
     if (log.isPresent() && feed.needsScan(1)) {
       feed.awaitRecords();
     }
     return new Acquisition.None();
+  }
+
+  /** One search for the records of a fetch. */
+  private final class Attempt {
+    private final Demand demand;
+    private final Moment now;
+    private boolean hasFailed;
+
+    /** The high watermark from which another attempt may succeed. */
+    long minLogEnd;
+
+    Attempt(Demand demand, Moment now) {
+      this.demand = demand;
+      this.now = now;
+    }
+
+    /** Returns empty if the fetch must wait. It fails only if no record is readable. */
+    Optional<Acquisition> run(LeaderLog log) {
+      try {
+        feed.scan(log, demand.maxRecords());
+      } catch (DiskException _) {
+        hasFailed = true;
+      }
+      Optional<Acquisition> result = Optional.empty();
+      try {
+        result = select(log);
+      } catch (DiskException _) {
+        hasFailed = true;
+      }
+      return result.isEmpty() && hasFailed
+          ? Optional.of(new Acquisition.Failed(RecordRequests.UNREADABLE))
+          : result;
+    }
+
+    private Optional<Acquisition> select(LeaderLog log) {
+      Selection selection =
+          core.select(
+              demand.maxRecords(), demand.isExact(), demand.rangeRecords(), fetchers.count());
+      if (core.canDeliver()
+          && demand.minBytes() > 1
+          && !SelectedBatches.hasBytes(selection, log, demand.minBytes())) {
+        minLogEnd = log.highWatermark() + 1;
+        return Optional.empty();
+      }
+      var selected =
+          new SelectedBatches(
+              services, obstacle, key.partition(), demand, core.settings().keyOrder());
+      List<Part> batches = selected.fill(selection, log);
+      hasFailed |= selected.hasFailed();
+      if (selection.isIsolating() && !demand.isFirst()) {
+        return Optional.of(new Acquisition.Deferred());
+      } else if (batches.isEmpty()) {
+        return Optional.empty();
+      }
+      Lock lock = core.acquire(demand.memberId(), selection, now);
+      return Optional.of(
+          new Acquisition.Records(
+              batches,
+              selection.ranges(),
+              selection.isIsolating(),
+              grant(demand.memberId(), lock)));
+    }
   }
 
   private PendingGrant grant(String memberId, Lock lock) {
@@ -267,17 +316,21 @@ final class LoadedPartition {
     return new DeadSet(core).find(request);
   }
 
-  /** Returns the access to single records for the current task; empty during an election. */
+  /** Returns the access to single records; empty during an election. */
   Optional<RecordRequests> records() {
     onChange.run();
-    return refresh(services.now()).map(log -> new RecordRequests(services, key, core, feed, log));
+    return refresh(services.now())
+        .map(_ -> new RecordRequests(services, key, core, feed, () -> !isClosed));
   }
 
   void remedy(ApplyRemedy request, Consumer<Optional<ShareError>> done) {
-    Optional<ShareError> rejection =
-        records().map(it -> it.apply(request)).orElse(Optional.of(NOT_OWNER));
-    writer.confirm(result -> done.accept(errorOf(result).or(() -> rejection)));
-    proceed();
+    records()
+        .map(it -> it.apply(request))
+        .orElse(Async.of(Optional.of(NOT_OWNER)))
+        .whenDone(rejection -> {
+          writer.confirm(result -> done.accept(errorOf(result).or(() -> rejection)));
+          proceed();
+        });
   }
 
   /** Checks whether an operator has reset or deleted the state, and then runs {@code done}. */
@@ -294,6 +347,7 @@ final class LoadedPartition {
             deadLetters
                 .problem()
                 .or(() -> Optional.of(PAUSED + holder).filter(_ -> turn.isPaused(now.nowMs())))
+                .or(obstacle::problem)
                 .or(() -> log.flatMap(it -> feed.problem(it, holder))))
         .withChoseStart(choseStart);
   }

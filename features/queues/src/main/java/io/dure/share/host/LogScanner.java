@@ -4,6 +4,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.DeliveryTime;
 import io.dure.share.core.SharePartition;
 import io.dure.share.core.ShareSettings;
@@ -26,6 +27,7 @@ final class LogScanner implements RecordWalk.Reader {
   /** A step ends within a batch after this many records, since a header can claim any number. */
   static final int MAX_RECORDS = 32_768;
 
+  private final SharePartition core;
   private final Window window;
   private final Isolation isolation;
   private final boolean readsKeys;
@@ -36,11 +38,12 @@ final class LogScanner implements RecordWalk.Reader {
   /** Whether the step has ended within a batch, whose rest must not be skipped. */
   private boolean isCut;
 
-  LogScanner(SharePartition core, boolean readsTimes) {
+  LogScanner(SharePartition core) {
+    this.core = core;
     this.window = core.window();
     this.isolation = isolationOf(core);
     this.readsKeys = core.settings().keyOrder();
-    this.readsTimes = readsTimes;
+    this.readsTimes = core.readsTimes();
   }
 
   static Isolation isolationOf(SharePartition core) {
@@ -51,21 +54,33 @@ final class LogScanner implements RecordWalk.Reader {
     return settings.readCommitted() ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
   }
 
-  /** Scans batches while {@code isNeeded}, up to the limits of a step or the end of the log. */
-  void run(LeaderLog log, BooleanSupplier isNeeded) {
+  /**
+   * Scans batches while {@code isNeeded}, up to the limits of a step or the end of the log. Returns
+   * the records for which the scan must wait.
+   */
+  Optional<Loading> run(LeaderLog log, BooleanSupplier isNeeded) {
     var batches = new BatchIterator(log, isolation);
     while (!isCut
         && records < STEP_RECORDS
         && decodedBytes < STEP_BYTES
-        && isNeeded.getAsBoolean()) {
+        && isNeeded.getAsBoolean()
+        && window.scanOffset() < log.visibleEnd(isolation)) {
       long from = window.scanOffset();
-      Optional<Batch> batch =
-          from < log.visibleEnd(isolation) ? batches.seekLoaded(from) : Optional.empty();
-      if (batch.isEmpty()) {
-        return;
+      Optional<Boolean> fits = core.scanKnownRecord();
+      if (fits.isPresent()) {
+        records++;
+        isCut = !fits.get();
+        continue;
       }
-      scan(batch.get(), from);
+      switch (batches.at(from)) {
+        case Batch batch -> scan(batch, from);
+        case BatchIterator.End _ -> isCut = true;
+        case BatchIterator.Waiting(Loading loading) -> {
+          return Optional.of(loading);
+        }
+      }
     }
+    return Optional.empty();
   }
 
   private void scan(Batch batch, long from) {

@@ -2,15 +2,19 @@ package io.dure.share.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dure.base.DiskException;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.rpc.QueuedRecord;
 import io.dure.rpc.QueuedRecord.Reason;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest.ListRecords;
 import io.dure.rpc.ShareSummary;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.LogReading;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.DeliveryTime;
 import io.dure.share.core.RecordRemedies;
 import io.dure.share.core.RecordRemedies.Entry;
@@ -26,18 +30,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * Completes what a share-partition knows of its records with their keys and times from the log.
- * Used for one call on the partition's event loop, which throws {@link DiskException} if the log
- * cannot be read.
+ * Used for one step on the partition's event loop, which may wait for the records.
  */
 final class RecordInspector implements RecordWalk.Reader {
   static final int MAX_EXAMINED = 1_024;
   private static final int MAX_READ_BYTES = 8 << 20;
+
+  /** A request can have two reads, and its sender waits for 12 s. */
+  private static final int TIMEOUT_MS = 6_000;
+
+  /** A report does not wait longer for an age. */
+  private static final int AGE_TIMEOUT_MS = 800;
+
   private static final int KEY_BYTES = 256;
 
   /**
@@ -54,7 +64,7 @@ final class RecordInspector implements RecordWalk.Reader {
       long dueMs) {}
 
   private final ShareKey queue;
-  private final LeaderLog log;
+  private final Partitions partitions;
   private final String topic;
   private final boolean keyOrder;
   private final boolean readsTimes;
@@ -62,15 +72,16 @@ final class RecordInspector implements RecordWalk.Reader {
   private final long wallMs;
   private final TreeMap<Long, Entry> wanted = new TreeMap<>();
   private Predicate<Found> visitor = _ -> true;
+  private long position;
   private long readBytes;
   private boolean isStopped;
 
-  RecordInspector(ShareServices services, ShareKey queue, LeaderLog log) {
+  RecordInspector(ShareServices services, ShareKey queue) {
     var image = services.cluster().image();
     var source = image.topic(queue.partition().topic());
     ShareSettings settings = services.defaults().forGroup(image, queue.groupId());
     this.queue = queue;
-    this.log = log;
+    this.partitions = services.partitions();
     this.topic = source.map(it -> it.name()).orElse("");
     this.keyOrder = settings.keyOrder();
     this.readsTimes =
@@ -80,14 +91,16 @@ final class RecordInspector implements RecordWalk.Reader {
   }
 
   /** Returns whether the offset holds a record that the group can receive. */
-  boolean holdsRecord(Entry entry) {
+  Async<Boolean> holdsRecord(Entry entry) {
     wanted.put(entry.offset(), entry);
-    read(_ -> false);
-    return isStopped;
+    return read(TIMEOUT_MS, _ -> false).map(_ -> isStopped);
   }
 
-  /** Lists the first records that are not completed, or only those that block their key. */
-  List<QueuedRecord> list(RecordRemedies core, long end, boolean onlyBlocking, int max) {
+  /**
+   * Lists the first records that are not completed, or only those that block their key. After a
+   * failure, the response has the earlier ones.
+   */
+  Async<ListRecords.Response> list(RecordRemedies core, long end, boolean onlyBlocking, int max) {
     want(core.pending(0, MAX_EXAMINED), end);
     if (onlyBlocking) {
       core.blocking(max).forEach(it -> wanted.put(it.offset(), it));
@@ -95,20 +108,30 @@ final class RecordInspector implements RecordWalk.Reader {
     List<Found> all = new ArrayList<>();
     Map<Long, Long> firstOfKey = new HashMap<>();
     Set<Long> blocking = new HashSet<>();
-    read(found -> {
-      all.add(found);
-      found
-          .keyHash()
-          .map(hash -> firstOfKey.putIfAbsent(hash, found.entry().offset()))
-          .ifPresent(blocking::add);
-      return keyOrder || all.size() < max;
-    });
-    return all.stream()
-        .map(it ->
-            describe(it, it.keyHash().map(firstOfKey::get), blocking.contains(it.entry().offset())))
-        .filter(it -> it.isBlocking() || !onlyBlocking)
-        .limit(max)
-        .toList();
+    Predicate<Found> collect =
+        found -> {
+          all.add(found);
+          found
+              .keyHash()
+              .map(hash -> firstOfKey.putIfAbsent(hash, found.entry().offset()))
+              .ifPresent(blocking::add);
+          return keyOrder || all.size() < max;
+        };
+    Function<Found, QueuedRecord> describe =
+        it ->
+            describe(it, it.keyHash().map(firstOfKey::get), blocking.contains(it.entry().offset()));
+    return read(TIMEOUT_MS, collect)
+        .map(_ -> Optional.<String>empty())
+        .recover(e -> Async.of(Optional.of(e.text())))
+        .map(problem -> {
+          List<QueuedRecord> listed =
+              all.stream()
+                  .map(describe)
+                  .filter(it -> it.isBlocking() || !onlyBlocking)
+                  .limit(max)
+                  .toList();
+          return new ListRecords.Response(problem.filter(_ -> listed.size() < max), listed);
+        });
   }
 
   private QueuedRecord describe(Found found, Optional<Long> firstOfKey, boolean isFollowed) {
@@ -146,9 +169,9 @@ final class RecordInspector implements RecordWalk.Reader {
   }
 
   /** Returns for how long a pending record has been due, if the log shows that it is. */
-  Optional<Long> waitingMs(long offset) {
+  Async<Optional<Long>> waitingMs(long offset) {
     return oldestWaitingMs(List.of(Entry.of(offset, Standing.SHELVED)), Long.MAX_VALUE)
-        .filter(it -> it > 0);
+        .map(age -> age.filter(it -> it > 0));
   }
 
   /**
@@ -158,51 +181,68 @@ final class RecordInspector implements RecordWalk.Reader {
    * @param pending the first pending records that may be due
    * @param end the offset that the scan has reached
    */
-  Optional<Long> oldestWaitingMs(List<Entry> pending, long end) {
+  Async<Optional<Long>> oldestWaitingMs(List<Entry> pending, long end) {
     boolean isAll = want(pending, end);
+    wanted.values().removeIf(it -> it.dueMs().orElse(0L) > wallMs);
     List<Long> ages = new ArrayList<>();
-    try {
-      isAll &=
-          read(found -> {
-            long timestampMs = found.timestampMs().orElse(wallMs);
-            if (found.dueMs() <= wallMs) {
-              ages.add(Math.max(0, wallMs - Math.max(timestampMs, found.dueMs())));
-            }
-            // Later records can have waited longer only if this one was delayed.
-            return found.dueMs() > timestampMs;
-          });
-    } catch (DiskException _) {
-      return Optional.empty();
-    }
-    return Stream.concat(ages.stream(), isAll ? Stream.of(0L) : Stream.empty()).max(Long::compare);
+    Predicate<Found> collect =
+        found -> {
+          long timestampMs = found.timestampMs().orElse(wallMs);
+          if (found.dueMs() <= wallMs) {
+            ages.add(Math.max(0, wallMs - Math.max(timestampMs, found.dueMs())));
+          }
+          // Later records can have waited longer only if this one was delayed.
+          return found.dueMs() > timestampMs;
+        };
+    return read(AGE_TIMEOUT_MS, collect)
+        .accept(_ -> {
+          if (isAll && (isStopped || wanted.ceilingKey(position) == null)) {
+            ages.add(0L);
+          }
+        })
+        .recover(_ -> Async.DONE)
+        .map(_ -> ages.stream().max(Long::compare));
   }
 
   /** Selects the pending records and those from {@code end} on. Returns whether that is all. */
   private boolean want(List<Entry> pending, long end) {
     pending.forEach(it -> wanted.put(it.offset(), it));
-    LongStream.range(Math.max(end, log.startOffset()), log.visibleEnd(isolation))
-        .limit(MAX_EXAMINED - pending.size())
-        .forEach(offset -> wanted.put(offset, Entry.of(offset, Standing.NOT_READ)));
+    partitions
+        .leaderLog(queue.partition())
+        .ifPresent(log ->
+            LongStream.range(Math.max(end, log.startOffset()), log.visibleEnd(isolation))
+                .limit(MAX_EXAMINED - pending.size())
+                .forEach(offset -> wanted.put(offset, Entry.of(offset, Standing.NOT_READ))));
     return wanted.size() < MAX_EXAMINED;
   }
 
-  /** Visits the wanted records in order. Returns false if it has read too much to continue. */
-  private boolean read(Predicate<Found> proceeds) {
+  /** Visits the wanted records in order, until the visitor returns false or too much is read. */
+  private Async<Async.Unit> read(int timeoutMs, Predicate<Found> proceeds) {
     visitor = proceeds;
+    return LogReading.run(partitions, queue.partition(), timeoutMs, this::proceed);
+  }
+
+  private Optional<Loading> proceed(LeaderLog log) {
     var batches = new BatchIterator(log, isolation);
-    Long next = wanted.ceilingKey(log.startOffset());
-    while (next != null && !isStopped && readBytes < MAX_READ_BYTES) {
-      Optional<Batch> batch = batches.seek(next);
-      if (batch.isEmpty()) {
-        return true;
+    position = Math.max(position, log.startOffset());
+    for (Long next = wanted.ceilingKey(position);
+        next != null && !isStopped && readBytes < MAX_READ_BYTES;
+        next = wanted.ceilingKey(position)) {
+      switch (batches.at(next)) {
+        case BatchIterator.Waiting(Loading loading) -> {
+          return Optional.of(loading);
+        }
+        case BatchIterator.End _ -> position = Long.MAX_VALUE;
+        case Batch batch -> {
+          if (!batch.isAborted()) {
+            readBytes += batch.slice().sizeBytes();
+            RecordWalk.walkBounded(batch.read(), next, this);
+          }
+          position = batch.slice().end();
+        }
       }
-      if (!batch.get().isAborted()) {
-        readBytes += batch.get().slice().sizeBytes();
-        RecordWalk.walkBounded(batch.get().read(), next, this);
-      }
-      next = wanted.ceilingKey(batch.get().slice().end());
     }
-    return next == null || isStopped;
+    return Optional.empty();
   }
 
   @Override

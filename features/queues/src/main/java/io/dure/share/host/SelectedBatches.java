@@ -1,5 +1,6 @@
 package io.dure.share.host;
 
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.Identity;
 import io.dure.base.PartitionId;
@@ -9,6 +10,8 @@ import io.dure.memory.MemoryBudget.Growth;
 import io.dure.memory.Reservation;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.Selection;
 import io.dure.share.host.BatchIterator.Batch;
 import io.dure.share.host.Deliveries.Demand;
@@ -31,39 +34,104 @@ final class SelectedBatches {
   /** The selection ends at the next batch after this much decoding, to yield the event loop. */
   private static final int MAX_DECODED_BYTES = 4 << 20;
 
-  private final ReadAhead readAhead;
+  private final ShareServices services;
+  private final Obstacle obstacle;
   private final PartitionId partition;
   private final Demand demand;
   private final boolean copies;
   private final BatchSubset subsets = new BatchSubset();
   private final List<Part> parts = new ArrayList<>();
+  private long bytes;
 
-  SelectedBatches(ReadAhead readAhead, PartitionId partition, Demand demand, boolean copies) {
-    this.readAhead = readAhead;
+  private int obstacles;
+  private boolean hasFailed;
+
+  SelectedBatches(
+      ShareServices services,
+      Obstacle obstacle,
+      PartitionId partition,
+      Demand demand,
+      boolean copies) {
+    this.services = services;
+    this.obstacle = obstacle;
     this.partition = partition;
     this.demand = demand;
     this.copies = copies;
   }
 
-  /** Returns the batches, with adjacent ones merged into one region. */
+  /**
+   * Returns the batches, with adjacent ones merged into one region. Records that the log cannot
+   * provide now are postponed, so that they delay no others.
+   */
   List<Part> fill(Selection selection, LeaderLog log) {
     var batches = new BatchIterator(log, Isolation.READ_UNCOMMITTED);
-    long bytes = 0;
+    boolean continues = true;
     for (OptionalLong next = selection.nextOffset();
-        next.isPresent() && subsets.decodedBytes() < MAX_DECODED_BYTES;
+        continues && next.isPresent() && subsets.decodedBytes() < MAX_DECODED_BYTES;
         next = selection.nextOffset()) {
-      Optional<Batch> batch = batches.seekLoaded(next.getAsLong());
-      if (batch.isEmpty()
-          || (bytes > 0 && bytes + batch.get().slice().sizeBytes() > demand.maxBytes())) {
-        break;
+      long offset = next.getAsLong();
+      BatchIterator.Next found;
+      try {
+        found = batches.at(offset);
+      } catch (DiskException e) {
+        hasFailed = true;
+        if (obstacles == 0) {
+          obstacle.onFailure(offset, e);
+        }
+        continues = postpone(selection, log, offset);
+        continue;
       }
-      LogSlice slice = batch.get().slice();
-      if (selection.take(batch.get().records() == 0 ? slice.end() : slice.from(), slice.end())) {
-        bytes += slice.sizeBytes();
-        copy(batch.get(), selection).ifPresentOrElse(parts::add, () -> append(slice));
-      }
+      continues =
+          switch (found) {
+            case Batch batch -> add(batch, selection);
+            case BatchIterator.End _ -> false;
+            case BatchIterator.Waiting(Loading loading) ->
+                !waitsFor(loading, log) && postpone(selection, log, offset);
+          };
     }
     return parts;
+  }
+
+  /** Returns whether the log has failed to provide a selected record. */
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** Returns false if the batch does not fit. */
+  private boolean add(Batch batch, Selection selection) {
+    LogSlice slice = batch.slice();
+    obstacle.onRead(slice.from(), slice.end());
+    if (bytes > 0 && bytes + slice.sizeBytes() > demand.maxBytes()) {
+      return false;
+    }
+    if (selection.take(batch.records() == 0 ? slice.end() : slice.from(), slice.end())) {
+      bytes += slice.sizeBytes();
+      copy(batch, selection).ifPresentOrElse(parts::add, () -> append(slice));
+    }
+    return true;
+  }
+
+  /**
+   * A fetch waits for the disk. It waits for the store only if the records have been loaded before,
+   * because a slow worker would otherwise always come too late for them.
+   */
+  private boolean waitsFor(Loading loading, LeaderLog log) {
+    if (obstacles == 0) {
+      obstacle.onLoading(log, loading);
+    }
+    return !loading.isRemote()
+        || (obstacles == 0 && obstacle.isRepeated() && obstacle.isWorthWaiting());
+  }
+
+  /** Returns whether the selection may continue. */
+  private boolean postpone(Selection selection, LeaderLog log, long offset) {
+    boolean isRemote = offset < log.localStartOffset();
+    boolean onlyRun = obstacles++ < Obstacle.MAX_PASSED;
+    if (isRemote || onlyRun) {
+      long untilMs = services.now().wallMs() + Obstacle.PATIENCE_MS;
+      selection.postpone(isRemote ? log.localStartOffset() : offset + 1, onlyRun, untilMs);
+    }
+    return isRemote || onlyRun;
   }
 
   /** Returns empty if the original is to be sent, as it is when memory is short. */
@@ -77,7 +145,8 @@ final class SelectedBatches {
       return Optional.empty();
     }
     Reservation memory = demand.memory();
-    return readAhead
+    return services
+        .readAhead()
         .copy(partition, batch, offsets, sizeBytes / 2, subsets)
         .filter(it -> memory.tryResize(Growth.NEW, memory.bytes() + it.limit()))
         .map(Copy::new);
@@ -86,14 +155,22 @@ final class SelectedBatches {
   /** Returns whether the log has {@code minBytes} from the first record of the selection on. */
   static boolean hasBytes(Selection selection, LeaderLog log, int minBytes) {
     long offset = selection.nextOffset().orElse(log.highWatermark());
+    if (offset < log.localStartOffset()) {
+      return true;
+    }
     for (long bytes = 0; bytes < minBytes; ) {
-      LogSlice slice =
-          log.read(offset, (int) (minBytes - bytes), Isolation.READ_UNCOMMITTED).slice();
-      if (slice.sizeBytes() == 0) {
-        return slice.isLoading();
+      switch (log.read(offset, (int) (minBytes - bytes), Isolation.READ_UNCOMMITTED)) {
+        case Loading _ -> {
+          return true;
+        }
+        case ReadOutcome.Found found when found.slice().sizeBytes() == 0 -> {
+          return false;
+        }
+        case ReadOutcome.Found found -> {
+          bytes += found.slice().sizeBytes();
+          offset = found.slice().end();
+        }
       }
-      bytes += slice.sizeBytes();
-      offset = slice.end();
     }
     return true;
   }

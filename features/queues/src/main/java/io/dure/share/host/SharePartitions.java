@@ -20,6 +20,7 @@ import io.dure.rpc.ShareRequest.ListRecords;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareRequest.Resume;
 import io.dure.rpc.ShareSummary;
+import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
@@ -182,7 +183,12 @@ public final class SharePartitions implements Deliveries {
         (request, respond) ->
             whenLoaded(
                 request.key(),
-                loaded -> respond.accept(loaded.records().map(it -> it.list(request))),
+                loaded ->
+                    loaded
+                        .records()
+                        .ifPresentOrElse(
+                            it -> it.list(request).map(Optional::of).whenDone(respond),
+                            () -> respond.accept(Optional.empty())),
                 error -> respond.accept(Optional.of(RecordRequests.notListed(error)))));
     handlers.register(ApplyRemedy.class, this::remedy);
     handlers.register(
@@ -205,17 +211,19 @@ public final class SharePartitions implements Deliveries {
   private void findOldest(FindOldest request, Consumer<Optional<Long>> done) {
     ShareKey key = request.key();
     Consumer<LoadedPartition> ask =
-        loaded -> done.accept(loaded.records().flatMap(RecordRequests::oldestWaitingMs));
+        loaded ->
+            loaded
+                .records()
+                .map(RecordRequests::oldestWaitingMs)
+                .orElse(Async.of(Optional.empty()))
+                .whenDone(done);
     post(
         key.partition(),
         all -> {
           ShareSummary stored = request.summary();
           Runnable load = () -> whenLoaded(key, ask, _ -> done.accept(Optional.empty()));
           Optional<LoadedPartition> loaded = all.find(key).flatMap(SharePartitionHost::loaded);
-          Optional<RecordInspector> inspector =
-              partitions
-                  .leaderLog(key.partition())
-                  .map(log -> new RecordInspector(all.services(), key, log));
+          var inspector = new RecordInspector(all.services(), key);
           boolean isAnyDue = RecordInspector.isAnyDue(stored, all.services().now().wallMs());
           if (isAnyDue && stored.delayed() > 0) {
             load.run(); // also keeps it loaded, which costs less than loading it again
@@ -223,10 +231,10 @@ public final class SharePartitions implements Deliveries {
             ask.accept(loaded.get());
           } else if (isAnyDue) {
             inspector
-                .flatMap(it -> it.waitingMs(stored.start()))
-                .ifPresentOrElse(ms -> done.accept(Optional.of(ms)), load);
+                .waitingMs(stored.start())
+                .whenDone(age -> age.ifPresentOrElse(_ -> done.accept(age), load));
           } else {
-            done.accept(inspector.flatMap(it -> it.oldestWaitingMs(List.of(), stored.end())));
+            inspector.oldestWaitingMs(List.of(), stored.end()).whenDone(done);
           }
         });
   }

@@ -1,10 +1,12 @@
 package io.dure.share.host;
 
+import io.dure.base.DiskException;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Loading;
 import io.dure.share.core.SharePartition;
 import io.dure.share.core.Window;
 import java.util.Optional;
@@ -45,11 +47,9 @@ final class WindowFeed {
   private final StateWriter writer;
   private final Reservation memory;
   private final Runnable onRecords;
+  private final Obstacle obstacle;
   private Optional<Position> watched = Optional.empty();
   private Partitions.Watch watch = () -> {};
-
-  /** Initially true, so that the stored due times are discarded only if it turns out false. */
-  private boolean readsTimes = true;
 
   private long usedBytes;
   private long lastScanMs;
@@ -73,6 +73,7 @@ final class WindowFeed {
     this.memory = memory;
     this.usedBytes = FIXED_BYTES + core.sizeBytes();
     this.onRecords = onRecords;
+    this.obstacle = new Obstacle(services.clock(), onRecords);
     this.reportedDeleted = core.window().deleted();
   }
 
@@ -83,13 +84,6 @@ final class WindowFeed {
 
   long lastScanMs() {
     return lastScanMs;
-  }
-
-  void setReadsTimes(boolean value) {
-    if (value != readsTimes) {
-      readsTimes = value;
-      core.window().invalidate();
-    }
   }
 
   /** Returns whether a fetch of {@code maxRecords}, or else a rescan, needs a scan step. */
@@ -103,19 +97,54 @@ final class WindowFeed {
     return core.needsRecords(core.window().isRescanning() ? Integer.MAX_VALUE : maxRecords);
   }
 
-  /** Runs one scan step if it is needed, and shelves delayed records if they are in the way. */
-  void scan(LeaderLog log, int maxRecords) {
-    if (needsScan(maxRecords) && hasUnscannedRecords(log) && reserve(0)) {
-      step(log, maxRecords);
+  /**
+   * Runs one scan step if it is needed, and shelves delayed records if they are in the way. Returns
+   * the records for which the scan waits.
+   *
+   * @throws DiskException if the log cannot be read, and the scan cannot continue elsewhere
+   */
+  Optional<Loading> scan(LeaderLog log, int maxRecords) {
+    Optional<Loading> awaited = Optional.empty();
+    boolean isDone = false;
+    for (int passed = 0;
+        !isDone && needsScan(maxRecords) && hasUnscannedRecords(log) && reserve(0);
+        passed++) {
+      try {
+        awaited = step(log, maxRecords);
+      } catch (DiskException e) {
+        if (passed == 0) {
+          obstacle.onFailure(core.window().scanOffset(), e);
+        }
+        if (passOver(log, passed)) {
+          continue;
+        }
+        throw e;
+      }
+      if (awaited.isPresent() && passed == 0) {
+        obstacle.onLoading(log, awaited.get());
+      }
+      isDone = awaited.isEmpty() || obstacle.isWorthWaiting() || !passOver(log, passed);
+      awaited = isDone ? awaited : Optional.empty();
     }
     boolean isStopped = wantsRecords(maxRecords) && hasUnscannedRecords(log) && !hasMemory();
     if (core.window().shelveDelayed(isStopped)) {
       reserve(0);
     }
+    return awaited;
+  }
+
+  /** Lets the scan continue after pending remote records that are not available. */
+  private boolean passOver(LeaderLog log, int passed) {
+    Window window = core.window();
+    long from = window.scanOffset();
+    long to = passed < Obstacle.MAX_PASSED ? window.endOfPage(from) : Long.MAX_VALUE;
+    long untilMs = services.now().wallMs() + Obstacle.PATIENCE_MS;
+    return from < log.localStartOffset()
+        && window.passOver(Math.min(to, log.localStartOffset()), untilMs);
   }
 
   /** Scans as many records as it can reserve. */
-  private void step(LeaderLog log, int maxRecords) {
+  private Optional<Loading> step(LeaderLog log, int maxRecords) {
     long unscanned = log.visibleEnd(LogScanner.isolationOf(core)) - core.window().scanOffset();
     int room = Math.clamp(unscanned, 0, LogScanner.MAX_RECORDS);
     while (room > 0 && !tryGrowTo(bytesWith(room))) {
@@ -124,15 +153,19 @@ final class WindowFeed {
     lastScanMs = services.clock().nowMs();
     long shelfBytes = core.shelfBytes();
     core.window().allow(room, Math.max(0, allowedRecords()));
+    long from = core.window().scanOffset();
+    Optional<Loading> awaited;
     try {
-      new LogScanner(core, readsTimes).run(log, () -> wantsRecords(maxRecords));
+      awaited = new LogScanner(core).run(log, () -> wantsRecords(maxRecords));
     } finally {
       core.endScanStep();
+      obstacle.onRead(from, core.window().scanOffset());
     }
     assert FIXED_BYTES + core.sizeBytes()
             <= memory.bytes() + Math.max(0, core.shelfBytes() - shelfBytes)
         : "the scan exceeded its memory";
     reserve(0);
+    return awaited;
   }
 
   /** Shelves the records that no member holds, and releases their memory. */
@@ -190,7 +223,7 @@ final class WindowFeed {
   /** Requests a callback for when the log extends beyond the scan offset, which may be now. */
   void awaitRecords() {
     var wanted = new Position(core.window().scanOffset(), LogScanner.isolationOf(core));
-    if (watched.equals(Optional.of(wanted))) {
+    if (watched.equals(Optional.of(wanted)) || obstacle.isAwaiting(wanted.offset())) {
       return;
     }
     watch.close();
@@ -215,11 +248,15 @@ final class WindowFeed {
   }
 
   /**
-   * Returns why later records are not delivered although no record is available.
+   * Returns why records cannot be scanned.
    *
    * @param holder the text that follows if the leader's memory is the reason
    */
   Optional<String> problem(LeaderLog log, String holder) {
+    return obstacle.problem().or(() -> lackOfRoom(log, holder));
+  }
+
+  private Optional<String> lackOfRoom(LeaderLog log, String holder) {
     if (core.canDeliver() || !core.needsRecords(1) || needsScan(1) || !hasUnscannedRecords(log)) {
       return Optional.empty();
     }
@@ -237,7 +274,7 @@ final class WindowFeed {
   /** Logs deleted records and a full window at most once a minute. */
   void onTick(LeaderLog log, long nowMs) {
     if (nowMs >= nextWarningMs) {
-      Optional<String> problem = problem(log, "");
+      Optional<String> problem = lackOfRoom(log, "");
       if (problem.isPresent() && !hasMemory()) {
         memory.budget().warn(services.nameOf(key)); // limits the rate for all partitions
       } else if (problem.isPresent()) {

@@ -1,6 +1,7 @@
 package io.dure.share.host;
 
 import io.dure.base.Clock;
+import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
 import io.dure.broker.FakeCluster;
@@ -11,7 +12,9 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.format.LogRecord;
+import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudget;
@@ -27,6 +30,7 @@ import io.dure.rpc.ShareRequest.DescribePartitions;
 import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.peer.RequestHandlers;
@@ -46,7 +50,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 
 /** A leader of share-partitions in virtual time, with logs and a coordinator in memory. */
 final class LeaderFixture implements Clock {
@@ -70,6 +77,9 @@ final class LeaderFixture implements Clock {
 
   List<String> isolatedElsewhere = List.of();
 
+  /** The number of records in each batch of dead letters. */
+  final List<Integer> appendedCounts = new ArrayList<>();
+
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final Map<PartitionId, Log> logs = new HashMap<>();
   private final Map<ShareKey, Stored> stored = new HashMap<>();
@@ -87,6 +97,19 @@ final class LeaderFixture implements Clock {
         public Optional<LeaderLog> leaderLog(PartitionId partition) {
           return Optional.ofNullable(logs.get(partition));
         }
+
+        @Override
+        public void append(
+            PartitionId partition,
+            ByteBuffer batches,
+            int leaderEpoch,
+            VerificationGuard guard,
+            long deadlineMs,
+            Executor caller,
+            Consumer<AppendOutcome> done) {
+          appendedCounts.add(BatchFormat.count(batches, batches.position()));
+          caller.execute(() -> done.accept(new AppendOutcome.Committed(0, -1, 0)));
+        }
       };
 
   private static final class Stored {
@@ -95,7 +118,34 @@ final class LeaderFixture implements Clock {
     Optional<Long> owner = Optional.empty();
   }
 
-  private record Log(DiskFile file, TreeMap<Long, LogSlice> batches) implements LeaderLog {
+  /** A log whose first records can be remote. One batch is loaded at a time, and soon evicted. */
+  final class Log implements LeaderLog {
+    static final int LOAD_MS = 30;
+    static final int EVICTION_MS = 10_000;
+
+    long localStart;
+
+    /** Loads of the selected offsets fail, or never end. */
+    LongPredicate fails = _ -> false;
+
+    LongPredicate hangs = _ -> false;
+
+    /** The first offsets of the batches that have been requested from the store. */
+    final List<Long> loads = new ArrayList<>();
+
+    private final DiskFile file;
+    private final TreeMap<Long, LogSlice> batches = new TreeMap<>();
+    private final Map<Long, Long> loadedMs = new HashMap<>();
+
+    private Log(DiskFile file) {
+      this.file = file;
+    }
+
+    /** Makes all present records remote. */
+    void offload() {
+      localStart = highWatermark();
+    }
+
     @Override
     public void applyRetention(long completed) {
       throw new UnsupportedOperationException();
@@ -107,17 +157,55 @@ final class LeaderFixture implements Clock {
     }
 
     @Override
+    public long localStartOffset() {
+      return localStart;
+    }
+
+    @Override
     public long visibleEnd(Isolation isolation) {
       return batches.isEmpty() ? 0 : batches.lastEntry().getValue().end();
     }
 
     @Override
-    public ReadOutcome.Found read(long offset, int maxBytes, Isolation isolation) {
+    public ReadOutcome.InLog read(long offset, int maxBytes, Isolation isolation) {
       long end = highWatermark();
       LogSlice slice =
           offset < end ? batches.floorEntry(offset).getValue() : LogSlice.emptyAt(offset);
-      return new ReadOutcome.Found(slice, end, 0, end, List.of());
+      return offset >= localStart || isLoaded(slice.from())
+          ? new ReadOutcome.Found(slice, end, 0, end, List.of())
+          : new ReadOutcome.Loading(offset, true, end, 0, end);
     }
+
+    private boolean isLoaded(long batch) {
+      if (nowMs() - loadedMs.getOrDefault(batch, -2L * EVICTION_MS) > EVICTION_MS) {
+        loads.add(batch);
+        loadedMs.put(batch, nowMs() + LOAD_MS);
+      }
+      if (nowMs() < loadedMs.get(batch) || hangs.test(batch)) {
+        return false;
+      } else if (fails.test(batch)) {
+        loadedMs.remove(batch);
+        throw new DiskException("The store is unavailable.");
+      }
+      return true;
+    }
+
+    @Override
+    public void whenLoaded(ReadOutcome.Loading loading, Runnable wake) {
+      loop.schedule(hangs.test(batches.floorKey(loading.offset())) ? 30_000 : LOAD_MS, wake);
+    }
+  }
+
+  Log log(ShareKey queue) {
+    return logs.get(queue.partition());
+  }
+
+  /** Makes the leader forget a share-partition, and load it from the coordinator again. */
+  void reload(ShareKey key) {
+    loop.advance(1_000);
+    stored.get(key).owner = Optional.empty();
+    problem(key, false);
+    loop.advance(1);
   }
 
   LeaderFixture(long queueBytes) {
@@ -202,7 +290,7 @@ final class LeaderFixture implements Clock {
             partition.topic(), "share.deliver.later.enable", Optional.of("true")),
         new MetadataRecord.ConfigChanged(
             ConfigResource.group(name), "share.ordering", Optional.of(keyOrder ? "key" : "none")));
-    logs.put(partition, new Log(disk.open(name), new TreeMap<>()));
+    logs.put(partition, new Log(disk.open(name)));
     partitions.lead(partition, 0);
     return new ShareKey(name, partition);
   }
@@ -227,9 +315,9 @@ final class LeaderFixture implements Clock {
     Log log = logs.get(queue.partition());
     long from = log.highWatermark();
     ByteBuffer batch = builder.build().putLong(0, from);
-    var slice = new LogSlice(log.file(), log.file().size(), batch.remaining(), from, from + count);
-    log.file().write(slice.position(), batch);
-    log.batches().put(from, slice);
+    var slice = new LogSlice(log.file, log.file.size(), batch.remaining(), from, from + count);
+    log.file.write(slice.position(), batch);
+    log.batches.put(from, slice);
     partitions.commit(queue.partition(), count);
   }
 

@@ -75,12 +75,22 @@ class QueueRetentionTest {
             }
 
             @Override
+            public long localStartOffset() {
+              return LOG_START;
+            }
+
+            @Override
+            public void whenLoaded(ReadOutcome.Loading loading, Runnable wake) {
+              throw new UnsupportedOperationException();
+            }
+
+            @Override
             public long visibleEnd(Isolation isolation) {
               throw new UnsupportedOperationException();
             }
 
             @Override
-            public ReadOutcome.Found read(long offset, int maxBytes, Isolation isolation) {
+            public ReadOutcome.InLog read(long offset, int maxBytes, Isolation isolation) {
               throw new UnsupportedOperationException();
             }
 

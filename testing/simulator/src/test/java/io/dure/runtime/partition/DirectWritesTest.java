@@ -8,8 +8,10 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.config.StorageKeys;
 import io.dure.durability.DirectLimits;
+import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.settings.NodeSettings;
@@ -161,6 +163,51 @@ class DirectWritesTest {
     assertThat(completesInOneTurn(50)).as("the first read of old records").isFalse();
     assertThat(directLogs()).as("the lagging reader ends direct writes").isZero();
     assertThat(completesInOneTurn(50)).as("the second read").isTrue();
+  }
+
+  @Test
+  void readerOfTheLeadersLogWaitsForTheDevice() {
+    start(1, Map.of());
+    commit(200, 100);
+    cluster.disk(leader).cacheOnlyReads();
+    List<String> steps = new ArrayList<>();
+    LogReading.Reader reader =
+        log -> {
+          var outcome = log.read(50, 1, Isolation.READ_UNCOMMITTED);
+          steps.add(outcome instanceof ReadOutcome.Found ? "found" : "loading");
+          return outcome instanceof ReadOutcome.Loading it ? Optional.of(it) : Optional.empty();
+        };
+    Partitions partitions = cluster.node(leader).partitions();
+
+    partitions
+        .loopOf(partition)
+        .execute(() ->
+            LogReading.run(partitions, partition, 1_000, reader).whenDone(_ -> steps.add("done")));
+
+    cluster.runUntil("the reader has finished", 1_000, () -> steps.contains("done"));
+    assertThat(steps).containsExactly("loading", "found", "done");
+  }
+
+  @Test
+  void lookupByTimeLoadsItsRecordsOutsideTheEventLoop() {
+    start(1, Map.of());
+    commit(200, 100);
+    cluster.disk(leader).cacheOnlyReads();
+    Partitions partitions = cluster.node(leader).partitions();
+    var outcome = new SimClient.Pending<Partitions.LocateOutcome>();
+    var immediate = new AtomicBoolean();
+    var first = new Partitions.Locate.AtTime(0, Isolation.READ_UNCOMMITTED);
+
+    partitions
+        .loopOf(partition)
+        .execute(() -> {
+          partitions.locate(partition, first, -1, Runnable::run, outcome);
+          immediate.set(outcome.isDone());
+        });
+
+    cluster.runUntil("the lookup completes", 1_000, outcome::isDone);
+    assertThat(((Partitions.LocateOutcome.Found) outcome.get()).offset()).isZero();
+    assertThat(immediate).isFalse();
   }
 
   private boolean completesInOneTurn(long offset) {

@@ -210,7 +210,9 @@ final class RestoreRun {
     List<LogRecord> visible = new ArrayList<>();
     try {
       for (long next = start; next < end; ) {
-        Partitions.ReadOutcome.Found found = log.read(next, 1 << 20, isolation);
+        if (!(log.read(next, 1 << 20, isolation) instanceof Partitions.ReadOutcome.Found found)) {
+          return false;
+        }
         ByteBuffer bytes = Deployment.bytesOf(found.slice());
         for (LogRecord record : LogRecord.in(bytes)) {
           if (record.offset() >= start

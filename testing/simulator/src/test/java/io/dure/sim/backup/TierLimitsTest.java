@@ -53,7 +53,7 @@ class TierLimitsTest extends TierScenario {
   }
 
   private boolean isLoading(long offset) {
-    return ((ReadOutcome.Found) site.admin.read(leader, id(), offset)).slice().isLoading();
+    return site.admin.read(leader, id(), offset) instanceof ReadOutcome.Loading;
   }
 
   @Test

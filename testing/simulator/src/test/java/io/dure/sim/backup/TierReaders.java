@@ -154,7 +154,7 @@ final class TierReaders {
           SimNode sim = broker.orElseThrow().sim();
           String source = "a read of offset %d on %s".formatted(offset, sim.id());
           return switch (it.outcome()) {
-            case ReadOutcome.Found found when found.slice().isLoading() -> {
+            case ReadOutcome.Loading _ -> {
               loads++;
               yield watch(broker, partition, request)
                   .then(_ -> read(broker, partition, offset, isolation));

@@ -98,7 +98,7 @@ abstract class TierScenario {
         "the records",
         () -> {
           all.add(site.admin.read(site.admin.awaitLeader(id), id, request));
-          return !(all.getLast() instanceof ReadOutcome.Found found && found.slice().isLoading());
+          return !(all.getLast() instanceof ReadOutcome.Loading);
         });
     return all.getLast();
   }

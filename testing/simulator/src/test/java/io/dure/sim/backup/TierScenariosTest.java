@@ -118,7 +118,7 @@ class TierScenariosTest extends TierScenario {
         .locate(id(), new Locate.AtTime(0, Isolation.READ_UNCOMMITTED), -1, Runnable::run, lookup);
 
     site.produce("t", "k=4");
-    assertThat(((ReadOutcome.Found) site.admin.read(leader, id(), 0)).slice().isLoading()).isTrue();
+    assertThat(site.admin.read(leader, id(), 0)).isInstanceOf(ReadOutcome.Loading.class);
     assertThat(values("t", 3)).containsExactly("3", "4");
     assertThat(offsetOf(new Locate.Uploaded(true))).isEqualTo(3);
     assertThat(offsetOf(new Locate.Uploaded(false))).isEqualTo(4);

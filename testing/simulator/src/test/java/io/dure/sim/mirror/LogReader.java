@@ -87,7 +87,7 @@ final class LogReader {
   private static List<LogBatch.Item> read(LeaderLog log, Isolation isolation) {
     List<LogBatch.Item> items = new ArrayList<>();
     for (long offset = log.startOffset(); offset < log.visibleEnd(isolation); ) {
-      Partitions.ReadOutcome.Found found = log.read(offset, READ_BYTES, isolation);
+      var found = (Partitions.ReadOutcome.Found) log.read(offset, READ_BYTES, isolation);
       LogSlice slice = found.slice();
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
       Check.that(

@@ -209,7 +209,7 @@ final class CheckingConsumer {
           response.set(
               brokers.call(done ->
                   brokers.partitions(broker).read(partition, request, Runnable::run, done)));
-          return !(response.get() instanceof ReadOutcome.Found found && found.slice().isLoading());
+          return !(response.get() instanceof ReadOutcome.Loading);
         });
     ReadOutcome outcome = response.get();
     if (outcome instanceof ReadOutcome.Rejected rejected

@@ -253,6 +253,9 @@ public interface Partitions {
 
   /** The outcome of a read. */
   sealed interface ReadOutcome {
+    /** The outcome of a read at a position that the log has. */
+    sealed interface InLog extends ReadOutcome {}
+
     /**
      * The records read, possibly none. All are below {@code highWatermark}, or below {@code
      * lastStable} for {@link Isolation#READ_COMMITTED}.
@@ -266,7 +269,17 @@ public interface Partitions {
         long logStart,
         long lastStable,
         List<AbortedTxn> aborted)
-        implements ReadOutcome {}
+        implements InLog {}
+
+    /**
+     * The records are on their way into memory, and the read must be repeated. After {@link #read},
+     * a {@link #watch} of {@code offset} says when.
+     *
+     * @param isRemote whether they come from tiered storage, and not from the disk
+     */
+    record Loading(
+        long offset, boolean isRemote, long highWatermark, long logStart, long lastStable)
+        implements InLog {}
 
     /**
      * The client has records that were never committed here, and must truncate its log to {@code

@@ -16,12 +16,12 @@ public interface RemoteLogs {
 
   /**
    * Returns batches from the one that contains the offset. If they have not been downloaded, begins
-   * to load them, and returns a slice that {@linkplain LogSlice#isLoading is loading}.
+   * to load them, and returns empty.
    *
    * @param spans the partition's remote records, the last of which ends after the offset
    * @throws io.dure.base.DiskException once for each load that has failed
    */
-  Batches read(PartitionId id, List<RemoteRange.Span> spans, long offset, int maxBytes);
+  Optional<Batches> read(PartitionId id, List<RemoteRange.Span> spans, long offset, int maxBytes);
 
   /** Runs a task when a read of this offset may have another result. */
   void watch(PartitionId id, long offset, Runnable wake);

@@ -8,6 +8,7 @@ import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.RemoteLogs;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.List;
+import java.util.Optional;
 
 /** One read of committed batches from either tier. Used within one task of the event loop. */
 final class BatchRead {
@@ -16,6 +17,7 @@ final class BatchRead {
   private final Isolation isolation;
   private final long end;
   private List<AbortedTxn> remoteAborted = List.of();
+  private long lastOffset;
 
   BatchRead(ReplicaHost host, int maxBytes, Isolation isolation) {
     this.host = host;
@@ -25,22 +27,41 @@ final class BatchRead {
   }
 
   /** Reads from the batch that contains the offset, whether or not it has records. */
-  ReadOutcome.Found asStored(long offset) {
-    return found(offset, slice(offset));
+  ReadOutcome.InLog asStored(long offset) {
+    boolean isOnDevice =
+        offset < end && !host.groupCommitLog().loads().isInMemory(offset, maxBytes);
+    return isOnDevice ? loading(offset) : outcome(offset, slice(offset));
   }
 
-  /** Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. */
-  ReadOutcome.Found forConsumer(long offset) {
-    return found(offset, ConsumerBatches.read(offset, end, this::slice));
+  /**
+   * Reads the batches that {@link ConsumerBatches} selects, which may be in the next tier. The
+   * caller has waited for the device.
+   */
+  ReadOutcome.InLog forConsumer(long offset) {
+    return outcome(offset, ConsumerBatches.read(offset, end, this::slice));
   }
 
-  private LogSlice slice(long offset) {
+  private Optional<LogSlice> slice(long offset) {
+    lastOffset = offset;
     if (offset >= host.log().startOffset()) {
-      return host.log().read(offset, maxBytes, end);
+      return Optional.of(host.log().read(offset, maxBytes, end));
     }
-    RemoteLogs.Batches remote = TieredLog.of(host).read(offset, maxBytes);
-    remoteAborted = remote.aborted();
-    return remote.slice();
+    Optional<RemoteLogs.Batches> remote = TieredLog.of(host).read(offset, maxBytes);
+    remote.ifPresent(it -> remoteAborted = it.aborted());
+    return remote.map(RemoteLogs.Batches::slice);
+  }
+
+  private ReadOutcome.InLog outcome(long offset, Optional<LogSlice> slice) {
+    return slice.isPresent() ? found(offset, slice.get()) : loading(lastOffset);
+  }
+
+  private ReadOutcome.Loading loading(long offset) {
+    return new ReadOutcome.Loading(
+        offset,
+        offset < host.log().startOffset(),
+        host.partition().highWatermark(),
+        TieredLog.of(host).start(),
+        host.lastStable());
   }
 
   private ReadOutcome.Found found(long offset, LogSlice slice) {

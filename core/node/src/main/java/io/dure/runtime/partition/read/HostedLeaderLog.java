@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.read;
 
 import io.dure.base.DiskException;
+import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
@@ -15,12 +16,27 @@ public record HostedLeaderLog(ReplicaHost host) implements LeaderLog {
   }
 
   @Override
+  public long localStartOffset() {
+    return host.log().startOffset();
+  }
+
+  @Override
+  public void whenLoaded(ReadOutcome.Loading loading, Runnable wake) {
+    Loop loop = host.services().loop();
+    if (loading.isRemote()) {
+      TieredLog.of(host).watch(loading.offset(), () -> loop.execute(wake));
+    } else {
+      host.groupCommitLog().loads().afterLoad(wake);
+    }
+  }
+
+  @Override
   public long visibleEnd(Isolation isolation) {
     return PartitionReads.visibleEnd(host, isolation);
   }
 
   @Override
-  public ReadOutcome.Found read(long offset, int maxBytes, Isolation isolation) {
+  public ReadOutcome.InLog read(long offset, int maxBytes, Isolation isolation) {
     try {
       return new BatchRead(host, maxBytes, isolation).asStored(offset);
     } catch (DiskException e) {

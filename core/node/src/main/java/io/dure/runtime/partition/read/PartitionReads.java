@@ -63,7 +63,7 @@ public final class PartitionReads {
       case ReadOutcome.Rejected rejected ->
           rejected.error() == WireError.OFFSET_OUT_OF_RANGE
               && (request.offset() > highWatermark || TieredLog.of(host).isStartUnsure());
-      case ReadOutcome.Found _, ReadOutcome.PreferredReplica _ -> false;
+      case ReadOutcome.InLog _, ReadOutcome.PreferredReplica _ -> false;
     };
   }
 
@@ -139,7 +139,7 @@ public final class PartitionReads {
         common, host.partition().highWatermark(), start(host), host.lastStable());
   }
 
-  private static ReadOutcome.Found found(ReplicaHost host, ReadRequest request) {
+  private static ReadOutcome found(ReplicaHost host, ReadRequest request) {
     return new BatchRead(host, request.maxBytes(), request.isolation())
         .forConsumer(request.offset());
   }

@@ -70,7 +70,7 @@ public record TieredLog(ReplicaHost host, RemoteRange range) {
     return range.below(host.log().startOffset());
   }
 
-  RemoteLogs.Batches read(long offset, int maxBytes) {
+  Optional<RemoteLogs.Batches> read(long offset, int maxBytes) {
     return remote().read(host.id(), spans(), offset, maxBytes);
   }
 
