@@ -5,6 +5,7 @@ import io.dure.base.TopicId;
 import io.dure.group.share.ShareRecord;
 import io.dure.log.format.LogRecord;
 import io.dure.memory.MemoryBudget;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +56,9 @@ public final class GroupPositions {
           true;
       case GroupRecord.OfShare(ShareRecord change) ->
           change instanceof ShareRecord.HeaderStored
-              || change instanceof ShareRecord.HeaderForgotten;
+              || change instanceof ShareRecord.HeaderForgotten
+              || change instanceof ShareRecord.PageStored
+              || change instanceof ShareRecord.PageForgotten;
       default -> false;
     };
   }
@@ -73,8 +76,9 @@ public final class GroupPositions {
     }
   }
 
-  /** See {@link io.dure.group.share.ShareTable#startOffsets}. */
-  public Map<String, Map<PartitionId, Long>> startOffsets(ToIntFunction<TopicId> partitionCount) {
-    return table.shares().startOffsets(partitionCount);
+  /** See {@link io.dure.group.share.ShareTable#export}. */
+  public Map<String, Map<PartitionId, DeliveryState>> deliveryStates(
+      ToIntFunction<TopicId> partitionCount) {
+    return table.shares().export(partitionCount);
   }
 }

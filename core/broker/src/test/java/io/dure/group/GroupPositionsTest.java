@@ -9,6 +9,7 @@ import io.dure.coordinator.ProducerRef;
 import io.dure.group.share.ShareCommand;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class GroupPositionsTest {
   private final GroupLog log = new GroupLog();
 
-  private static GroupPositions replayed(GroupLog log) {
+  static GroupPositions replayed(GroupLog log) {
     var positions = new GroupPositions();
     log.all().forEach(it -> positions.replay(recordOf(it)));
     return positions;
@@ -111,8 +112,10 @@ class GroupPositionsTest {
     var first = new PartitionId(topic, 0);
     shard.call(new ShareCommand.AlterOffsets(GROUP, Map.of(first, 7L)));
 
-    assertThat(replayed(shard.log).startOffsets(_ -> 2))
-        .isEqualTo(Map.of(GROUP, Map.of(first, 7L, new PartitionId(topic, 1), -1L)));
-    assertThat(replayed(shard.log).startOffsets(_ -> 0)).isEqualTo(Map.of(GROUP, Map.of()));
+    assertThat(replayed(shard.log).deliveryStates(_ -> 2).get(GROUP))
+        .containsOnly(
+            Map.entry(first, DeliveryState.at(7).leaving(topic)),
+            Map.entry(new PartitionId(topic, 1), DeliveryState.at(-1).leaving(topic)));
+    assertThat(replayed(shard.log).deliveryStates(_ -> 0)).isEqualTo(Map.of(GROUP, Map.of()));
   }
 }

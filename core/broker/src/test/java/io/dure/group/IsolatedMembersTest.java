@@ -35,7 +35,7 @@ class IsolatedMembersTest {
   private List<String> write(int partition, Map<String, Long> isolated) {
     var write =
         new ShareRequest.Write(
-            key(partition), 1, ++sequence, List.of(), Optional.empty(), isolated);
+            key(partition), 1, ++sequence, List.of(), Optional.empty(), isolated, true);
     return shard.call(new ShareCommand.Write(write)).isolatedElsewhere();
   }
 

@@ -17,6 +17,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareRequest.Stored;
 import io.dure.rpc.ShareRequest.Written;
 import io.dure.rpc.ShareSummary;
@@ -63,7 +64,7 @@ class ShareStateTest {
   private ShareCommand.Write writing(long owner, long sequence, SharePage... pages) {
     return new ShareCommand.Write(
         new ShareRequest.Write(
-            key, owner, sequence, List.of(pages), Optional.of(SUMMARY), Map.of()));
+            key, owner, sequence, List.of(pages), Optional.of(SUMMARY), Map.of(), true));
   }
 
   private Written write(long owner, long sequence, SharePage... pages) {
@@ -74,7 +75,7 @@ class ShareStateTest {
     return shard.call(
         new ShareCommand.Write(
             new ShareRequest.Write(
-                key, owner, sequence, List.of(pages), Optional.empty(), Map.of())));
+                key, owner, sequence, List.of(pages), Optional.empty(), Map.of(), true)));
   }
 
   private Written verify(long owner) {
@@ -113,11 +114,11 @@ class ShareStateTest {
   @Test
   void restoredStartOffsetIsAcceptedUntilALeaderHasOpenedThePartition() {
     shard.heartbeat("a", 0, "foo");
-    var restore = new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, 42L));
+    var restore = new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, DeliveryState.at(42)));
     assertThat(shard.call(restore)).isInstanceOf(ShareResponse.OffsetsChanged.class);
     assertThat(open(1).summary().orElseThrow().start()).isEqualTo(42);
 
-    shard.call(new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, 7L)));
+    shard.call(new ShareCommand.RestoreOffsets(GROUP, Map.of(partition, DeliveryState.at(7))));
 
     assertThat(open(2).summary().orElseThrow().start()).isEqualTo(42);
   }
@@ -280,7 +281,8 @@ class ShareStateTest {
     open(shard, filled, 1);
     for (int count = 1; ; count++) {
       List<SharePage> pages = List.of(page(count, count + 1, 4_000));
-      var write = new ShareRequest.Write(filled, 1, count, pages, Optional.of(SUMMARY), Map.of());
+      var write =
+          new ShareRequest.Write(filled, 1, count, pages, Optional.of(SUMMARY), Map.of(), true);
       if (shard.call(new ShareCommand.Write(write)).isFull()) {
         return count * 4_000L;
       }

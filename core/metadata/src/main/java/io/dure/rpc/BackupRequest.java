@@ -116,13 +116,19 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
         @Tag(0) List<RestoreGap.Found> gaps) {}
   }
 
-  /** Requests that a group's coordinator store offsets, or a share group's start offsets. */
+  /**
+   * Requests that a group's coordinator store offsets, or a share group's start offsets.
+   *
+   * @param states stored in place of the start offsets of their partitions; empty below {@code
+   *     dure.version} 2
+   */
   @Id(91)
   record RestoreGroup(
       UUID restore,
       String groupId,
       boolean isShare,
-      Map<PartitionId, MirrorRequest.CopiedOffset> offsets)
+      Map<PartitionId, MirrorRequest.CopiedOffset> offsets,
+      @Tag(0) Map<PartitionId, ShareRequest.DeliveryState> states)
       implements BackupRequest<Step> {}
 
   /**

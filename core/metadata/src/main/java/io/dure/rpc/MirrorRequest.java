@@ -2,6 +2,7 @@ package io.dure.rpc;
 
 import io.dure.base.PartitionId;
 import io.dure.codec.Id;
+import io.dure.codec.Tag;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirroredPartition;
 import io.dure.model.GroupUse;
@@ -63,9 +64,18 @@ public sealed interface MirrorRequest<R> extends TypedRequest<R> {
   /**
    * Requests the same for the start offsets of a share group. A negative offset leaves the start to
    * {@code share.auto.offset.reset}.
+   *
+   * @param states stored in place of the start offsets of their partitions; empty below {@code
+   *     dure.version} 2
    */
   @Id(60)
-  record CopyStartOffsets(CopyOffsets copy) implements MirrorRequest<PeerRequest.Outcome> {}
+  record CopyStartOffsets(
+      CopyOffsets copy, @Tag(0) Map<PartitionId, ShareRequest.DeliveryState> states)
+      implements MirrorRequest<PeerRequest.Outcome> {
+    public CopyStartOffsets(CopyOffsets copy) {
+      this(copy, Map.of());
+    }
+  }
 
   /** Asks a group's coordinator how the ID is used. An unavailable one gives no response. */
   @Id(61)

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The requests between nodes for share groups. Their IDs are 30 to 49.
@@ -57,6 +58,7 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    * @param summary empty to keep the stored summary, because further pages follow
    * @param isolated the members that hold suspect records of the partition, each with the
    *     milliseconds for which it is to receive no other records. Replaces the earlier ones
+   * @param hasDelivered whether the owner has given records to a member
    */
   @Id(32)
   record Write(
@@ -65,7 +67,8 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
       long sequence,
       List<SharePage> pages,
       Optional<ShareSummary> summary,
-      @Tag(0) Map<String, Long> isolated)
+      @Tag(0) Map<String, Long> isolated,
+      @Tag(1) boolean hasDelivered)
       implements ShareRequest<Written> {}
 
   /** Asks whether {@code owner} still owns the share-partition. Stores nothing. */
@@ -92,8 +95,75 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    */
   @Id(34)
   record ListSummaries(String groupId) implements ShareRequest<ListSummaries.Response> {
-    /** Includes the subscribed partitions that have no start offset yet, without a summary. */
-    public record Response(short errorCode, Map<PartitionId, Optional<ShareSummary>> partitions) {}
+    /**
+     * @param partitions includes the subscribed ones that have no start offset yet, without a
+     *     summary
+     * @param earlierTopics for a transferred state, the IDs that its dead letters may name
+     */
+    public record Response(
+        short errorCode,
+        Map<PartitionId, Optional<ShareSummary>> partitions,
+        @Tag(0) Map<PartitionId, List<TopicId>> earlierTopics) {
+      public Response(short errorCode, Map<PartitionId, Optional<ShareSummary>> partitions) {
+        this(errorCode, partitions, Map.of());
+      }
+    }
+  }
+
+  /**
+   * The state of a share-partition, as a restore or a mirror transfers it to another topic.
+   *
+   * @param summary empty if the start offset has not been chosen
+   * @param pages in ascending order
+   * @param topics the IDs of the topics that have had the state, the most recent first. If empty,
+   *     only the start offset is transferred, which is all that {@code dure.version} 1 can store
+   */
+  record DeliveryState(
+      Optional<ShareSummary> summary, List<SharePage> pages, List<TopicId> topics) {
+    /** The limit for the pages in one request or response. */
+    public static final int MAX_BYTES = 8 << 20;
+
+    public static final int MAX_TOPICS = 16;
+
+    /** Returns the state in which exactly the records below an offset are completed. */
+    public static DeliveryState at(long offset) {
+      return new DeliveryState(
+          offset < 0 ? Optional.empty() : Optional.of(ShareSummary.at(offset)),
+          List.of(),
+          List.of());
+    }
+
+    /** Returns this state as it leaves a topic, whose dead letters then remain valid. */
+    public DeliveryState leaving(TopicId topic) {
+      List<TopicId> all =
+          Stream.concat(Stream.of(topic), topics.stream()).distinct().limit(MAX_TOPICS).toList();
+      return new DeliveryState(summary, pages, all);
+    }
+
+    /** Returns the start offset, or -1. */
+    public long start() {
+      return summary.map(ShareSummary::start).orElse(-1L);
+    }
+
+    /** Returns the number of offsets, from offset 0, that are not delivered again. */
+    public long completedOffsets() {
+      return summary.map(it -> it.end() - it.pending()).orElse(0L);
+    }
+
+    public long sizeBytes() {
+      return pages.stream().mapToLong(SharePage::sizeBytes).sum();
+    }
+  }
+
+  /**
+   * Requests the committed state of a group's partitions from its coordinator, for a mirror in
+   * another cluster. States that exceed {@link DeliveryState#MAX_BYTES} together are cut. Requires
+   * {@code dure.version} 2.
+   */
+  @Id(48)
+  record ExportState(String groupId) implements ShareRequest<ExportState.Response> {
+    /** Omits the partitions that have no start offset. */
+    public record Response(short errorCode, Map<PartitionId, DeliveryState> states) {}
   }
 
   /**

@@ -79,7 +79,7 @@ class ShareHostingTest {
   private List<Written> write(long owner) {
     return send(
         new ShareRequest.Write(
-            key, owner, 1, List.of(), Optional.of(ShareSummary.at(5)), Map.of()));
+            key, owner, 1, List.of(), Optional.of(ShareSummary.at(5)), Map.of(), true));
   }
 
   @Test

@@ -16,10 +16,8 @@ import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -95,12 +93,11 @@ public final class CopyOffsetsHandler {
   public static Optional<GroupCommand.OfShare<PeerRequest.Outcome>> command(
       MirrorRequest.CopyStartOffsets request, ClusterImage image) {
     MirrorRequest.CopyOffsets copy = request.copy();
-    Map<PartitionId, Long> starts = new HashMap<>();
-    copy.offsets().forEach((partition, it) -> starts.put(partition, it.offset()));
+    var states = ShareCommand.statesOf(copy.offsets(), request.states());
     return command(copy, image)
         .map(it ->
             new ShareCommand.CopyOffsets(
-                it.groupId(), copy.mirror(), it.step(), starts, it.sealed()))
+                it.groupId(), copy.mirror(), it.step(), states, it.sealed()))
         .map(it -> new GroupCommand.OfShare<>(it, image));
   }
 

@@ -80,6 +80,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
         || command instanceof GroupCommand.DescribeUse
         || (command instanceof GroupCommand.OfShare<?> share
             && (share.command() instanceof ShareCommand.ListSummaries
+                || share.command() instanceof ShareCommand.Export
                 || share.command() instanceof ShareCommand.CopyOffsets));
   }
 

@@ -7,13 +7,16 @@ import io.dure.metadata.PartitionImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareRequest.Stored;
 import io.dure.rpc.ShareRequest.Written;
 import io.dure.rpc.ShareSummary;
+import io.dure.share.core.StateTransfer;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Stores the delivery state for the partition leaders, as {@link ShareRequest} specifies.
@@ -59,10 +62,7 @@ final class DeliveryStore {
     Optional<StateHeader> repeated =
         known.flatMap(StoredPartition::header).filter(it -> it.isOwnedBy(open.owner()));
     Optional<ShareSummary> summary = known.flatMap(StoredPartition::summary);
-    // Pages without an owner remain from an interrupted reset or deletion.
-    boolean hasOwner =
-        known.flatMap(StoredPartition::header).flatMap(StateHeader::owner).isPresent();
-    if (repeated.isEmpty() && (summary.isEmpty() || !hasOwner)) {
+    if (repeated.isEmpty() && known.filter(StoredPartition::hasPages).isEmpty()) {
       forgetPages(key, context);
     }
     var opened =
@@ -71,9 +71,19 @@ final class DeliveryStore {
             0,
             summary.or(
                 () -> table.find(key.groupId()).flatMap(it -> it.implicitSummary(key.partition()))),
-            initialPartitions(key, context));
+            initialPartitions(key, context),
+            earlierTopics(key),
+            known.filter(StoredPartition::isCopy).isPresent());
     store(key, repeated.orElse(opened), context);
     return read(table.find(key).orElseThrow(), Long.MIN_VALUE);
+  }
+
+  private List<TopicId> earlierTopics(ShareKey key) {
+    return table
+        .find(key)
+        .flatMap(StoredPartition::header)
+        .map(StateHeader::earlierTopics)
+        .orElse(List.of());
   }
 
   private int initialPartitions(ShareKey key, ShareContext context) {
@@ -140,9 +150,19 @@ final class DeliveryStore {
     }
     if (mayBeDivided(write, partition)) {
       // If only some of the pages are stored, a delayed earlier write must not replace them.
-      store(key, before.afterWrite(write.sequence(), before.summary()), context);
+      store(key, before.afterWrite(write, before.summary()), context);
     }
-    for (SharePage page : write.pages()) {
+    storePages(key, partition, write.pages(), context);
+    Optional<ShareSummary> summary = write.summary().or(before::summary);
+    store(key, before.afterWrite(write, summary), context);
+    ShareGroup group = table.find(key.groupId()).orElseThrow();
+    return confirmed(
+        key, partition, isolated.replace(key, write.isolated(), group, context.nowMs()));
+  }
+
+  private static void storePages(
+      ShareKey key, StoredPartition partition, List<SharePage> descending, ShareContext context) {
+    for (SharePage page : descending) {
       if (!partition.contains(page)) {
         context.store(new ShareRecord.PageStored(key.groupId(), key.partition(), page));
       }
@@ -150,11 +170,6 @@ final class DeliveryStore {
         context.store(new ShareRecord.PageForgotten(key.groupId(), key.partition(), from));
       }
     }
-    Optional<ShareSummary> summary = write.summary().or(before::summary);
-    store(key, before.afterWrite(write.sequence(), summary), context);
-    ShareGroup group = table.find(key.groupId()).orElseThrow();
-    return confirmed(
-        key, partition, isolated.replace(key, write.isolated(), group, context.nowMs()));
   }
 
   private static boolean mayBeDivided(ShareRequest.Write write, StoredPartition partition) {
@@ -215,9 +230,41 @@ final class DeliveryStore {
             Optional.empty(),
             0,
             offset < 0 ? Optional.empty() : Optional.of(summary),
-            initialPartitions(key, context)),
+            initialPartitions(key, context),
+            earlierTopics(key),
+            false),
         context);
     forgetPages(key, context);
+  }
+
+  /**
+   * Replaces the state with one from another topic, and fences the owner. An earlier copy is
+   * changed in place, so that an interruption does not bring back its completed records.
+   *
+   * @param state its pages must cover all offsets, as after {@link StateTransfer#cut}
+   */
+  void replace(ShareKey key, DeliveryState state, ShareContext context) {
+    if (state.topics().isEmpty() || state.summary().isEmpty()) {
+      reset(key, state.start(), context);
+      return;
+    }
+    Function<Optional<ShareSummary>, StateHeader> header =
+        it ->
+            new StateHeader(
+                Optional.empty(), 0, it, initialPartitions(key, context), state.topics(), true);
+    Optional<StoredPartition> copy = table.find(key).filter(StoredPartition::isCopy);
+    if (copy.isPresent()) {
+      // The new pages do not list the records beyond their end, which would count as completed.
+      long end = state.summary().get().end();
+      StateHeader cut = header.apply(copy.get().summary().map(it -> it.truncatedTo(end)));
+      if (!copy.get().header().equals(Optional.of(cut))) {
+        store(key, cut, context);
+      }
+    } else {
+      reset(key, state.start(), context);
+    }
+    storePages(key, table.find(key).orElseThrow(), state.pages().reversed(), context);
+    store(key, header.apply(state.summary()), context);
   }
 
   /** Deletes the state, which fences the owner. */

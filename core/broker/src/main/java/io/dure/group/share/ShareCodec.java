@@ -9,6 +9,7 @@ import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareSummary;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,9 @@ public final class ShareCodec {
   private static final short HEADER = 10_002;
   private static final short PAGE = 10_003;
   private static final short VALUE_VERSION = 0;
+
+  /** The version of a header whose state was transferred. It requires {@code dure.version} 2. */
+  private static final short TRANSFERRED_VERSION = 1;
 
   private ShareCodec() {}
 
@@ -84,7 +88,14 @@ public final class ShareCodec {
   }
 
   private static FieldWriter write(StateHeader header) {
-    FieldWriter out = newValue();
+    boolean isTransferred = !header.earlierTopics().isEmpty();
+    var out = new FieldWriter().int16(isTransferred ? TRANSFERRED_VERSION : VALUE_VERSION);
+    if (isTransferred) {
+      out.bool(header.isCopy()).int8(header.earlierTopics().size());
+      for (TopicId topic : header.earlierTopics()) {
+        out.uuid(topic.value());
+      }
+    }
     write(out, header.owner());
     out.int64(header.sequence()).bool(header.summary().isPresent());
     if (header.summary().isPresent()) {
@@ -123,25 +134,20 @@ public final class ShareCodec {
     }
     return Optional.of(
         valueBytes.isPresent()
-            ? stored(type, key, openValue(valueBytes.get()))
+            ? stored(type, key, new FieldReader(valueBytes.get()))
             : forgotten(type, key));
   }
 
-  private static FieldReader openValue(byte[] value) {
-    var in = new FieldReader(value);
+  private static ShareRecord stored(short type, FieldReader key, FieldReader in) {
     int version = in.int16();
-    if (version != VALUE_VERSION) {
+    if (version != VALUE_VERSION && !(type == HEADER && version == TRANSFERRED_VERSION)) {
       throw new MalformedData("value version " + version + " is not supported; expected version 0");
     }
-    return in;
-  }
-
-  private static ShareRecord stored(short type, FieldReader key, FieldReader in) {
     String groupId = key.string();
     return switch (type) {
       case GROUP -> new ShareRecord.GroupStored(groupId, in.int32(), in.int64());
       case MEMBER -> new ShareRecord.MemberStored(groupId, member(key.string(), in));
-      case HEADER -> new ShareRecord.HeaderStored(groupId, partition(key), header(in));
+      case HEADER -> new ShareRecord.HeaderStored(groupId, partition(key), header(in, version));
       default -> new ShareRecord.PageStored(groupId, partition(key), page(key.int64(), in));
     };
   }
@@ -175,7 +181,12 @@ public final class ShareCodec {
         id, epoch, previousEpoch, rackId, clientId, clientHost, topics, assigned);
   }
 
-  private static StateHeader header(FieldReader in) {
+  private static StateHeader header(FieldReader in, int version) {
+    boolean isCopy = version == TRANSFERRED_VERSION && in.bool();
+    var earlierTopics = new ArrayList<TopicId>();
+    for (int left = version == TRANSFERRED_VERSION ? in.int8() : 0; left > 0; left--) {
+      earlierTopics.add(new TopicId(in.uuid()));
+    }
     Optional<Long> owner = optionalLong(in);
     long sequence = in.int64();
     Optional<ShareSummary> summary = in.bool() ? Optional.of(summary(in)) : Optional.empty();
@@ -187,7 +198,9 @@ public final class ShareCodec {
             in.remaining() > 0
                 ? it.withDead(in.int32(), in.int64(), in.remaining() > 0 ? in.int64() : 0)
                 : it),
-        initialPartitions);
+        initialPartitions,
+        List.copyOf(earlierTopics),
+        isCopy);
   }
 
   private static ShareSummary summary(FieldReader in) {

@@ -2,11 +2,12 @@ package io.dure.group.share;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.dure.rpc.ShareRequest.DeliveryState;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,20 +60,40 @@ public sealed interface ShareCommand<R> {
       implements ShareCommand<ShareResponse.OffsetChange> {}
 
   /**
-   * Like {@link AlterOffsets}, for start offsets from a backup. The group may have members, and a
+   * Like {@link AlterOffsets}, for states from a backup. The group may have members, and a
    * partition that has delivered records keeps its state.
    */
-  record RestoreOffsets(String groupId, Map<PartitionId, Long> offsets)
+  record RestoreOffsets(String groupId, Map<PartitionId, DeliveryState> states)
       implements ShareCommand<ShareResponse.OffsetChange> {}
 
   /**
-   * Stores the start offsets from a mirror's source.
+   * Stores the states from a mirror's source.
    *
    * @param sealed the topics whose promotion makes its final copy in this step
    */
   record CopyOffsets(
-      String groupId, UUID mirror, long step, Map<PartitionId, Long> offsets, Set<TopicId> sealed)
+      String groupId,
+      UUID mirror,
+      long step,
+      Map<PartitionId, DeliveryState> states,
+      Set<TopicId> sealed)
       implements ShareCommand<PeerRequest.Outcome> {}
+
+  /**
+   * Returns the states that a request transfers. They do not refer to the buffer of the request.
+   *
+   * @param starts the start offsets, which apply to the partitions without a state
+   */
+  static Map<PartitionId, DeliveryState> statesOf(
+      Map<PartitionId, MirrorRequest.CopiedOffset> starts, Map<PartitionId, DeliveryState> states) {
+    Map<PartitionId, DeliveryState> all = new HashMap<>();
+    starts.forEach((id, start) -> {
+      DeliveryState it = states.getOrDefault(id, DeliveryState.at(start.offset()));
+      List<SharePage> pages = it.pages().stream().map(SharePage::copy).toList();
+      all.put(id, new DeliveryState(it.summary(), pages, it.topics()));
+    });
+    return all;
+  }
 
   record DeleteOffsets(String groupId, Set<TopicId> topics)
       implements ShareCommand<ShareResponse.OffsetChange> {}
@@ -84,20 +105,15 @@ public sealed interface ShareCommand<R> {
   /** Copies the pages, so that the stored state does not refer to the buffer of the request. */
   record Write(ShareRequest.Write request) implements ShareCommand<ShareRequest.Written> {
     public Write {
-      var pages = new ArrayList<SharePage>(request.pages().size());
-      for (SharePage page : request.pages()) {
-        byte[] entries = new byte[page.entries().remaining()];
-        page.entries().get(page.entries().position(), entries);
-        pages.add(new SharePage(page.from(), page.to(), ByteBuffer.wrap(entries)));
-      }
       request =
           new ShareRequest.Write(
               request.key(),
               request.owner(),
               request.sequence(),
-              pages,
+              request.pages().stream().map(SharePage::copy).toList(),
               request.summary(),
-              request.isolated());
+              request.isolated(),
+              request.hasDelivered());
     }
   }
 
@@ -105,6 +121,8 @@ public sealed interface ShareCommand<R> {
 
   record ListSummaries(String groupId)
       implements ShareCommand<ShareRequest.ListSummaries.Response> {}
+
+  record Export(String groupId) implements ShareCommand<ShareRequest.ExportState.Response> {}
 
   record ListStarts() implements ShareCommand<ShareRequest.ListStarts.Response> {}
 

@@ -2,6 +2,7 @@ package io.dure.group.share;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareSummary;
 import java.util.Collection;
 import java.util.Comparator;
@@ -100,6 +101,14 @@ final class ShareGroup {
         .map(_ -> ShareSummary.at(0));
   }
 
+  /** Returns the state of a partition as it leaves its topic for another. */
+  DeliveryState export(PartitionId id) {
+    return partition(id)
+        .map(StoredPartition::state)
+        .orElseGet(() -> new DeliveryState(implicitSummary(id), List.of(), List.of()))
+        .leaving(id.topic());
+  }
+
   List<PartitionId> storedPartitions() {
     return List.copyOf(partitions.keySet());
   }
@@ -162,6 +171,8 @@ final class ShareGroup {
   }
 
   private long sizeOf(StoredPartition partition) {
-    return partition.isUnused() ? 0 : ShareSize.ofPartition(id, partition.pagesBytes());
+    return partition.isUnused()
+        ? 0
+        : ShareSize.ofPartition(id, partition.pagesBytes()) + partition.earlierTopicsBytes();
   }
 }

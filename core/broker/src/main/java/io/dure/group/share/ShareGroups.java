@@ -52,6 +52,7 @@ public final class ShareGroups {
           case ShareCommand.ConnectionLost c -> membership.connectionLost(c, context);
           case ShareCommand.Describe c -> membership.describe(c.groupId(), context);
           case ShareCommand.ListSummaries c -> offsets.list(c.groupId(), context.image());
+          case ShareCommand.Export c -> offsets.export(c.groupId(), context.image());
           case ShareCommand.ListStarts _ -> offsets.listStarts(context.image());
           case ShareCommand.ListAllSummaries _ -> offsets.listAll(context.image());
           case ShareCommand.AlterOffsets c -> {
@@ -61,7 +62,7 @@ public final class ShareGroups {
           case ShareCommand.RestoreOffsets c -> offsets.restore(c, context);
           case ShareCommand.CopyOffsets c -> {
             membership.removeExpired(context);
-            yield new StartOffsetCopies(table, offsets).copy(c, context);
+            yield new StateCopies(table, offsets).copy(c, context);
           }
           case ShareCommand.DeleteOffsets c -> {
             membership.removeExpired(context);

@@ -6,8 +6,11 @@ import io.dure.memory.MemoryBudget.Growth;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareRequest.DeliveryState;
+import io.dure.rpc.ShareRequest.ExportState;
 import io.dure.rpc.ShareRequest.ListStarts;
 import io.dure.rpc.ShareSummary;
+import io.dure.share.core.StateTransfer;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +53,31 @@ final class ShareOffsets {
         partitions.put(id, stored.getOrDefault(id, group.get().implicitSummary(id)));
       }
     }
-    return new ShareRequest.ListSummaries.Response(WireError.NONE.code(), partitions);
+    var earlierTopics = new LinkedHashMap<PartitionId, List<TopicId>>();
+    for (PartitionId id : stored.keySet()) {
+      group
+          .get()
+          .partition(id)
+          .flatMap(StoredPartition::header)
+          .map(StateHeader::earlierTopics)
+          .filter(it -> !it.isEmpty())
+          .ifPresent(it -> earlierTopics.put(id, it));
+    }
+    return new ShareRequest.ListSummaries.Response(
+        WireError.NONE.code(), partitions, earlierTopics);
+  }
+
+  ExportState.Response export(String groupId, ClusterImage image) {
+    var states = new LinkedHashMap<PartitionId, DeliveryState>();
+    list(groupId, image)
+        .partitions()
+        .forEach((id, summary) -> {
+          if (summary.isPresent()) {
+            states.put(id, table.find(groupId).orElseThrow().export(id));
+          }
+        });
+    return new ExportState.Response(
+        WireError.NONE.code(), StateTransfer.fit(states, DeliveryState.MAX_BYTES));
   }
 
   ListStarts.Response listStarts(ClusterImage image) {
@@ -99,57 +126,70 @@ final class ShareOffsets {
 
   /** Resets start offsets. As in Kafka, this creates a missing group. */
   ShareResponse.OffsetChange alter(ShareCommand.AlterOffsets command, ShareContext context) {
-    return table.find(command.groupId()).filter(it -> !it.isEmpty()).isPresent()
+    Map<PartitionId, DeliveryState> states = new HashMap<>();
+    command.offsets().forEach((id, offset) -> states.put(id, DeliveryState.at(offset)));
+    return replaceIfEmpty(command.groupId(), states, context);
+  }
+
+  /** Replaces the states of a group that has no members. */
+  ShareResponse.OffsetChange replaceIfEmpty(
+      String groupId, Map<PartitionId, DeliveryState> states, ShareContext context) {
+    return hasMembers(groupId)
         ? new ShareResponse.Rejected(ShareRejection.NOT_EMPTY)
-        : reset(command, context);
+        : replace(groupId, states, context);
+  }
+
+  boolean hasMembers(String groupId) {
+    return table.find(groupId).filter(it -> !it.isEmpty()).isPresent();
   }
 
   /** Skips the partitions that a leader has opened, so that a delayed request moves no queue. */
   ShareResponse.OffsetChange restore(ShareCommand.RestoreOffsets command, ShareContext context) {
-    var unopened = new HashMap<>(command.offsets());
+    var unopened = new HashMap<>(command.states());
     unopened
         .keySet()
         .removeIf(partition ->
             table
                 .find(new ShareKey(command.groupId(), partition))
-                .flatMap(StoredPartition::header)
-                .flatMap(StateHeader::owner)
+                .filter(StoredPartition::hasOwner)
                 .isPresent());
-    return reset(new ShareCommand.AlterOffsets(command.groupId(), unopened), context);
+    return replace(command.groupId(), unopened, context);
   }
 
-  private ShareResponse.OffsetChange reset(
-      ShareCommand.AlterOffsets command, ShareContext context) {
-    String groupId = command.groupId();
-    Optional<ShareRejection> rejection = rejection(command, context);
+  private ShareResponse.OffsetChange replace(
+      String groupId, Map<PartitionId, DeliveryState> states, ShareContext context) {
+    Optional<ShareRejection> rejection = rejection(groupId, states, context);
     if (rejection.isPresent()) {
       return new ShareResponse.Rejected(rejection.get());
     }
     if (!table.contains(groupId)) {
       context.store(new ShareRecord.GroupStored(groupId, ShareGroup.INITIAL_EPOCH, 0));
     }
-    var offsets = new TreeMap<PartitionId, Long>(ShareGroup.PARTITION_ORDER);
-    offsets.putAll(command.offsets());
+    var ordered = new TreeMap<PartitionId, DeliveryState>(ShareGroup.PARTITION_ORDER);
+    ordered.putAll(states);
     var topics = new HashSet<TopicId>();
-    offsets.forEach((partition, offset) -> {
-      store.reset(new ShareKey(groupId, partition), offset, context);
+    ordered.forEach((partition, state) -> {
+      store.replace(new ShareKey(groupId, partition), state, context);
       topics.add(partition.topic());
     });
     return new ShareResponse.OffsetsChanged(topics);
   }
 
   private Optional<ShareRejection> rejection(
-      ShareCommand.AlterOffsets command, ShareContext context) {
-    String groupId = command.groupId();
-    long added =
-        command.offsets().keySet().stream()
-            .filter(partition -> table.find(new ShareKey(groupId, partition)).isEmpty())
-            .count();
-    long bytes = added * ShareSize.ofPartition(groupId);
+      String groupId, Map<PartitionId, DeliveryState> states, ShareContext context) {
+    long bytes = 0;
+    for (var entry : states.entrySet()) {
+      bytes += ShareSize.ofState(groupId, entry.getValue());
+      bytes +=
+          table
+              .find(new ShareKey(groupId, entry.getKey()))
+              .map(it -> -ShareSize.ofState(groupId, it.state()))
+              .orElse(ShareSize.ofPartition(groupId));
+    }
     if (!table.contains(groupId)) {
       return ShareRejection.ofNewGroup(groupId, bytes, table, context);
     }
-    return table.memory().admit(Growth.EXTENSION, bytes)
+    return table.memory().admit(Growth.EXTENSION, Math.max(0, bytes))
         ? Optional.empty()
         : Optional.of(ShareRejection.NO_MEMORY);
   }

@@ -1,8 +1,11 @@
 package io.dure.group.share;
 
 import io.dure.base.HeapSize;
+import io.dure.base.TopicId;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.rpc.SharePage;
+import io.dure.rpc.ShareRequest.DeliveryState;
+import java.util.List;
 
 /** Estimates the heap usage of share groups. */
 final class ShareSize {
@@ -16,6 +19,7 @@ final class ShareSize {
 
   private static final int PARTITION_BYTES = 360;
   private static final int PAGE_BYTES = 160;
+  private static final int TOPIC_ID_BYTES = 64;
 
   /** The page of a share-partition with a few pending records, which is admitted along with it. */
   private static final int FIRST_PAGE_BYTES = PAGE_BYTES + 100;
@@ -54,6 +58,16 @@ final class ShareSize {
   /** Returns what the pages of a share-partition add to its minimum size. */
   static long beyondFirstPage(String groupId, long pagesBytes) {
     return Math.max(0, pagesBytes - ofKey(groupId) - FIRST_PAGE_BYTES);
+  }
+
+  static long ofTopics(List<TopicId> topics) {
+    return (long) TOPIC_ID_BYTES * topics.size();
+  }
+
+  /** Returns what a transferred state adds to the minimum size of a share-partition. */
+  static long ofState(String groupId, DeliveryState state) {
+    long pagesBytes = state.pages().stream().mapToLong(it -> ofKey(groupId) + ofPage(it)).sum();
+    return ofTopics(state.topics()) + beyondFirstPage(groupId, pagesBytes);
   }
 
   static long ofPage(SharePage page) {

@@ -4,7 +4,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget;
 import io.dure.rpc.ShareKey;
-import io.dure.rpc.ShareSummary;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,37 +49,33 @@ public final class ShareTable {
 
   /**
    * Visits the topic of each partition for which a group has state, and whether that state is an
-   * unused reset, which is how a copied start offset is stored.
+   * unused copy, or an unused reset, which is how a copied start offset is stored.
    */
   public void forEachTopic(String groupId, BiConsumer<TopicId, Boolean> visitor) {
     for (PartitionId id : find(groupId).map(ShareGroup::storedPartitions).orElse(List.of())) {
       Optional<StateHeader> header =
           find(new ShareKey(groupId, id)).flatMap(StoredPartition::header);
-      visitor.accept(id.topic(), header.filter(it -> it.owner().isEmpty()).isPresent());
+      visitor.accept(
+          id.topic(), header.filter(it -> it.owner().isEmpty() || it.isCopy()).isPresent());
     }
   }
 
-  /** Returns the start offsets of each group, or -1 where it has not chosen one yet. */
-  public Map<String, Map<PartitionId, Long>> startOffsets(ToIntFunction<TopicId> partitionCount) {
-    Map<String, Map<PartitionId, Long>> starts = new TreeMap<>();
+  /** Returns the states of each group, for all partitions of the topics for which it has any. */
+  public Map<String, Map<PartitionId, DeliveryState>> export(
+      ToIntFunction<TopicId> partitionCount) {
+    Map<String, Map<PartitionId, DeliveryState>> all = new TreeMap<>();
     for (ShareGroup group : groups.values()) {
-      Map<PartitionId, Long> offsets = new LinkedHashMap<>();
+      Map<PartitionId, DeliveryState> states = new LinkedHashMap<>();
       for (TopicId topic :
           group.storedPartitions().stream().map(PartitionId::topic).distinct().toList()) {
         for (int i = 0; i < partitionCount.applyAsInt(topic); i++) {
           var id = new PartitionId(topic, i);
-          Optional<ShareSummary> summary =
-              group
-                  .partition(id)
-                  .flatMap(StoredPartition::header)
-                  .flatMap(StateHeader::summary)
-                  .or(() -> group.implicitSummary(id));
-          offsets.put(id, summary.map(ShareSummary::start).orElse(-1L));
+          states.put(id, group.export(id));
         }
       }
-      starts.put(group.id(), offsets);
+      all.put(group.id(), states);
     }
-    return starts;
+    return all;
   }
 
   public int size() {

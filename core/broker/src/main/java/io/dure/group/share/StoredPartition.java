@@ -1,6 +1,7 @@
 package io.dure.group.share;
 
 import io.dure.rpc.SharePage;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareSummary;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,31 @@ final class StoredPartition {
 
   Optional<ShareSummary> summary() {
     return header.flatMap(StateHeader::summary);
+  }
+
+  /** Returns the state that the next owner would load. Its pages must not be changed. */
+  DeliveryState state() {
+    return new DeliveryState(
+        summary(),
+        hasPages() ? List.copyOf(pages.values()) : List.of(),
+        header.map(StateHeader::earlierTopics).orElse(List.of()));
+  }
+
+  boolean hasPages() {
+    return header.filter(StateHeader::hasPages).isPresent();
+  }
+
+  boolean isCopy() {
+    return header.filter(StateHeader::isCopy).isPresent();
+  }
+
+  boolean hasOwner() {
+    return header.flatMap(StateHeader::owner).isPresent();
+  }
+
+  /** Returns the heap usage beyond the minimum of a share-partition, other than for pages. */
+  long earlierTopicsBytes() {
+    return ShareSize.ofTopics(header.map(StateHeader::earlierTopics).orElse(List.of()));
   }
 
   void setHeader(Optional<StateHeader> header) {

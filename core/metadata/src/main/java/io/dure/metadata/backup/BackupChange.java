@@ -94,7 +94,7 @@ public sealed interface BackupChange {
   record SetRange(PartitionId partition, int leaderEpoch, RemoteRange range, Optional<UUID> claim)
       implements BackupChange {}
 
-  /** Lets the running restore omit these offsets. */
+  /** Lets the running restore omit these offsets, and adds to its notices. */
   @Id(8)
   record AcceptGaps(UUID id, List<RestoreGap> gaps, List<String> notices) implements BackupChange {}
 }

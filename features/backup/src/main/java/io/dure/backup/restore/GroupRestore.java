@@ -19,7 +19,9 @@ import io.dure.log.format.RecordWalk;
 import io.dure.log.segment.LogSlice;
 import io.dure.memory.Budget;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.RestoreGap;
@@ -33,6 +35,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,13 +46,17 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /**
- * Restores the offsets of groups and the start offsets of queues, from one partition of the point's
- * {@code __consumer_offsets} at a time. Confined to the home event loop.
+ * Restores the offsets of groups and the delivery states of queues, from one partition of the
+ * point's {@code __consumer_offsets} at a time. Confined to the home event loop.
  */
 public final class GroupRestore {
   private static final int OFFSETS_PER_REQUEST = 1_000;
   private static final int CONCURRENT_REQUESTS = 32;
   private static final int READ_BYTES = 256 << 10;
+  private static final int MAX_NOTICES = 20;
+
+  /** The requests for the groups of one partition, and what its queues cannot keep. */
+  private record Prepared(List<RestoreGroup> requests, List<String> notices) {}
 
   private final BackupServices services;
   private final Downloads downloads;
@@ -57,6 +64,7 @@ public final class GroupRestore {
   private final List<SourcePartition> shards;
   private final Map<TopicId, TopicCopy> bySourceId = new HashMap<>();
   private final Map<String, TopicCopy> byStorageName = new HashMap<>();
+  private final Set<String> notices = new LinkedHashSet<>();
   private final Set<PartitionId> complete = new HashSet<>();
   private final Map<PartitionId, RestoreGap.Found> stops = new LinkedHashMap<>();
 
@@ -78,7 +86,18 @@ public final class GroupRestore {
    * are all. Can be repeated.
    */
   Async<Boolean> run() {
-    return read(requests -> Async.each(requests, CONCURRENT_REQUESTS, this::send));
+    return read(requests -> Async.each(requests, CONCURRENT_REQUESTS, this::send))
+        .then(isComplete -> announce().map(_ -> isComplete));
+  }
+
+  private Async<Unit> announce() {
+    List<String> listed = new ArrayList<>(notices.stream().limit(MAX_NOTICES).toList());
+    if (notices.size() > MAX_NOTICES) {
+      listed.add("Further queues deliver completed records again.");
+    }
+    return listed.isEmpty()
+        ? Async.DONE
+        : services.change(new BackupChange.AcceptGaps(restore, List.of(), listed));
   }
 
   /** Returns the gaps at which partitions have stopped. */
@@ -100,9 +119,13 @@ public final class GroupRestore {
 
   private Async<Unit> read(SourcePartition shard, Function<List<RestoreGroup>, Async<Unit>> step) {
     var positions = new GroupPositions();
+    boolean isUpgraded = FeatureLevel.RELEASE_0_3.isReached(services.image());
     return replay(shard, shard.start(), positions)
-        .then(_ -> downloads.run(() -> requests(positions)))
-        .then(step)
+        .then(_ -> downloads.run(() -> prepare(positions, isUpgraded)))
+        .then(prepared -> {
+          notices.addAll(prepared.notices());
+          return step.apply(prepared.requests());
+        })
         .accept(_ -> {
           complete.add(shard.id());
           stops.remove(shard.id());
@@ -178,7 +201,7 @@ public final class GroupRestore {
         });
   }
 
-  private List<RestoreGroup> requests(GroupPositions positions) {
+  private Prepared prepare(GroupPositions positions, boolean isUpgraded) {
     Map<String, Map<PartitionId, CopiedOffset>> groups = new LinkedHashMap<>();
     positions.forEachOffset((group, storageName, partition, offset) -> {
       TopicCopy topic = byStorageName.get(storageName);
@@ -191,32 +214,28 @@ public final class GroupRestore {
       }
     });
     List<RestoreGroup> requests = new ArrayList<>();
-    groups.forEach((group, offsets) -> add(requests, group, false, offsets));
+    groups.forEach((group, offsets) -> add(requests, group, offsets));
+    List<String> repetitions = new ArrayList<>();
     positions
-        .startOffsets(
+        .deliveryStates(
             id -> Optional.ofNullable(bySourceId.get(id)).map(TopicCopy::partitions).orElse(0))
-        .forEach((group, starts) -> {
-          Map<PartitionId, CopiedOffset> offsets = new LinkedHashMap<>();
-          starts.forEach((id, start) -> offsets.put(restored(id), new CopiedOffset(start, "")));
-          add(requests, group, true, offsets);
+        .forEach((group, states) -> {
+          var queue = new QueueRestore(group, isUpgraded);
+          states.forEach((id, state) ->
+              queue.add(Objects.requireNonNull(bySourceId.get(id.topic())), id.index(), state));
+          requests.addAll(queue.requests(restore));
+          queue.notice().ifPresent(repetitions::add);
         });
-    return requests;
-  }
-
-  private PartitionId restored(PartitionId id) {
-    return new PartitionId(Objects.requireNonNull(bySourceId.get(id.topic())).id(), id.index());
+    return new Prepared(requests, repetitions);
   }
 
   private void add(
-      List<RestoreGroup> requests,
-      String group,
-      boolean isShare,
-      Map<PartitionId, CopiedOffset> offsets) {
+      List<RestoreGroup> requests, String group, Map<PartitionId, CopiedOffset> offsets) {
     for (var some :
         offsets.entrySet().stream().gather(Gatherers.windowFixed(OFFSETS_PER_REQUEST)).toList()) {
       Map<PartitionId, CopiedOffset> part = new LinkedHashMap<>();
       some.forEach(it -> part.put(it.getKey(), it.getValue()));
-      requests.add(new RestoreGroup(restore, group, isShare, part));
+      requests.add(new RestoreGroup(restore, group, false, part, Map.of()));
     }
   }
 

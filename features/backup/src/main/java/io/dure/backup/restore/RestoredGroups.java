@@ -21,9 +21,7 @@ import io.dure.runtime.peer.RequestHandlers;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,7 +36,6 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
   private Async<Async.Unit> store(RestoreGroup request) {
     ClusterImage image = services.image();
     List<OffsetToCommit> offsets = new ArrayList<>();
-    Map<PartitionId, Long> starts = new HashMap<>();
     for (var entry : request.offsets().entrySet()) {
       PartitionId id = entry.getKey();
       // A delayed request must not move a group that has resumed.
@@ -49,15 +46,15 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
       // A consumer that is given a leader epoch of the source would wait for that epoch here.
       offsets.add(
           new OffsetToCommit(key, entry.getValue().offset(), -1, entry.getValue().metadata()));
-      starts.put(id, entry.getValue().offset());
     }
     String group = request.groupId();
+    var states = ShareCommand.statesOf(request.offsets(), request.states());
     Async<Optional<String>> problem =
         request.isShare()
             ? submit(
                     group,
                     new GroupCommand.OfShare<>(
-                        new ShareCommand.RestoreOffsets(group, starts), image))
+                        new ShareCommand.RestoreOffsets(group, states), image))
                 .map(it ->
                     it.response() instanceof ShareResponse.Rejected(ShareRejection rejection)
                         ? Optional.of(rejection.message())

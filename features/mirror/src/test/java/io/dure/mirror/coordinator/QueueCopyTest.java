@@ -3,6 +3,7 @@ package io.dure.mirror.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.PartitionId;
+import io.dure.codec.FieldWriter;
 import io.dure.group.GroupCommand;
 import io.dure.group.share.ShareCommand;
 import io.dure.metadata.ConfigResource;
@@ -13,7 +14,9 @@ import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareSummary;
 import java.util.HashMap;
 import java.util.List;
@@ -100,10 +103,16 @@ class QueueCopyTest {
   private void workHere(long start, long end, int pending) {
     var key = new ShareKey(GROUP, partition(0));
     var summary = new ShareSummary(start, end, pending, 0, 0, Optional.empty(), 0, 0);
+    FieldWriter entries = new FieldWriter().int8(1).varlong(0);
+    if (pending > 0) {
+      entries.int8(0).varlong(start).varint(pending).varint(0);
+    }
+    var page = new SharePage(0, Long.MAX_VALUE, entries.toBuffer());
     call(new ShareCommand.Open(new ShareRequest.Open(key, Integer.MAX_VALUE, 7)));
     call(
         new ShareCommand.Write(
-            new ShareRequest.Write(key, 7, 1, List.of(), Optional.of(summary), Map.of())));
+            new ShareRequest.Write(
+                key, 7, 1, List.of(page), Optional.of(summary), Map.of(), true)));
   }
 
   private void assertBlocked(String... words) {
@@ -275,7 +284,7 @@ class QueueCopyTest {
         GROUP,
         node.mirror().id(),
         step,
-        Map.of(partition(0), offset),
+        Map.of(partition(0), DeliveryState.at(offset)),
         isFinal ? Set.of(partition(0).topic()) : Set.of());
   }
 

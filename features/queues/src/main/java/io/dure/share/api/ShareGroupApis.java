@@ -116,6 +116,14 @@ public final class ShareGroupApis {
                             found -> Optional.of(found.response()),
                             _ -> Optional.empty()))));
     handlers.register(
+        ShareRequest.ExportState.class,
+        (it, respond) ->
+            submit(
+                it.groupId(),
+                new ShareCommand.Export(it.groupId()),
+                error -> new ShareRequest.ExportState.Response(error.code(), Map.of()),
+                respond));
+    handlers.register(
         ShareRequest.ListSummaries.class,
         (it, respond) ->
             submit(

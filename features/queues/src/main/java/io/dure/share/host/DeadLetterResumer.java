@@ -60,6 +60,7 @@ public final class DeadLetterResumer {
         stored.entrySet().stream()
             .filter(it -> it.getValue().archiving() > 0)
             .map(Map.Entry::getKey)
+            .filter(it -> !cluster.image().mirrors().isReadOnly(it.partition().topic()))
             .toList();
     for (int i = 0; i < Math.min(archiving.size(), MAX_REQUESTS); i++) {
       next = (next + 1) % archiving.size();

@@ -103,8 +103,7 @@ final class StateWriter {
     long bytes = 0;
     for (SharePage page : core.takeChanges()) {
       if (bytes >= ShareRequest.CHUNK_BYTES) {
-        writes.add(
-            new ShareRequest.Write(key, owner, ++sequence, chunk, Optional.empty(), isolated));
+        addWrite(chunk, Optional.empty(), isolated);
         chunk = new ArrayList<>();
         bytes = 0;
       }
@@ -112,8 +111,15 @@ final class StateWriter {
       bytes += page.entries().remaining() + key.groupId().length() + PAGE_OVERHEAD_BYTES;
     }
     lastSummary = Optional.of(core.summary());
-    writes.add(new ShareRequest.Write(key, owner, ++sequence, chunk, lastSummary, isolated));
+    addWrite(chunk, lastSummary, isolated);
     send();
+  }
+
+  private void addWrite(
+      List<SharePage> pages, Optional<ShareSummary> summary, Map<String, Long> isolated) {
+    writes.add(
+        new ShareRequest.Write(
+            key, owner, ++sequence, pages, summary, isolated, core.hasDelivered()));
   }
 
   private void send() {

@@ -41,11 +41,12 @@ record ApplicationState(
       positions.forEachOffset((group, topic, partition, it) ->
           offsets.put(new Applications.Source(group, topic, partition), it.offset()));
       positions
-          .startOffsets(_ -> 1)
+          .deliveryStates(_ -> 1)
           .forEach((group, starts) ->
               starts
                   .values()
-                  .forEach(it -> offsets.put(new Applications.Source(group, INPUT, 0), it)));
+                  .forEach(
+                      it -> offsets.put(new Applications.Source(group, INPUT, 0), it.start())));
     }
     return offsets;
   }

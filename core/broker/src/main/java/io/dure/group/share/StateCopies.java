@@ -4,29 +4,30 @@ import io.dure.base.PartitionId;
 import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.PeerRequest.Outcome;
 import io.dure.rpc.ShareKey;
-import io.dure.rpc.ShareSummary;
+import io.dure.rpc.ShareRequest.DeliveryState;
+import io.dure.share.core.StateTransfer;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores the start offsets that a mirror copies from its source, as resets. Requests may be late or
- * duplicated, and a start offset that is too high skips records.
+ * Stores the states that a mirror copies from its source. Requests may be late or duplicated, and a
+ * state that has completed too much skips records.
  *
  * <ul>
  *   <li>A request is rejected once the shard has seen a later step of the mirror.
- *   <li>The final copy of a promotion raises no offset, because it may be from an earlier attempt
- *       in the same step. The promotion continues in a new step instead.
+ *   <li>The final copy of a promotion completes no further record, because it may be from an
+ *       earlier attempt in the same step. The promotion continues in a new step instead.
  *   <li>Records that were completed in this cluster remain completed.
  *   <li>Nothing is written while the group has members.
  * </ul>
  */
-final class StartOffsetCopies {
+final class StateCopies {
   private final ShareTable table;
   private final ShareOffsets offsets;
 
-  StartOffsetCopies(ShareTable table, ShareOffsets offsets) {
+  StateCopies(ShareTable table, ShareOffsets offsets) {
     this.table = table;
     this.offsets = offsets;
   }
@@ -46,26 +47,26 @@ final class StartOffsetCopies {
           "A consumer group in this cluster has the ID of this share group. Delete the consumer"
               + " group.");
     }
-    Map<PartitionId, Long> resets = new HashMap<>();
+    Map<PartitionId, DeliveryState> changes = new HashMap<>();
     boolean isAhead = false;
     boolean isBehind = false;
-    for (var entry : copy.offsets().entrySet()) {
-      long offset = entry.getValue();
-      Optional<StateHeader> header =
-          table.find(new ShareKey(copy.groupId(), entry.getKey())).flatMap(StoredPartition::header);
-      Optional<ShareSummary> stored = header.flatMap(StateHeader::summary);
-      if (header.flatMap(StateHeader::owner).isPresent()
-          && stored.filter(it -> mayHaveCompleted(it, Math.max(0, offset))).isPresent()) {
+    for (var entry : copy.states().entrySet()) {
+      DeliveryState source = entry.getValue();
+      Optional<StoredPartition> stored =
+          table
+              .find(new ShareKey(copy.groupId(), entry.getKey()))
+              .filter(it -> it.header().isPresent());
+      if (stored.filter(it -> hasOwnCompletions(it, source)).isPresent()) {
         isAhead = true;
       } else if (copy.sealed().contains(entry.getKey().topic())
-          && stored.filter(it -> it.start() < offset).isPresent()) {
+          && stored.filter(it -> lacksCompletions(it, source)).isPresent()) {
         isBehind = true;
-      } else if (header.isEmpty() || stored.map(ShareSummary::start).orElse(-1L) != offset) {
-        resets.put(entry.getKey(), offset);
+      } else if (stored.filter(it -> suffices(it, source, copy.groupId())).isEmpty()) {
+        changes.put(entry.getKey(), source);
       }
     }
-    if (!resets.isEmpty()
-        && offsets.alter(new ShareCommand.AlterOffsets(copy.groupId(), resets), context)
+    if (!changes.isEmpty()
+        && offsets.replaceIfEmpty(copy.groupId(), changes, context)
             instanceof ShareResponse.Rejected(ShareRejection rejection)) {
       return outcome(
           rejection.error(),
@@ -86,10 +87,27 @@ final class StartOffsetCopies {
         : new Outcome(WireError.NONE.code(), Optional.empty());
   }
 
-  /** Returns false only if no record at or after the offset is completed. */
-  private static boolean mayHaveCompleted(ShareSummary state, long offset) {
-    return state.start() > offset
-        || (state.end() > offset && state.end() - state.start() > state.pending());
+  private static boolean hasOwnCompletions(StoredPartition stored, DeliveryState source) {
+    return stored.hasOwner()
+        && !stored.isCopy()
+        && StateTransfer.completesMore(stored.state(), source);
+  }
+
+  private static boolean lacksCompletions(StoredPartition stored, DeliveryState source) {
+    return stored.summary().isPresent() && StateTransfer.completesMore(source, stored.state());
+  }
+
+  /**
+   * Members keep a state that delivers the same records, although their leader has rewritten it.
+   */
+  private boolean suffices(StoredPartition stored, DeliveryState source, String groupId) {
+    DeliveryState own = stored.state();
+    boolean onlyRecordsMatter = source.topics().isEmpty() || offsets.hasMembers(groupId);
+    return own.equals(source)
+        || (onlyRecordsMatter
+            && own.summary().isPresent() == source.summary().isPresent()
+            && !StateTransfer.completesMore(own, source)
+            && !StateTransfer.completesMore(source, own));
   }
 
   private static Outcome outcome(WireError error, String message) {
