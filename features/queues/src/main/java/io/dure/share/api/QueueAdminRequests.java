@@ -9,6 +9,7 @@ import static io.dure.share.api.DeniedException.throwIfPresent;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
@@ -26,8 +27,8 @@ import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest;
 import io.dure.rpc.ShareRequest.FindDead;
+import io.dure.rpc.ShareRequest.ListSummaries;
 import io.dure.rpc.ShareRequest.Redrive;
-import io.dure.rpc.ShareSummary;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -35,10 +36,11 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.wire.WireError;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes share groups and redrives their records, for the command line and the console. */
 public final class QueueAdminRequests {
@@ -158,12 +160,10 @@ public final class QueueAdminRequests {
               .or(() -> Denial.of(context.access(), operation, ResourceType.TOPIC, topic))
               .or(() -> QueueReports.disabled(image)));
       Optional<TopicImage> current = image.topic(topic);
-      if (current.isPresent()
-          && topicId.filter(id -> !id.equals(current.get().id().toString())).isPresent()) {
-        String text = "The record's topic was deleted; " + name + " belongs to a new topic.";
-        return Async.of(new Absent(State.REPLACED, new Denial(WireError.UNKNOWN_TOPIC_ID, text)));
-      }
       if (current.isEmpty() || index < 0 || index >= current.get().partitions().size()) {
+        if (current.isPresent() && !namesAnyOf(Stream.of(current.get().id()))) {
+          return Async.of(replaced());
+        }
         String text = "Partition " + name + " does not exist.";
         return Async.of(
             new Absent(State.DELETED, new Denial(WireError.UNKNOWN_TOPIC_OR_PARTITION, text)));
@@ -172,9 +172,22 @@ public final class QueueAdminRequests {
       return reports.stored(groupId, context.loop()).map(it -> locate(key, it, context.loop()));
     }
 
-    private Location locate(
-        ShareKey key, Map<PartitionId, Optional<ShareSummary>> stored, Loop loop) {
-      if (stored.getOrDefault(key.partition(), Optional.empty()).isEmpty()) {
+    private boolean namesAnyOf(Stream<TopicId> ids) {
+      return topicId.isEmpty() || ids.anyMatch(it -> it.toString().equals(topicId.get()));
+    }
+
+    private Location replaced() {
+      String text = "The record's topic was deleted; " + name + " belongs to a new topic.";
+      return new Absent(State.REPLACED, new Denial(WireError.UNKNOWN_TOPIC_ID, text));
+    }
+
+    /** A restored or mirrored topic has a new ID, but the same records and the same state. */
+    private Location locate(ShareKey key, ListSummaries.Response stored, Loop loop) {
+      List<TopicId> earlier = stored.earlierTopics().getOrDefault(key.partition(), List.of());
+      if (!namesAnyOf(Stream.concat(Stream.of(key.partition().topic()), earlier.stream()))) {
+        return replaced();
+      }
+      if (stored.partitions().getOrDefault(key.partition(), Optional.empty()).isEmpty()) {
         String text = "The share group does not read " + name + ".";
         return new Absent(State.UNREAD, new Denial(WireError.INVALID_REQUEST, text));
       }

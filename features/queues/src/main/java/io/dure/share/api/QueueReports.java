@@ -12,7 +12,9 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.QueueReport;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest;
 import io.dure.rpc.ShareRequest.DescribePartitions;
+import io.dure.rpc.ShareRequest.ExportState;
 import io.dure.rpc.ShareRequest.ListSummaries;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -71,7 +74,8 @@ public final class QueueReports {
       Loop loop,
       Consumer<QueueReport> done,
       Consumer<Denial> failed) {
-    stored(groupId, loop, new Build(groupId, topics, namesGroups, loop, done)::askLeaders, failed);
+    var build = new Build(groupId, topics, namesGroups, loop, done);
+    stored(groupId, loop, it -> build.askLeaders(it.partitions()), failed);
   }
 
   /** Like the other {@code build}, as a step that fails with a {@link DeniedException}. */
@@ -82,32 +86,46 @@ public final class QueueReports {
   }
 
   /** Requests the group's partitions and their summaries from its coordinator. */
-  Async<Map<PartitionId, Optional<ShareSummary>>> stored(String groupId, Loop loop) {
+  Async<ListSummaries.Response> stored(String groupId, Loop loop) {
     return DeniedException.step((done, failed) -> stored(groupId, loop, done, failed));
   }
 
   private void stored(
-      String groupId,
-      Loop loop,
-      Consumer<Map<PartitionId, Optional<ShareSummary>>> done,
-      Consumer<Denial> failed) {
-    disabled(cluster.image())
-        .ifPresentOrElse(failed, () -> new Lookup(groupId, loop, done, failed).askCoordinator());
+      String groupId, Loop loop, Consumer<ListSummaries.Response> done, Consumer<Denial> failed) {
+    var request = new ListSummaries(groupId);
+    var lookup =
+        new Lookup<>(groupId, request, ListSummaries.Response::errorCode, loop, done, failed);
+    disabled(cluster.image()).ifPresentOrElse(failed, lookup::askCoordinator);
   }
 
-  private final class Lookup {
+  /** Requests the complete states of the group's partitions from its coordinator. */
+  void export(
+      String groupId, Loop loop, Consumer<ExportState.Response> done, Consumer<Denial> failed) {
+    var request = new ExportState(groupId);
+    new Lookup<>(groupId, request, ExportState.Response::errorCode, loop, done, failed)
+        .askCoordinator();
+  }
+
+  /** A request to a group's coordinator, with retries. */
+  private final class Lookup<R> {
     private final String groupId;
+    private final ShareRequest<R> request;
+    private final Function<R, Short> errorCode;
     private final Loop loop;
-    private final Consumer<Map<PartitionId, Optional<ShareSummary>>> done;
+    private final Consumer<R> done;
     private final Consumer<Denial> failed;
     private final long coordinatorDeadlineMs = cluster.nowMs() + TIMEOUT_MS;
 
     Lookup(
         String groupId,
+        ShareRequest<R> request,
+        Function<R, Short> errorCode,
         Loop loop,
-        Consumer<Map<PartitionId, Optional<ShareSummary>>> done,
+        Consumer<R> done,
         Consumer<Denial> failed) {
       this.groupId = groupId;
+      this.request = request;
+      this.errorCode = errorCode;
       this.loop = loop;
       this.done = done;
       this.failed = failed;
@@ -127,21 +145,16 @@ public final class QueueReports {
       }
       cluster
           .requests()
-          .request(
-              coordinator.get(),
-              new ListSummaries(groupId),
-              coordinatorDeadlineMs,
-              loop,
-              this::onSummaries);
+          .request(coordinator.get(), request, coordinatorDeadlineMs, loop, this::onResponse);
     }
 
-    private void onSummaries(Optional<ListSummaries.Response> response) {
+    private void onResponse(Optional<R> response) {
       WireError error =
           response
-              .map(it -> WireError.of(it.errorCode()))
+              .map(it -> WireError.of(errorCode.apply(it)))
               .orElse(WireError.COORDINATOR_NOT_AVAILABLE);
       if (error == WireError.NONE) {
-        done.accept(response.orElseThrow().partitions());
+        done.accept(response.orElseThrow());
       } else {
         onError(error);
       }
