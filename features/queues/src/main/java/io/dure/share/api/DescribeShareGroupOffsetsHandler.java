@@ -2,6 +2,7 @@ package io.dure.share.api;
 
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.group.DeliveryStateField;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.Handler;
@@ -9,8 +10,10 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.Access;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.QueueReport.Partition;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -35,13 +38,16 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 /**
  * DescribeShareGroupOffsets (API key 90): returns the start offset and the lag of share-partitions.
  * Any broker serves it. As in Kafka, an unknown group, topic or partition has no offsets and is not
- * an error.
+ * an error. A mirror also requests the {@link DeliveryStateField}.
  */
 public final class DescribeShareGroupOffsetsHandler
     implements Handler<
         DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
   /** The time after which the remaining groups of a request receive a retriable error. */
   private static final long TIMEOUT_MS = 10_000;
+
+  /** One group reaches this only if the request repeats its partitions. */
+  private static final long MAX_STATE_BYTES = 2L * DeliveryState.MAX_BYTES;
 
   private static final long UNKNOWN = -1;
 
@@ -61,29 +67,36 @@ public final class DescribeShareGroupOffsetsHandler
     // A repeated group is described once, so that a small request cannot cause a huge response.
     Map<String, DescribeShareGroupOffsetsRequestGroup> groups = new LinkedHashMap<>();
     request.groups().forEach(group -> groups.putIfAbsent(group.groupId(), group));
-    new Pending(groups.values().iterator(), context, reply).next();
+    boolean withStates =
+        DeliveryStateField.isRequested(request)
+            && FeatureLevel.RELEASE_0_3.isReached(cluster.image());
+    new Pending(groups.values().iterator(), withStates, context, reply).next();
   }
 
   /** Describes one group at a time, which bounds the number of requests to other nodes. */
   private final class Pending {
     private final Iterator<DescribeShareGroupOffsetsRequestGroup> groups;
+    private final boolean withStates;
     private final RequestContext context;
     private final Reply<DescribeShareGroupOffsetsResponseData> reply;
     private final DescribeShareGroupOffsetsResponseData response =
         new DescribeShareGroupOffsetsResponseData();
     private final long deadlineMs = cluster.nowMs() + TIMEOUT_MS;
+    private long stateBytes;
 
     Pending(
         Iterator<DescribeShareGroupOffsetsRequestGroup> groups,
+        boolean withStates,
         RequestContext context,
         Reply<DescribeShareGroupOffsetsResponseData> reply) {
       this.groups = groups;
+      this.withStates = withStates;
       this.context = context;
       this.reply = reply;
     }
 
     void next() {
-      if (!groups.hasNext()) {
+      if (!groups.hasNext() || stateBytes >= DeliveryState.MAX_BYTES) {
         reply.send(response);
         return;
       }
@@ -108,21 +121,53 @@ public final class DescribeShareGroupOffsetsHandler
             topicsOf(group, context.access()),
             false,
             context.loop(),
-            report -> succeed(group, report.partitions()),
+            report -> addStates(group, describe(group, report.partitions())),
             error -> fail(group, error));
       }
     }
 
-    private void succeed(DescribeShareGroupOffsetsRequestGroup group, List<Partition> partitions) {
-      add(
-          new DescribeShareGroupOffsetsResponseGroup()
-              .setGroupId(group.groupId())
-              .setTopics(topics(group, partitions, context.access())));
+    private DescribeShareGroupOffsetsResponseGroup describe(
+        DescribeShareGroupOffsetsRequestGroup group, List<Partition> partitions) {
+      return new DescribeShareGroupOffsetsResponseGroup()
+          .setGroupId(group.groupId())
+          .setTopics(topics(group, partitions, context.access()));
+    }
+
+    private void addStates(
+        DescribeShareGroupOffsetsRequestGroup group,
+        DescribeShareGroupOffsetsResponseGroup described) {
+      if (!withStates) {
+        add(described);
+        return;
+      }
+      reports.export(
+          group.groupId(),
+          context.loop(),
+          exported -> {
+            described.topics().forEach(it -> addStates(it, exported.states()));
+            add(described);
+          },
+          error -> fail(group, error));
+    }
+
+    /** A partition that the client may not describe has no start offset. */
+    private void addStates(
+        DescribeShareGroupOffsetsResponseTopic topic, Map<PartitionId, DeliveryState> states) {
+      for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
+        if (partition.startOffset() >= 0 && stateBytes < MAX_STATE_BYTES) {
+          var id = new PartitionId(Ids.topic(topic.topicId()), partition.partitionIndex());
+          Optional.ofNullable(states.get(id))
+              .ifPresent(it -> {
+                DeliveryStateField.put(partition, it);
+                stateBytes += it.sizeBytes();
+              });
+        }
+      }
     }
 
     private void fail(DescribeShareGroupOffsetsRequestGroup group, Denial denial) {
       if (denial.error() == WireError.GROUP_ID_NOT_FOUND) {
-        succeed(group, List.of());
+        add(describe(group, List.of()));
         return;
       }
       add(
