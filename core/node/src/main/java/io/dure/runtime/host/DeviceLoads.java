@@ -39,14 +39,16 @@ public final class DeviceLoads {
     if (range.get().recent()) {
       owner.durability().on(new DurabilityEvent.ReaderLagged(context.clock().nowMs()));
     }
-    load(range.get(), read);
+    context.reads().submit(range.get()::load, context.loop(), endingWork(read));
   }
 
   /**
    * Returns whether a read can run now. Otherwise, it is to be repeated {@linkplain #afterLoad
    * after the load}, of which there is one at a time.
+   *
+   * @param isUrgent whether the load precedes those of clients, and does not yield to flushes
    */
-  public boolean isInMemory(long offset, int maxBytes) {
+  public boolean isInMemory(long offset, int maxBytes, boolean isUrgent) {
     Optional<UncachedRange> range =
         context.clock().nowMs() < pausedUntilMs ? Optional.empty() : uncached(offset, maxBytes);
     if (range.isEmpty() || !(isLoading || owner.beginWork())) {
@@ -54,7 +56,12 @@ public final class DeviceLoads {
     }
     if (!isLoading) {
       isLoading = true;
-      load(range.get(), () -> onLoaded(range.get()));
+      Runnable done = endingWork(() -> onLoaded(range.get()));
+      if (isUrgent) {
+        context.reads().submitFirst(range.get()::load, context.loop(), done);
+      } else {
+        context.reads().submit(range.get()::load, context.loop(), done);
+      }
     }
     return false;
   }
@@ -87,15 +94,10 @@ public final class DeviceLoads {
     }
   }
 
-  private void load(UncachedRange range, Runnable done) {
-    context
-        .reads()
-        .submit(
-            range::load,
-            context.loop(),
-            () -> {
-              owner.endWork();
-              done.run();
-            });
+  private Runnable endingWork(Runnable then) {
+    return () -> {
+      owner.endWork();
+      then.run();
+    };
   }
 }

@@ -47,6 +47,12 @@ public final class YieldingReads implements FlushQueue {
     threads.submit(() -> runAndYield(read), owner, done);
   }
 
+  /** Does not yield, because a follower that reads slower than producers write never catches up. */
+  @Override
+  public void submitFirst(Runnable read, Executor owner, Runnable done) {
+    threads.submitFirst(read, owner, done);
+  }
+
   private void runAndYield(Runnable read) {
     long beganNs = nowNs.getAsLong();
     read.run();

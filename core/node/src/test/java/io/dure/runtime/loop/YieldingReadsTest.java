@@ -24,6 +24,14 @@ class YieldingReadsTest {
   }
 
   @Test
+  void urgentReadDoesNotPause() {
+    reads.submitFirst(() -> flushes++, Runnable::run, () -> {});
+
+    assertThat(flushes).isOne();
+    assertThat(pauses).isEmpty();
+  }
+
+  @Test
   void flushThatWaitedBehindAReadSlowsTheNextRead() {
     read(3_000, 0);
     flushes++;

@@ -29,7 +29,7 @@ final class BatchRead {
   /** Reads from the batch that contains the offset, whether or not it has records. */
   ReadOutcome.InLog asStored(long offset) {
     boolean isOnDevice =
-        offset < end && !host.groupCommitLog().loads().isInMemory(offset, maxBytes);
+        offset < end && !host.groupCommitLog().loads().isInMemory(offset, maxBytes, false);
     return isOnDevice ? loading(offset) : outcome(offset, slice(offset));
   }
 

@@ -142,7 +142,7 @@ final class FollowerSender {
     if (allowed == 0) {
       return Optional.empty();
     }
-    if (!groupCommitLog.loads().isInMemory(from, allowed)) {
+    if (!groupCommitLog.loads().isInMemory(from, allowed, true)) {
       groupCommitLog.loads().afterLoad(retry);
       return Optional.empty();
     }
