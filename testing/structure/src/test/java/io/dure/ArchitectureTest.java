@@ -254,7 +254,8 @@ class ArchitectureTest {
     feature.accept("backup.cache", backup);
     feature.accept("backup.sweep", backup);
     feature.accept("backup.point", backup + "backup.sweep");
-    feature.accept("backup.restore", backup + "group broker.group broker.coordinator broker.topic");
+    feature.accept(
+        "backup.restore", backup + "group broker.group broker.coordinator broker.topic share.core");
     feature.accept(
         "backup.admin",
         backup

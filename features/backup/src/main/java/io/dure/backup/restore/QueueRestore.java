@@ -1,7 +1,6 @@
 package io.dure.backup.restore;
 
 import io.dure.base.PartitionId;
-import io.dure.cli.terminal.Plural;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.rpc.BackupRequest.RestoreGroup;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
@@ -78,8 +77,7 @@ final class QueueRestore {
     return Optional.of(repeatedOffsets)
         .filter(it -> it > 0)
         .map(it ->
-            "Queue '%.200s' delivers up to %s again, because %s."
-                .formatted(
-                    PrintableText.escape(group), Plural.count(it, "completed record"), cause));
+            "Queue '%.200s' delivers up to %d of its completed records again, because %s."
+                .formatted(PrintableText.escape(group), it, cause));
   }
 }
