@@ -230,13 +230,13 @@ class ArchitectureTest {
         "share.core share.host group broker.operation broker.audit broker.coordinator broker.fetch broker.group");
     allowedDependencies.put("mirror.link", union(DATA, Set.of("client")));
     String source = "mirror.core mirror.link mirror.source ";
-    feature.accept("mirror.source", source);
+    feature.accept("mirror.source", source + "broker.group");
     feature.accept("mirror.check", source + "mirror.coordinator");
     feature.accept("mirror.verify", source);
     feature.accept("mirror.copy", source + "mirror.verify");
     feature.accept(
         "mirror.coordinator",
-        source + "mirror.verify broker.coordinator broker.forward broker.topic");
+        source + "mirror.verify broker.coordinator broker.forward broker.topic share.core");
     feature.accept(
         "mirror.admin",
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");

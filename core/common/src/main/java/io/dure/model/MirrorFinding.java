@@ -1,5 +1,6 @@
 package io.dure.model;
 
+import io.dure.codec.Tag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,9 +14,16 @@ import java.util.List;
  * @param amount the number that the code defines, or 0
  * @param topics the topics whose promotion the finding concerns; empty if it concerns all
  * @param message what was found and its remedy, in complete sentences
+ * @param isAdvisory whether it is a note although its code is not, because the condition may end
+ *     when the applications stop. Never stored
  */
 public record MirrorFinding(
-    Code code, String name, long amount, List<String> topics, String message) {
+    Code code,
+    String name,
+    long amount,
+    List<String> topics,
+    String message,
+    @Tag(0) boolean isAdvisory) {
 
   /** The maximum length of a list of findings in a response or in the metadata log. */
   public static final int MAX_ENTRIES = 100;
@@ -132,7 +140,7 @@ public record MirrorFinding(
 
     /** Returns a finding that concerns all topics. */
     public MirrorFinding of(String name, String message) {
-      return new MirrorFinding(this, name, 0, List.of(), message);
+      return new MirrorFinding(this, name, 0, List.of(), message, false);
     }
 
     /** Returns a finding that is named after a topic, and concerns only that topic. */
@@ -152,20 +160,33 @@ public record MirrorFinding(
 
   /** Returns this finding, restricted to the promotion of these topics. */
   public MirrorFinding in(List<String> concerned) {
-    return new MirrorFinding(code, name, amount, concerned, message);
+    return new MirrorFinding(code, name, amount, concerned, message, isAdvisory);
   }
 
   public MirrorFinding withAmount(long value) {
-    return new MirrorFinding(code, name, value, topics, message);
+    return new MirrorFinding(code, name, value, topics, message, isAdvisory);
   }
 
   public MirrorFinding saying(String text) {
-    return new MirrorFinding(code, name, amount, topics, text);
+    return new MirrorFinding(code, name, amount, topics, text, isAdvisory);
+  }
+
+  public MirrorFinding advisory(boolean value) {
+    return new MirrorFinding(code, name, amount, topics, message, value);
+  }
+
+  public Kind kind() {
+    return isAdvisory ? Kind.NOTE : code.kind;
+  }
+
+  /** Returns whether an operator should act on the finding. */
+  public boolean needsAction() {
+    return !isAdvisory && code != Code.RECORDS_SKIPPED;
   }
 
   /**
-   * Returns at most {@link #MAX_ENTRIES} distinct findings, with the blocking ones first and {@link
-   * Code#RECORDS_SKIPPED} last.
+   * Returns at most {@link #MAX_ENTRIES} distinct findings, with the blocking ones first and those
+   * that need no action last.
    */
   public static List<MirrorFinding> limited(List<MirrorFinding> findings) {
     List<MirrorFinding> all =
@@ -174,6 +195,7 @@ public record MirrorFinding(
             .distinct()
             .sorted(
                 Comparator.comparing((MirrorFinding it) -> !it.blocking())
+                    .thenComparing(it -> !it.needsAction())
                     .thenComparing(it -> it.code == Code.RECORDS_SKIPPED))
             .toList();
     long omitted =
@@ -189,6 +211,6 @@ public record MirrorFinding(
 
   /** Returns whether the finding blocks a promotion that it concerns, unless it is accepted. */
   public boolean blocking() {
-    return code.kind != Kind.NOTE;
+    return kind() != Kind.NOTE;
   }
 }

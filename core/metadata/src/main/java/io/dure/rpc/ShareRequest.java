@@ -162,9 +162,20 @@ public sealed interface ShareRequest<R> extends TypedRequest<R> {
    */
   @Id(48)
   record ExportState(String groupId) implements ShareRequest<ExportState.Response> {
-    /** Omits the partitions that have no start offset. */
-    public record Response(short errorCode, Map<PartitionId, DeliveryState> states) {}
+    /**
+     * @param states omits the partitions that have no start offset
+     * @param cut the partitions whose states are not whole
+     */
+    public record Response(
+        short errorCode, Map<PartitionId, DeliveryState> states, List<PartitionId> cut) {}
   }
+
+  /**
+   * A state as a mirror receives it from its source.
+   *
+   * @param isWhole false if the state was cut because of its size
+   */
+  record OfferedState(DeliveryState state, boolean isWhole) {}
 
   /**
    * Requests the start offsets of all share groups of a partition of {@code __consumer_offsets}.

@@ -48,11 +48,10 @@ public record SyncStatus(
       "Without copied offsets, a group starts at its auto.offset.reset, and a queue by default at the end, which skips its backlog. Before starting its application, set its position with '%s group reset --create', '%1$s queue create --start earliest' or, if the queue exists, '%1$s queue reset'."
           .formatted(ProgramName.DURE);
 
-  /** Returns the problems before the totals of skipped records, which need no action. */
+  /** Returns the problems before those that need no action. */
   public List<String> unresolved() {
-    var codes = problemCodes.stream().map(MirrorFinding::code).toList();
-    int first = codes.indexOf(MirrorFinding.Code.RECORDS_SKIPPED);
-    return first < 0 ? problems : problems.subList(0, first);
+    int first = (int) problemCodes.stream().takeWhile(MirrorFinding::needsAction).count();
+    return first == problemCodes.size() ? problems : problems.subList(0, first);
   }
 
   /** A partition that has offsets on the source from {@code copiedEnd} to {@code sourceEnd}. */

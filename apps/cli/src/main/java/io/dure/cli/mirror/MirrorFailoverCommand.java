@@ -63,6 +63,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     Map<String, Object> json =
         object("name", target.name, "topics", TopicPatterns.names(failedOver));
     json.putAll(loss.asMap());
+    json.put("redeliveredRecords", MirrorJson.redelivered(change.report().remaining()));
     json.put("remaining", MirrorJson.of(change.report().remaining()));
     target.cluster.print(
         json, String.join("\n", outcome(change.report(), failedOver, loss, wasComplete)));
@@ -96,7 +97,7 @@ final class MirrorFailoverCommand implements Callable<Integer> {
             .formatted(
                 MirrorTarget.list("topic", TopicPatterns.names(readOnly)), mirror.bootstrap()));
     FailoverLoss.of(mirror, readOnly).records().forEach(output::line);
-    mirror.sync().ifPresent(sync -> sync.problems().forEach(it -> output.line("problem: " + it)));
+    mirror.sync().ifPresent(sync -> StatusText.problems(sync, "problem: ").forEach(output::line));
     if (isSourceReachable(mirror)) {
       TerminalOutput.standardError()
           .line(

@@ -32,34 +32,51 @@ final class MirrorJson {
     json.putAll(of(MirrorSummary.of(mirror)));
     json.putAll(
         object(
-            "sourceProblem", sync.flatMap(SyncStatus::sourceProblem),
-            "blockers", sync.map(SyncStatus::blockers).orElse(List.of()),
-            "problems", sync.map(SyncStatus::problems).orElse(List.of()),
-            "blockerCodes", of(sync.map(SyncStatus::blockerCodes).orElse(List.of())),
-            "problemCodes", of(sync.map(SyncStatus::problemCodes).orElse(List.of())),
-            "remaining", of(mirror.remaining()),
-            "groups", sync.map(SyncStatus::groups),
-            "offsetsAgeMs", sync.flatMap(SyncStatus::offsetsAgeMs),
-            "acls", sync.map(SyncStatus::acls),
-            "grown", sync.map(SyncStatus::grown).orElse(List.of()),
-            "grownAgeMs", sync.flatMap(SyncStatus::grownAgeMs),
+            "sourceProblem",
+            sync.flatMap(SyncStatus::sourceProblem),
+            "blockers",
+            sync.map(SyncStatus::blockers).orElse(List.of()),
+            "problems",
+            sync.map(SyncStatus::problems).orElse(List.of()),
+            "blockerCodes",
+            of(sync.map(SyncStatus::blockerCodes).orElse(List.of())),
+            "problemCodes",
+            of(sync.map(SyncStatus::problemCodes).orElse(List.of())),
+            "remaining",
+            of(mirror.remaining()),
+            "redeliveredRecords",
+            mirror.finished()
+                ? redelivered(mirror.remaining())
+                : sync.filter(it -> it.offsetsAgeMs().isPresent())
+                    .flatMap(it -> redelivered(it.problemCodes())),
+            "groups",
+            sync.map(SyncStatus::groups),
+            "offsetsAgeMs",
+            sync.flatMap(SyncStatus::offsetsAgeMs),
+            "acls",
+            sync.map(SyncStatus::acls),
+            "grown",
+            sync.map(SyncStatus::grown).orElse(List.of()),
+            "grownAgeMs",
+            sync.flatMap(SyncStatus::grownAgeMs),
             "options",
-                object(
-                    "topics",
-                    options.topics(),
-                    "exclude",
-                    options.excludedTopics(),
-                    "groups",
-                    options.groups(),
-                    "acls",
-                    options.copyAcls(),
-                    "wideAcls",
-                    options.wideAcls(),
-                    "stopOnDeleted",
-                    options.stopOnDeleted(),
-                    "rateLimit",
-                    options.bytesPerSecond()),
-            "topics", mirror.topics().stream().map(topic -> of(mirror, topic)).toList()));
+            object(
+                "topics",
+                options.topics(),
+                "exclude",
+                options.excludedTopics(),
+                "groups",
+                options.groups(),
+                "acls",
+                options.copyAcls(),
+                "wideAcls",
+                options.wideAcls(),
+                "stopOnDeleted",
+                options.stopOnDeleted(),
+                "rateLimit",
+                options.bytesPerSecond()),
+            "topics",
+            mirror.topics().stream().map(topic -> of(mirror, topic)).toList()));
     return json;
   }
 
@@ -102,11 +119,26 @@ final class MirrorJson {
     return json;
   }
 
+  /** Returns how many completed records the queues deliver again at most, if that is known. */
+  static Optional<Long> redelivered(List<MirrorFinding> findings) {
+    boolean isKnown =
+        findings.stream()
+            .noneMatch(it ->
+                it.code() == Code.MORE
+                    || (it.code() == Code.OFFSETS_NOT_COPIED && it.name().isEmpty()));
+    return Optional.of(
+            findings.stream()
+                .filter(it -> it.code() == Code.RECORDS_REDELIVERED)
+                .mapToLong(MirrorFinding::amount)
+                .sum())
+        .filter(_ -> isKnown);
+  }
+
   record Finding(Code code, MirrorFinding.Kind kind, String name, long amount, String message) {}
 
   static List<Finding> of(List<MirrorFinding> findings) {
     return findings.stream()
-        .map(it -> new Finding(it.code(), it.code().kind(), it.name(), it.amount(), it.message()))
+        .map(it -> new Finding(it.code(), it.kind(), it.name(), it.amount(), it.message()))
         .toList();
   }
 

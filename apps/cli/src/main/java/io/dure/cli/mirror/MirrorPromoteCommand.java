@@ -173,13 +173,20 @@ final class MirrorPromoteCommand implements Callable<Integer> {
       List<String> topics,
       List<String> blockers,
       List<MirrorJson.Finding> blockerCodes,
-      List<MirrorJson.Finding> remaining) {}
+      List<MirrorJson.Finding> remaining,
+      Optional<Long> redeliveredRecords) {}
 
   private Result json(boolean promoted, List<String> names, MirrorReport mirror) {
     Optional<SyncStatus> sync = mirror.sync().filter(_ -> !promoted);
     List<String> blockers = sync.map(SyncStatus::blockers).orElse(List.of());
     var codes = MirrorJson.of(sync.map(SyncStatus::blockerCodes).orElse(List.of()));
     return new Result(
-        target.name, promoted, names, blockers, codes, MirrorJson.of(mirror.remaining()));
+        target.name,
+        promoted,
+        names,
+        blockers,
+        codes,
+        MirrorJson.of(mirror.remaining()),
+        MirrorJson.redelivered(sync.map(SyncStatus::problemCodes).orElse(mirror.remaining())));
   }
 }

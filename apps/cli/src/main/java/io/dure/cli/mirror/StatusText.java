@@ -187,9 +187,7 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
     mirror
         .sync()
         .ifPresent(sync -> {
-          List<String> unresolved = sync.unresolved();
-          sync.problems()
-              .forEach(it -> notes.add((unresolved.contains(it) ? problem : "note: ") + it));
+          notes.addAll(problems(sync, problem));
           sync.blockers()
               .forEach(it -> notes.add(output.style(Style.WARN, "promotion waits: ") + it));
           notes.addAll(growth(sync.grown()));
@@ -199,6 +197,14 @@ record StatusText(TerminalOutput output, MirrorReport mirror) {
       output.blank();
       notes.forEach(output::line);
     }
+  }
+
+  /** Returns a line for each problem. Those that need action begin with the label. */
+  static List<String> problems(SyncStatus sync, String label) {
+    List<String> unresolved = sync.unresolved();
+    return sync.problems().stream()
+        .map(it -> (unresolved.contains(it) ? label : "note: ") + it)
+        .toList();
   }
 
   /** Returns a line for each finding at a switch, except for partitions of other topics. */

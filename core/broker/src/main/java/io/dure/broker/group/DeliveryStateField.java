@@ -4,6 +4,7 @@ import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
 import io.dure.codec.Schema;
 import io.dure.rpc.ShareRequest.DeliveryState;
+import io.dure.rpc.ShareRequest.OfferedState;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -31,9 +32,9 @@ public final class DeliveryStateField {
     return request.unknownTaggedFields().stream().anyMatch(it -> it.tag() == TAG);
   }
 
-  public static void put(DescribeShareGroupOffsetsResponsePartition into, DeliveryState state) {
+  public static void put(DescribeShareGroupOffsetsResponsePartition into, OfferedState state) {
     var out = new FieldWriter();
-    Schema.of(DeliveryState.class).write(state, out);
+    Schema.of(OfferedState.class).write(state, out);
     into.unknownTaggedFields().add(new RawTaggedField(TAG, out.toArray()));
   }
 
@@ -42,20 +43,21 @@ public final class DeliveryStateField {
    *
    * @throws MalformedData if the field is invalid
    */
-  public static Optional<DeliveryState> of(DescribeShareGroupOffsetsResponsePartition partition) {
+  public static Optional<OfferedState> of(DescribeShareGroupOffsetsResponsePartition partition) {
     return partition.unknownTaggedFields().stream()
         .filter(it -> it.tag() == TAG)
         .findFirst()
-        .map(it -> Schema.of(DeliveryState.class).decode(ByteBuffer.wrap(it.data()), MAX_ELEMENTS))
+        .map(it -> Schema.of(OfferedState.class).decode(ByteBuffer.wrap(it.data()), MAX_ELEMENTS))
         .map(DeliveryStateField::checked);
   }
 
-  private static DeliveryState checked(DeliveryState state) {
+  private static OfferedState checked(OfferedState offered) {
+    DeliveryState state = offered.state();
     if (state.summary().filter(it -> it.start() >= 0 && it.start() <= it.end()).isEmpty()
         || state.topics().isEmpty()
         || state.topics().size() > DeliveryState.MAX_TOPICS) {
       throw new MalformedData("invalid state of a share-partition");
     }
-    return state;
+    return offered;
   }
 }

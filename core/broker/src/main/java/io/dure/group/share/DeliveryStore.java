@@ -244,7 +244,7 @@ final class DeliveryStore {
    * @param state its pages must cover all offsets, as after {@link StateTransfer#cut}
    */
   void replace(ShareKey key, DeliveryState state, ShareContext context) {
-    if (state.topics().isEmpty() || state.summary().isEmpty()) {
+    if (state.topics().isEmpty()) {
       reset(key, state.start(), context);
       return;
     }
@@ -253,7 +253,7 @@ final class DeliveryStore {
             new StateHeader(
                 Optional.empty(), 0, it, initialPartitions(key, context), state.topics(), true);
     Optional<StoredPartition> copy = table.find(key).filter(StoredPartition::isCopy);
-    if (copy.isPresent()) {
+    if (copy.isPresent() && state.summary().isPresent()) {
       // The new pages do not list the records beyond their end, which would count as completed.
       long end = state.summary().get().end();
       StateHeader cut = header.apply(copy.get().summary().map(it -> it.truncatedTo(end)));

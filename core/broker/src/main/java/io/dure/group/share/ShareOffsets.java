@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -76,8 +77,12 @@ final class ShareOffsets {
             states.put(id, table.find(groupId).orElseThrow().export(id));
           }
         });
-    return new ExportState.Response(
-        WireError.NONE.code(), StateTransfer.fit(states, DeliveryState.MAX_BYTES));
+    Map<PartitionId, DeliveryState> fitted = StateTransfer.fit(states, DeliveryState.MAX_BYTES);
+    List<PartitionId> cut =
+        states.keySet().stream()
+            .filter(it -> !Objects.equals(states.get(it), fitted.get(it)))
+            .toList();
+    return new ExportState.Response(WireError.NONE.code(), fitted, cut);
   }
 
   ListStarts.Response listStarts(ClusterImage image) {

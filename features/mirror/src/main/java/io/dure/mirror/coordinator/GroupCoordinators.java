@@ -43,13 +43,11 @@ final class GroupCoordinators {
    * unavailable. An outcome with an error has a message.
    */
   static Async<Optional<PeerRequest.Outcome>> send(
-      Round round, MirrorRequest.CopyOffsets request, boolean isShare) {
-    Optional<NodeId> coordinator = of(round.image(), request.groupId());
+      Round round, String group, MirrorRequest<PeerRequest.Outcome> sent) {
+    Optional<NodeId> coordinator = of(round.image(), group);
     if (coordinator.isEmpty()) {
       return Async.of(Optional.empty());
     }
-    MirrorRequest<PeerRequest.Outcome> sent =
-        isShare ? new MirrorRequest.CopyStartOffsets(request) : request;
     return round
         .request(coordinator.get(), sent, round.timing().requestTimeoutMs())
         .map(outcome -> outcome.filter(GroupCoordinators::isDecided));

@@ -61,7 +61,8 @@ final class GroupFindings {
                     id,
                     "Group %s has appeared on the source, and its offsets are not copied yet."
                         .formatted(Messages.quoted(id))));
-          } else if (!before.committed().equals(group.committed())) {
+          } else if (!before.committed().equals(group.committed())
+              || !before.states().equals(group.states())) {
             found.add(committing(id));
           }
         });

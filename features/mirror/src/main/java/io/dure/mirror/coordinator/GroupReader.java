@@ -1,6 +1,7 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.HeapSize;
+import io.dure.metadata.FeatureLevel;
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.CopiedGroupSettings;
@@ -35,6 +36,15 @@ final class GroupReader {
   /** The estimated size of an offset, including its copy in a request. */
   private static final int OFFSET_BYTES = 300;
 
+  /**
+   * The pages of delivery states may use this fraction, so that they displace no offsets. Each is
+   * held three times: as it was read, as it is sent, and as it was last stored.
+   */
+  private static final int STATE_HEAP_DIVISOR = 3 * HEAP_DIVISOR;
+
+  /** The estimated size of a delivery state without its pages. */
+  private static final int STATE_BYTES = 600;
+
   private final Round round;
   private final Map<String, Source.Group> known;
   private final Set<SourcePartition> partitions;
@@ -45,6 +55,7 @@ final class GroupReader {
   private List<String> typos = List.of();
   private Optional<String> incomplete = Optional.empty();
   private long remainingBytes;
+  private long remainingStateBytes;
 
   private GroupReader(
       Round round, Set<SourcePartition> partitions, Map<String, Source.Group> known) {
@@ -53,6 +64,7 @@ final class GroupReader {
     this.partitions = partitions;
     this.byTopic = partitions.stream().collect(Collectors.groupingBy(SourcePartition::topic));
     this.remainingBytes = round.services().memory().heapBytes() / HEAP_DIVISOR;
+    this.remainingStateBytes = round.services().memory().heapBytes() / STATE_HEAP_DIVISOR;
   }
 
   /**
@@ -110,8 +122,11 @@ final class GroupReader {
   }
 
   private Async<Unit> readChunk(List<Source.Group> chunk, Optional<Set<SourcePartition>> named) {
+    Optional<Long> maxStateBytes =
+        Optional.of(remainingStateBytes)
+            .filter(_ -> FeatureLevel.RELEASE_0_3.isReached(round.image()));
     Async<Map<String, SourceResult<Source.GroupOffsets>>> readOffsets =
-        round.await(done -> round.source().groupOffsets(chunk, named, done));
+        round.await(done -> round.source().groupOffsets(chunk, named, maxStateBytes, done));
     Async<Map<String, SourceResult<CopiedGroupSettings>>> readSettings =
         round.await(done -> round.source().groupSettings(chunk, done));
     return readOffsets.then(
@@ -183,10 +198,13 @@ final class GroupReader {
             listed.isShare() ? startOffsets(listed, offsets, settings) : offsets.committed(),
             offsets.pending(),
             offsets.lags(),
+            offsets.states(),
             settings)
         .of(partitions)
         .ifPresent(group -> {
-          remainingBytes -= (long) OFFSET_BYTES * (group.pending().size() + group.lags().size());
+          remainingBytes -= (long) OFFSET_BYTES * group.pending().size();
+          remainingBytes -= group.isShare() ? (long) STATE_BYTES * group.committed().size() : 0;
+          group.states().values().forEach(it -> remainingStateBytes -= it.state().sizeBytes());
           if (settings instanceof SourceResult.Ok<CopiedGroupSettings>(var known)) {
             known
                 .values()

@@ -38,7 +38,8 @@ final class Messages {
                     PrintableText.escape(shortened(it.name(), MAX_MESSAGE_CHARS)),
                     it.amount(),
                     List.of(),
-                    printable(it.message())))
+                    printable(it.message()),
+                    it.isAdvisory()))
             .toList());
   }
 

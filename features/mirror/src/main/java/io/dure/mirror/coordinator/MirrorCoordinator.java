@@ -94,7 +94,8 @@ final class MirrorCoordinator {
 
   private void advance(MirrorPhase phase, List<MirrorFinding> findings) {
     MirrorImage mirror = round.mirror();
-    List<MirrorFinding> limited = Messages.limited(findings);
+    List<MirrorFinding> limited =
+        Messages.limited(findings.stream().map(it -> it.advisory(false)).toList());
     String cause = limited.isEmpty() ? "" : ": " + limited.getFirst().message();
     LOG.info("requesting phase {} for the switch of mirror {}{}", phase, mirror.name(), cause);
     if (phase == MirrorPhase.CATCHING_UP && !findings.isEmpty()) {

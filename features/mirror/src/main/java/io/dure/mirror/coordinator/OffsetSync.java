@@ -1,16 +1,23 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MirrorImage;
+import io.dure.metadata.MirroredTopic;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.MirrorRequest.CopiedOffset;
 import io.dure.rpc.PeerRequest;
+import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,9 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +36,10 @@ import java.util.stream.Stream;
  */
 final class OffsetSync {
   private static final int OFFSETS_PER_REQUEST = 200;
+
+  /** Only a single delivery state makes a request larger. */
+  private static final int STATE_BYTES_PER_REQUEST = 256 << 10;
+
   private static final int CONCURRENT_REQUESTS = 64;
   private static final int ATTEMPTS = 4;
 
@@ -38,7 +48,8 @@ final class OffsetSync {
    *
    * @param topics the topics of its partitions, of which a switch covers all or none
    */
-  private record Batch(MirrorRequest.CopyOffsets request, boolean isShare, List<String> topics) {}
+  private record Batch(
+      String group, MirrorRequest<PeerRequest.Outcome> request, List<String> topics) {}
 
   /** The requests of the last run that succeeded. Equal requests are not sent again. */
   private Map<Batch, PeerRequest.Outcome> stored = Map.of();
@@ -51,6 +62,11 @@ final class OffsetSync {
 
   /** The partitions for which a run has read all groups, and had a response for every offset. */
   private final Set<PartitionId> covered = new HashSet<>();
+
+  /**
+   * By share group. A finding outlasts the runs that cannot read its group, as before a failover.
+   */
+  private final Map<String, MirrorFinding> redeliveries = new TreeMap<>();
 
   private int groupCount;
 
@@ -78,30 +94,44 @@ final class OffsetSync {
   /**
    * Copies the offsets of the groups for the given partitions.
    *
-   * @param ends the committed end of each copy, at which offsets are capped. The offsets of a
+   * @param ranges the range of each copy, at whose end offsets are capped. The offsets of a
    *     partition without an entry are not copied
    */
   Async<List<MirrorFinding>> run(
       Round round,
       SourceGroups all,
       List<MirrorTopics.Partition> partitions,
-      Map<PartitionId, Long> ends) {
+      Map<PartitionId, CopyRange> ranges) {
     SourceGroups source = all.ownedBy(GroupOwner.MIRROR);
     Map<SourcePartition, MirrorTopics.Partition> copies = new HashMap<>();
     partitions.stream()
-        .filter(it -> ends.containsKey(it.id()))
+        .filter(it -> ranges.containsKey(it.id()))
         .forEach(it -> copies.put(it.source(), it));
     Set<String> incomplete = new HashSet<>(source.unreadable().keySet());
     incomplete.addAll(all.ownedBy(GroupOwner.UNKNOWN).groups().keySet());
+    redeliveries
+        .keySet()
+        .removeIf(id ->
+            source.incomplete().isEmpty()
+                && !incomplete.contains(id)
+                && !source.groups().containsKey(id));
     List<Batch> batches = new ArrayList<>();
     source
         .groups()
         .forEach((id, group) -> {
-          batches.addAll(batches(round.mirror(), id, group, copies, ends));
+          Map<SourcePartition, QueueTransfer> transfers = transfers(round, group, copies, ranges);
+          batches.addAll(batches(round.mirror(), id, group, copies, ranges, transfers));
           if (!group.pending().isEmpty()
               || !copies.keySet().containsAll(group.committed().keySet())) {
             incomplete.add(id);
+          } else {
+            redeliveries.remove(id);
           }
+          QueueTransfer.redelivery(
+                  id, group, transfers, it -> Objects.requireNonNull(copies.get(it)).switching())
+              .ifPresent(it ->
+                  redeliveries.merge(
+                      id, it, (old, now) -> old.amount() > now.amount() ? old : now));
         });
     Map<Batch, PeerRequest.Outcome> outcomes = new HashMap<>(stored);
     outcomes.keySet().retainAll(new HashSet<>(batches));
@@ -109,12 +139,10 @@ final class OffsetSync {
     return send(round, batches, outcomes, ATTEMPTS)
         .then(_ -> {
           List<MirrorFinding> problems = new ArrayList<>(all.failures());
-          source
-              .groups()
-              .forEach((id, it) -> redelivery(id, it, copies, ends).ifPresent(problems::add));
+          problems.addAll(redeliveries.values());
           Set<String> rejected = new HashSet<>();
           for (Batch batch : batches) {
-            String id = batch.request().groupId();
+            String id = batch.group();
             Optional<PeerRequest.Outcome> outcome = Optional.ofNullable(outcomes.get(batch));
             WireError error =
                 outcome
@@ -122,7 +150,7 @@ final class OffsetSync {
                     .orElse(WireError.COORDINATOR_NOT_AVAILABLE);
             // The start offsets of an active share group advance all the time, which is reported.
             if (error == WireError.FENCED_STATE_EPOCH
-                && batch.isShare()
+                && batch.request() instanceof MirrorRequest.CopyStartOffsets
                 && Objects.requireNonNull(source.groups().get(id)).active()) {
               continue;
             }
@@ -147,35 +175,30 @@ final class OffsetSync {
         });
   }
 
-  /**
-   * Counts the records after the start offsets that a share group has completed. That requires a
-   * source at rest, so only the partitions of a promotion are considered.
-   */
-  private static Optional<MirrorFinding> redelivery(
-      String id,
+  /** Returns the states for the copies of a share group's partitions. Other groups have none. */
+  private static Map<SourcePartition, QueueTransfer> transfers(
+      Round round,
       SourceGroups.Positions group,
       Map<SourcePartition, MirrorTopics.Partition> copies,
-      Map<PartitionId, Long> ends) {
-    long records = 0;
-    Set<String> topics = new TreeSet<>();
-    for (var lag : group.lags().entrySet()) {
-      MirrorTopics.Partition copy = copies.get(lag.getKey());
-      if (copy != null && copy.switching() && !group.active() && lag.getValue() != 0) {
-        long start = Objects.requireNonNull(group.committed().get(lag.getKey())).offset();
-        long completed =
-            Objects.requireNonNull(ends.get(copy.id())) - start - Math.max(0, lag.getValue());
-        if (completed > 0) {
-          records += completed;
-          topics.add(lag.getKey().topic());
-        }
+      Map<PartitionId, CopyRange> ranges) {
+    ClusterImage image = round.image();
+    Map<SourcePartition, QueueTransfer> transfers = new HashMap<>();
+    for (SourcePartition partition : group.committed().keySet()) {
+      MirrorTopics.Partition copy = copies.get(partition);
+      if (copy != null && group.isShare()) {
+        Optional<TopicId> origin =
+            image
+                .mirrors()
+                .topic(copy.id().topic())
+                .map(MirroredTopic::sourceId)
+                .filter(
+                    it -> !it.equals(TopicId.ZERO) && FeatureLevel.RELEASE_0_3.isReached(image));
+        CopyRange range = Objects.requireNonNull(ranges.get(copy.id()));
+        transfers.put(
+            partition, QueueTransfer.of(group, partition, range, copy.switching(), origin));
       }
     }
-    String message =
-        "Share group %s has completed up to %d record(s) after the start offset that the source reports, and would receive them again. Let its workers complete all records on the source."
-            .formatted(Messages.quoted(id), records);
-    return Optional.of(
-            Code.RECORDS_REDELIVERED.of(id, message).withAmount(records).in(List.copyOf(topics)))
-        .filter(it -> it.amount() > 0);
+    return transfers;
   }
 
   private void onListed(long atMs, int groups, Set<String> incomplete) {
@@ -191,34 +214,59 @@ final class OffsetSync {
       String groupId,
       SourceGroups.Positions group,
       Map<SourcePartition, MirrorTopics.Partition> copies,
-      Map<PartitionId, Long> ends) {
+      Map<PartitionId, CopyRange> ranges,
+      Map<SourcePartition, QueueTransfer> transfers) {
+    List<MirrorTopics.Partition> partitions =
+        group.committed().keySet().stream()
+            .flatMap(it -> Optional.ofNullable(copies.get(it)).stream())
+            .toList();
     List<Batch> batches = new ArrayList<>();
-    for (boolean switching : List.of(true, false)) {
-      List<List<MirrorTopics.Partition>> chunks =
-          group.committed().keySet().stream()
-              .flatMap(it -> Optional.ofNullable(copies.get(it)).stream())
-              .filter(it -> it.switching() == switching)
-              .gather(Gatherers.windowFixed(OFFSETS_PER_REQUEST))
-              .toList();
-      for (List<MirrorTopics.Partition> chunk : chunks) {
-        Map<PartitionId, MirrorRequest.CopiedOffset> offsets = new LinkedHashMap<>();
-        for (MirrorTopics.Partition partition : chunk) {
-          var offset = Objects.requireNonNull(group.committed().get(partition.source()));
-          long end = Objects.requireNonNull(ends.get(partition.id()));
-          // Kafka reports a share group's start offset from before its last acknowledgment.
-          long position = switching && group.hasDrained(partition.source()) ? end : offset.offset();
+    for (List<MirrorTopics.Partition> chunk : chunks(partitions, transfers)) {
+      Map<PartitionId, CopiedOffset> offsets = new LinkedHashMap<>();
+      Map<PartitionId, DeliveryState> states = new LinkedHashMap<>();
+      for (MirrorTopics.Partition partition : chunk) {
+        if (group.isShare()) {
+          DeliveryState state = Objects.requireNonNull(transfers.get(partition.source())).state();
+          offsets.put(partition.id(), new CopiedOffset(state.start(), ""));
+          states.put(partition.id(), state);
+        } else {
+          CopiedOffset offset = Objects.requireNonNull(group.committed().get(partition.source()));
+          long end = Objects.requireNonNull(ranges.get(partition.id())).end();
           offsets.put(
-              partition.id(),
-              new MirrorRequest.CopiedOffset(Math.min(position, end), offset.metadata()));
+              partition.id(), new CopiedOffset(Math.min(offset.offset(), end), offset.metadata()));
         }
-        batches.add(
-            new Batch(
-                new MirrorRequest.CopyOffsets(groupId, mirror.id(), mirror.step(), offsets),
-                group.isShare(),
-                chunk.stream().map(it -> it.source().topic()).distinct().toList()));
       }
+      states.values().removeIf(it -> it.topics().isEmpty());
+      var request = new MirrorRequest.CopyOffsets(groupId, mirror.id(), mirror.step(), offsets);
+      batches.add(
+          new Batch(
+              groupId,
+              group.isShare() ? new MirrorRequest.CopyStartOffsets(request, states) : request,
+              chunk.stream().map(it -> it.source().topic()).distinct().toList()));
     }
     return batches;
+  }
+
+  /** Divides partitions among requests. A switch covers all partitions of a request, or none. */
+  private static List<List<MirrorTopics.Partition>> chunks(
+      List<MirrorTopics.Partition> partitions, Map<SourcePartition, QueueTransfer> transfers) {
+    List<List<MirrorTopics.Partition>> chunks = new ArrayList<>();
+    long bytes = 0;
+    for (MirrorTopics.Partition partition :
+        partitions.stream().sorted(Comparator.comparing(it -> !it.switching())).toList()) {
+      QueueTransfer transfer = transfers.get(partition.source());
+      long stateBytes = transfer == null ? 0 : transfer.state().sizeBytes();
+      if (chunks.isEmpty()
+          || chunks.getLast().size() == OFFSETS_PER_REQUEST
+          || chunks.getLast().getFirst().switching() != partition.switching()
+          || bytes + stateBytes > STATE_BYTES_PER_REQUEST) {
+        chunks.add(new ArrayList<>());
+        bytes = 0;
+      }
+      chunks.getLast().add(partition);
+      bytes += stateBytes;
+    }
+    return chunks;
   }
 
   /** Sends the batches that have no outcome yet, and adds the outcomes that are not temporary. */
@@ -230,7 +278,7 @@ final class OffsetSync {
     }
     Function<Batch, Async<?>> sendOne =
         batch ->
-            GroupCoordinators.send(round, batch.request(), batch.isShare())
+            GroupCoordinators.send(round, batch.group(), batch.request())
                 .accept(outcome -> outcome.ifPresent(it -> outcomes.put(batch, it)));
     return GroupCoordinators.create(round)
         .then(_ -> Async.each(unsent, CONCURRENT_REQUESTS, sendOne))
@@ -244,7 +292,7 @@ final class OffsetSync {
 
   private static Optional<MirrorFinding> problem(
       Batch batch, Optional<PeerRequest.Outcome> outcome) {
-    String group = batch.request().groupId();
+    String group = batch.group();
     String subject = "The offsets of group " + Messages.quoted(group);
     if (outcome.isEmpty()) {
       String reason =

@@ -7,6 +7,7 @@ import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.ShareRequest.OfferedState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +40,7 @@ record SourceGroups(
    * @param committed for a share group, the start offsets that its copy gets
    * @param pending the partitions whose offsets an open transaction may change
    * @param lags see {@link Source.GroupOffsets}
+   * @param states the delivery states that the source offers
    */
   record Positions(
       boolean isShare,
@@ -46,6 +48,7 @@ record SourceGroups(
       Map<SourcePartition, MirrorRequest.CopiedOffset> committed,
       Set<SourcePartition> pending,
       Map<SourcePartition, Long> lags,
+      Map<SourcePartition, OfferedState> states,
       SourceResult<CopiedGroupSettings> settings) {
 
     /** Returns whether a share group has no members, and has completed all of the partition. */
@@ -66,9 +69,12 @@ record SourceGroups(
       open.removeIf(it -> !partitions.contains(it));
       Map<SourcePartition, Long> remaining = new HashMap<>(lags);
       remaining.keySet().retainAll(offsets.keySet());
+      Map<SourcePartition, OfferedState> offered = new HashMap<>(states);
+      offered.keySet().retainAll(offsets.keySet());
       return offsets.isEmpty() && open.isEmpty()
           ? Optional.empty()
-          : Optional.of(new Positions(isShare, active, offsets, open, remaining, settings));
+          : Optional.of(
+              new Positions(isShare, active, offsets, open, remaining, offered, settings));
     }
   }
 

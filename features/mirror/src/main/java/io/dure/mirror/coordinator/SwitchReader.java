@@ -155,10 +155,10 @@ final class SwitchReader {
   }
 
   private Async<List<MirrorFinding>> copyOffsets() {
-    Map<PartitionId, Long> ends = new HashMap<>();
-    partitions.forEach(
-        it -> ends.put(it.id(), it.state().sealIn(round.mirror().step()).orElseThrow().end()));
-    return new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, ends);
+    Map<PartitionId, CopyRange> sealed = new HashMap<>();
+    partitions.forEach(it ->
+        sealed.put(it.id(), CopyRange.of(it.state().sealIn(round.mirror().step()).orElseThrow())));
+    return new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, sealed);
   }
 
   /** Asks every broker, because one that lags would not know of a new topic or partition. */

@@ -45,10 +45,10 @@ final class Sync {
 
   /** What one run has read. Its findings are the {@link #problems}. */
   record Findings(SourceGroups groups, Map<PartitionId, CopyProgress> progress) {
-    Map<PartitionId, Long> ends() {
-      Map<PartitionId, Long> ends = new HashMap<>();
-      progress.forEach((id, it) -> ends.put(id, it.end()));
-      return ends;
+    Map<PartitionId, CopyRange> ranges() {
+      Map<PartitionId, CopyRange> ranges = new HashMap<>();
+      progress.forEach((id, it) -> ranges.put(id, CopyRange.of(it)));
+      return ranges;
     }
   }
 
@@ -130,7 +130,7 @@ final class Sync {
         .then(progress -> readGroups(round, metadata, names).map(it -> new Findings(it, progress)))
         .then(read ->
             offsets
-                .run(round, read.groups(), partitions, read.ends())
+                .run(round, read.groups(), partitions, read.ranges())
                 .map(problems -> onCopied(round, comparison, read, problems)));
   }
 

@@ -1,9 +1,13 @@
 package io.dure.mirror.source;
 
 import io.dure.base.Endpoint;
+import io.dure.broker.group.DeliveryStateField;
+import io.dure.codec.MalformedData;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest.CopiedOffset;
+import io.dure.rpc.ShareRequest.DeliveryState;
+import io.dure.rpc.ShareRequest.OfferedState;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.wire.WireError;
@@ -33,8 +37,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One read of the committed offsets of a source's groups, or the start offsets of its share groups.
- * Confined to the home event loop.
+ * One read of the committed offsets of a source's groups, or the start offsets and states of its
+ * share groups. Confined to the home event loop.
  */
 final class GroupOffsetsQuery {
   /** Small, because one group can have offsets for thousands of partitions. */
@@ -53,17 +57,21 @@ final class GroupOffsetsQuery {
   private final Map<String, SourceResult<Source.GroupOffsets>> results = new LinkedHashMap<>();
   private final int groupsPerRequest;
   private final boolean requireStable;
+  private final Optional<Long> maxStateBytes;
 
   /** The named partitions by topic. Without any, all committed offsets are requested. */
   private final Map<String, List<Integer>> indexes = new TreeMap<>();
 
   private long resultBytes;
+  private long stateBytes;
 
   GroupOffsetsQuery(
       SourceRequests requests,
       SourceCoordinators coordinators,
       Optional<Set<SourcePartition>> named,
-      boolean requireStable) {
+      boolean requireStable,
+      Optional<Long> maxStateBytes) {
+    this.maxStateBytes = maxStateBytes;
     this.requireStable = requireStable;
     this.requests = requests;
     this.coordinators = coordinators;
@@ -120,6 +128,9 @@ final class GroupOffsetsQuery {
 
   private SourceRequests.Query<Integer> shareQuery(List<String> batch) {
     var request = new DescribeShareGroupOffsetsRequestData();
+    if (maxStateBytes.isPresent()) {
+      DeliveryStateField.request(request);
+    }
     batch.forEach(id ->
         request
             .groups()
@@ -136,7 +147,9 @@ final class GroupOffsetsQuery {
               add(group.groupId(), startOffsets(group));
             }
           }
-          return new SourceResult.Ok<>(batch.size());
+          // A response with states may end before the last group.
+          long covered = batch.stream().takeWhile(it -> !unanswered.contains(it)).count();
+          return new SourceResult.Ok<>((int) Math.max(1, covered));
         });
   }
 
@@ -147,6 +160,7 @@ final class GroupOffsetsQuery {
     }
     var starts = new LinkedHashMap<SourcePartition, CopiedOffset>();
     var lags = new LinkedHashMap<SourcePartition, Long>();
+    var states = new LinkedHashMap<SourcePartition, OfferedState>();
     for (var topic : group.topics()) {
       resultBytes += topic.topicName().length() + 2L * OFFSET_BYTES * topic.partitions().size();
       if (resultBytes > MAX_RESULT_BYTES) {
@@ -163,10 +177,27 @@ final class GroupOffsetsQuery {
         starts.put(id, new CopiedOffset(Math.max(-1, partition.startOffset()), ""));
         if (partition.startOffset() >= 0) {
           lags.put(id, Math.max(-1, partition.lag()));
+          try {
+            maxStateBytes
+                .flatMap(max -> DeliveryStateField.of(partition).map(it -> limited(it, max)))
+                .ifPresent(it -> states.put(id, it));
+          } catch (MalformedData _) {
+            return SourceErrors.invalid("an invalid delivery state");
+          }
         }
       }
     }
-    return new SourceResult.Ok<>(new Source.GroupOffsets(starts, Set.of(), lags));
+    return new SourceResult.Ok<>(new Source.GroupOffsets(starts, Set.of(), lags, states));
+  }
+
+  private OfferedState limited(OfferedState offered, long maxBytes) {
+    DeliveryState state = offered.state();
+    if (state.sizeBytes() <= maxBytes - stateBytes) {
+      stateBytes += state.sizeBytes();
+      return offered;
+    }
+    var start = DeliveryState.at(state.start());
+    return new OfferedState(new DeliveryState(start.summary(), List.of(), state.topics()), false);
   }
 
   /** Version 7 is the first with RequireStable, and version 10 omits the names of topics. */

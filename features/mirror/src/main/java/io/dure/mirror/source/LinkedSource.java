@@ -104,14 +104,16 @@ final class LinkedSource implements Source {
   public void groupOffsets(
       Collection<Group> groups,
       Optional<Set<SourcePartition>> named,
+      Optional<Long> maxStateBytes,
       Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    new GroupOffsetsQuery(requests, coordinators, named, true).run(groups, done);
+    new GroupOffsetsQuery(requests, coordinators, named, true, maxStateBytes).run(groups, done);
   }
 
   @Override
   public void committedOffsets(
       Collection<Group> groups, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    new GroupOffsetsQuery(requests, coordinators, Optional.empty(), false).run(groups, done);
+    new GroupOffsetsQuery(requests, coordinators, Optional.empty(), false, Optional.empty())
+        .run(groups, done);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.dure.mirror.core.CopiedSettings;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import io.dure.rpc.MirrorRequest;
+import io.dure.rpc.ShareRequest.OfferedState;
 import io.dure.security.Acl;
 import java.util.Collection;
 import java.util.HashMap;
@@ -137,14 +138,16 @@ public interface Source {
    * @param pending the partitions for which an open transaction has offsets, and whose committed
    *     offsets are therefore unknown
    * @param lags for each start offset, the records that are not completed; -1 if that is unknown
+   * @param states the delivery states, if they were requested and the source offers them
    */
   record GroupOffsets(
       Map<SourcePartition, MirrorRequest.CopiedOffset> committed,
       Set<SourcePartition> pending,
-      Map<SourcePartition, Long> lags) {
+      Map<SourcePartition, Long> lags,
+      Map<SourcePartition, OfferedState> states) {
     public GroupOffsets(
         Map<SourcePartition, MirrorRequest.CopiedOffset> committed, Set<SourcePartition> pending) {
-      this(committed, pending, Map.of());
+      this(committed, pending, Map.of(), Map.of());
     }
   }
 
@@ -160,10 +163,13 @@ public interface Source {
    *
    * @param named the partitions to request from consumer groups; empty for those with a committed
    *     offset. Only a named partition is reported as pending if it has no committed offset yet
+   * @param maxStateBytes the total size beyond which the states of share groups keep only their
+   *     start offsets; empty to request no states
    */
   void groupOffsets(
       Collection<Group> groups,
       Optional<Set<SourcePartition>> named,
+      Optional<Long> maxStateBytes,
       Consumer<Map<String, SourceResult<GroupOffsets>>> done);
 
   /** Reads the settings of groups that a mirror copies. The result has an entry for each group. */

@@ -192,13 +192,14 @@ final class FakeSource implements Source {
   @Override
   public void committedOffsets(
       Collection<Group> listed, Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
-    groupOffsets(listed, Optional.empty(), done);
+    groupOffsets(listed, Optional.empty(), Optional.empty(), done);
   }
 
   @Override
   public void groupOffsets(
       Collection<Group> listed,
       Optional<Set<SourcePartition>> named,
+      Optional<Long> maxStateBytes,
       Consumer<Map<String, SourceResult<GroupOffsets>>> done) {
     beforeRead.run();
     Map<String, SourceResult<GroupOffsets>> results = new HashMap<>();
@@ -208,14 +209,20 @@ final class FakeSource implements Source {
         continue;
       }
       GroupOffsets all =
-          groupOffsets.getOrDefault(group.id(), new GroupOffsets(Map.of(), Set.of(), Map.of()));
+          groupOffsets.getOrDefault(group.id(), new GroupOffsets(Map.of(), Set.of()));
       Set<SourcePartition> pending = new HashSet<>(all.pending());
       firstPending.getOrDefault(group.id(), Set.of()).stream()
           .filter(named.orElse(Set.of())::contains)
           .forEach(pending::add);
       results.put(
           group.id(),
-          result("groupOffsets", new GroupOffsets(all.committed(), pending, all.lags())));
+          result(
+              "groupOffsets",
+              new GroupOffsets(
+                  all.committed(),
+                  pending,
+                  all.lags(),
+                  maxStateBytes.isPresent() ? all.states() : Map.of())));
     }
     reply(done, results);
   }

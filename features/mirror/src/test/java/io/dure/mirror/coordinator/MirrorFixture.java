@@ -215,9 +215,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
     Map<PartitionId, CopyProgress> progress = new HashMap<>();
     Optional<Long> none = Optional.empty();
     for (MirrorTopics.Partition it : MirrorTopics.of(image(), mirror()).partitions()) {
+      var sourceEnd = Optional.of(source.ranges.get(it.source()).highWatermark());
       progress.put(
           it.id(),
-          new CopyProgress(0, end(it), none, none, none, none, Optional.empty(), 0, 0, List.of()));
+          new CopyProgress(
+              0, end(it), sourceEnd, none, none, none, Optional.empty(), 0, 0, List.of()));
     }
     return new MirrorRequest.DescribeCopies.Response(progress);
   }

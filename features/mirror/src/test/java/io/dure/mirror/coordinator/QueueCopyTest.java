@@ -60,7 +60,8 @@ class QueueCopyTest {
         new Source.GroupOffsets(
             Map.of(JOBS, new MirrorRequest.CopiedOffset(offset, "")),
             Set.of(),
-            offset < 0 ? Map.of() : Map.of(JOBS, lag)));
+            offset < 0 ? Map.of() : Map.of(JOBS, lag),
+            Map.of()));
   }
 
   private void set(String group, String key, String value, boolean overridden) {

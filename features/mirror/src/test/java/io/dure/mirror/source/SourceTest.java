@@ -209,6 +209,7 @@ class SourceTest {
         source.groupOffsets(
             groups.stream().map(it -> new Source.Group(it, "classic", false)).toList(),
             Optional.empty(),
+            Optional.empty(),
             done));
   }
 
@@ -241,7 +242,8 @@ class SourceTest {
 
     Map<String, SourceResult<Source.GroupOffsets>> offsets =
         await(done ->
-            source.groupOffsets(List.of(new Source.Group("g", "classic", false)), named, done));
+            source.groupOffsets(
+                List.of(new Source.Group("g", "classic", false)), named, Optional.empty(), done));
 
     assertThat(value(offsets.get("g")).committed()).isEmpty();
     assertThat(value(offsets.get("g")).pending()).containsExactly(new SourcePartition("t", 1));
@@ -355,7 +357,8 @@ class SourceTest {
                     new SourcePartition("t", 1),
                     new CopiedOffset(-1, "")),
                 Set.of(),
-                Map.of(first, 3L)));
+                Map.of(first, 3L),
+                Map.of()));
     started.setLag(-1);
     assertThat(value(await(query)).lags()).containsEntry(first, -1L);
     unset.setErrorCode(WireError.LEADER_NOT_AVAILABLE.code());

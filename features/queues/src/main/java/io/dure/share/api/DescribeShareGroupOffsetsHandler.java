@@ -14,6 +14,7 @@ import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.QueueReport.Partition;
 import io.dure.rpc.ShareRequest.DeliveryState;
+import io.dure.rpc.ShareRequest.OfferedState;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -144,7 +146,8 @@ public final class DescribeShareGroupOffsetsHandler
           group.groupId(),
           context.loop(),
           exported -> {
-            described.topics().forEach(it -> addStates(it, exported.states()));
+            Set<PartitionId> cut = Set.copyOf(exported.cut());
+            described.topics().forEach(it -> addStates(it, exported.states(), cut));
             add(described);
           },
           error -> fail(group, error));
@@ -152,13 +155,15 @@ public final class DescribeShareGroupOffsetsHandler
 
     /** A partition that the client may not describe has no start offset. */
     private void addStates(
-        DescribeShareGroupOffsetsResponseTopic topic, Map<PartitionId, DeliveryState> states) {
+        DescribeShareGroupOffsetsResponseTopic topic,
+        Map<PartitionId, DeliveryState> states,
+        Set<PartitionId> cut) {
       for (DescribeShareGroupOffsetsResponsePartition partition : topic.partitions()) {
         if (partition.startOffset() >= 0 && stateBytes < MAX_STATE_BYTES) {
           var id = new PartitionId(Ids.topic(topic.topicId()), partition.partitionIndex());
           Optional.ofNullable(states.get(id))
               .ifPresent(it -> {
-                DeliveryStateField.put(partition, it);
+                DeliveryStateField.put(partition, new OfferedState(it, !cut.contains(id)));
                 stateBytes += it.sizeBytes();
               });
         }

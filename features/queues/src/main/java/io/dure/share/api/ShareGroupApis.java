@@ -121,7 +121,7 @@ public final class ShareGroupApis {
             submit(
                 it.groupId(),
                 new ShareCommand.Export(it.groupId()),
-                error -> new ShareRequest.ExportState.Response(error.code(), Map.of()),
+                error -> new ShareRequest.ExportState.Response(error.code(), Map.of(), List.of()),
                 respond));
     handlers.register(
         ShareRequest.ListSummaries.class,

@@ -1,0 +1,20 @@
+package io.dure.mirror.coordinator;
+
+import io.dure.model.CopySeal;
+import io.dure.rpc.CopyProgress;
+
+/**
+ * The committed offsets of a copy, from {@code start} (inclusive) to {@code end} (exclusive).
+ *
+ * @param sourceEnd the source's end, as read before its groups
+ */
+record CopyRange(long start, long end, long sourceEnd) {
+  static CopyRange of(CopyProgress copy) {
+    return new CopyRange(
+        copy.start(), copy.end(), Math.max(copy.end(), copy.sourceEnd().orElse(0L)));
+  }
+
+  static CopyRange of(CopySeal seal) {
+    return new CopyRange(seal.start(), seal.end(), seal.end());
+  }
+}
