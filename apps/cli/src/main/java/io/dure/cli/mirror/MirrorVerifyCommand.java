@@ -115,7 +115,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
           "It is unknown whether every selected topic has a copy, because the mirror is paused, is switching or has not reached the source. To compare only the existing copies, add: --topics '.*'");
     }
     return sync.problemCodes().stream()
-        .filter(it -> MISSING.contains(it.code()))
+        .filter(it -> MISSING.contains(it.code()) && it.blocking())
         .map(MirrorFinding::message)
         .toList();
   }

@@ -7,6 +7,7 @@ import io.dure.controller.state.ControllerContext;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.TopicSettings;
+import io.dure.metadata.backup.TieredTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,8 @@ record FollowedSettings(Map<String, Optional<String>> changes, Map<String, Strin
     after.forEach((key, value) -> values.put(key, Optional.of(value)));
     return TopicSettings.rejection(values)
         .or(() -> context.shareTopics().compactionConflict(after))
+        .or(() ->
+            TieredTopics.rejection(context.image(), overrides, context.effectiveSettings(after)))
         .or(() -> context.levelRejection(records).flatMap(CommandResult.Result::message));
   }
 }

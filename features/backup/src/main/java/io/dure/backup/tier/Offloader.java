@@ -22,6 +22,7 @@ import io.dure.config.TopicKeys;
 import io.dure.log.LogView;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -155,7 +156,7 @@ public final class Offloader {
     long wanted = view.start();
     if (settings.get(TopicKeys.REMOTE_STORAGE_ENABLE)
         && !settings.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)
-        && !now.mirrors().isReadOnly(id.topic())) {
+        && mayOffload(now, id)) {
       long ms = settings.get(TopicKeys.LOCAL_RETENTION_MS);
       long bytes = settings.get(TopicKeys.LOCAL_RETENTION_BYTES);
       wanted = log.expiredEnd(new Retention(ms, bytes, 0), uploadedEnd);
@@ -171,6 +172,11 @@ public final class Offloader {
     Retention total =
         CopiedTopics.isReadOnly(now, id.topic()) ? Retention.FOREVER : log.retention();
     return new State(id, log.epoch(), readings, log.sizeBytes(), total);
+  }
+
+  /** A leader of release 0.2.0 would delete the remote records of a mirror's copy at the switch. */
+  private static boolean mayOffload(ClusterImage now, PartitionId id) {
+    return !now.mirrors().isReadOnly(id.topic()) || FeatureLevel.RELEASE_0_3.isReached(now);
   }
 
   private void round() {

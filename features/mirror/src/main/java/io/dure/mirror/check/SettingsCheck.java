@@ -110,7 +110,7 @@ final class SettingsCheck {
     if (tiered != null && Boolean.parseBoolean(tiered.value())) {
       findings.note(
           "Topics use tiered storage. Their remote records are copied, but are not included in their sizes.",
-          "Make sure that the disks of this cluster can hold all of their records.",
+          "Their copies are tiered too if this cluster has a backup. Otherwise, its disks must hold all of their records.",
           topic);
     }
   }

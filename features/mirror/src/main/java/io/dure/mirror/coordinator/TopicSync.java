@@ -23,8 +23,8 @@ import java.util.UUID;
 final class TopicSync {
   private static final int TOPICS_PER_REQUEST = 100;
 
-  /** The reasons why the last attempt for a topic failed, by topic name. */
-  private final Map<String, List<String>> failures = new TreeMap<>();
+  /** The findings of the last attempt for a topic, by topic name. */
+  private final Map<String, List<MirrorFinding>> failures = new TreeMap<>();
 
   /**
    * Copies the topics that lack partitions or have failed before, and returns the problems of all
@@ -64,30 +64,36 @@ final class TopicSync {
       Objects.requireNonNull(settings.get(topic.name()))
           .map(Source.SettingValue::copied)
           .handle(
-              copied -> {
-                if (!copied.isComplete()) {
-                  fail(
-                      topic.name(), "The source does not report its retention and cleanup policy.");
-                } else if (!topic.hasAllPartitions()
-                    || !copied.matches(topic.local().orElseThrow().configs())) {
-                  changes.add(change(topic, copied, round.services().rng()));
-                }
-              },
+              copied -> change(round, topic, copied).ifPresent(changes::add),
               reason ->
                   fail(topic.name(), Messages.because("Its settings cannot be read", reason)));
     }
     return changes;
   }
 
-  private static MirrorChange.FollowedTopic change(
-      TopicComparison.Followed topic, CopiedSettings settings, Rng rng) {
+  private Optional<MirrorChange.FollowedTopic> change(
+      Round round, TopicComparison.Followed topic, CopiedSettings settings) {
+    if (!settings.isComplete()) {
+      fail(topic.name(), "The source does not report its retention and cleanup policy.");
+      return Optional.empty();
+    }
+    Map<String, String> overrides = topic.local().map(TopicImage::configs).orElse(Map.of());
+    settings.untiered(topic.name(), overrides, round.image()).ifPresent(this::add);
+    Map<String, String> wanted = settings.wanted(overrides, round.image());
+    if (topic.hasAllPartitions()
+        && settings.matches(overrides)
+        && wanted.equals(settings.values())) {
+      return Optional.empty();
+    }
+    Rng rng = round.services().rng();
     TopicId id =
         topic
             .local()
             .map(TopicImage::id)
             .orElseGet(() -> new TopicId(new UUID(rng.nextLong(), rng.nextLong())));
-    return new MirrorChange.FollowedTopic(
-        id, topic.name(), topic.source().id(), topic.partitions(), settings.values());
+    return Optional.of(
+        new MirrorChange.FollowedTopic(
+            id, topic.name(), topic.source().id(), topic.partitions(), wanted));
   }
 
   private Async<Unit> follow(Round round, List<MirrorChange.FollowedTopic> topics) {
@@ -101,20 +107,18 @@ final class TopicSync {
   }
 
   private void fail(String topic, String reason) {
-    failures.computeIfAbsent(topic, _ -> new ArrayList<>()).add(reason);
+    String text =
+        "Topic %s could not be copied completely. %s".formatted(Messages.quoted(topic), reason);
+    add(Code.SETTINGS_NOT_COPIED.ofTopic(topic, text));
+  }
+
+  private void add(MirrorFinding finding) {
+    failures.computeIfAbsent(finding.name(), _ -> new ArrayList<>()).add(finding);
   }
 
   private List<MirrorFinding> problems(TopicComparison comparison) {
     List<MirrorFinding> problems = new ArrayList<>(comparison.problems());
-    failures.forEach((topic, reasons) -> {
-      for (String reason : reasons) {
-        problems.add(
-            Code.SETTINGS_NOT_COPIED.ofTopic(
-                topic,
-                "Topic %s could not be copied completely. %s"
-                    .formatted(Messages.quoted(topic), reason)));
-      }
-    });
+    failures.values().forEach(problems::addAll);
     return problems;
   }
 }

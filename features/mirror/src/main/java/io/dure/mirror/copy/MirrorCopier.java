@@ -113,7 +113,7 @@ final class MirrorCopier implements Fetcher.Owner {
             settings.get(TopicKeys.CLEANUP_POLICY).contains("compact"),
             settings.get(TopicKeys.DELETE_RETENTION_MS),
             services.timing().checkpointMs());
-    var orders = new PartitionCopier.Orders(topic, mirror.step(), compaction);
+    var orders = new PartitionCopier.Orders(topic, mirror.step(), compaction, local.isTiered());
     for (PartitionImage partition : local.partitions()) {
       if (partition.leader().equals(Optional.of(self))) {
         led.add(partition.id());

@@ -8,10 +8,12 @@ import io.dure.mirror.core.CopyStep;
 import io.dure.mirror.core.Fetched;
 import io.dure.mirror.core.PartitionCopy;
 import io.dure.mirror.source.SourcePartition;
+import io.dure.mirror.verify.CopyPart;
 import io.dure.model.CopyStop;
 import io.dure.model.MirrorPhase;
 import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -27,7 +29,8 @@ final class PartitionCopier implements StateSaver.Requester {
   private static final long TRIM_TIMEOUT_MS = 5_000;
 
   /** The parts of the image that decide what the partition does. */
-  record Orders(MirroredTopic topic, long step, PartitionCopy.Compaction compaction) {}
+  record Orders(
+      MirroredTopic topic, long step, PartitionCopy.Compaction compaction, boolean isTiered) {}
 
   /** What the copier is doing. */
   private sealed interface State {}
@@ -104,6 +107,10 @@ final class PartitionCopier implements StateSaver.Requester {
     return copiedBytes;
   }
 
+  boolean isCompacted() {
+    return orders.compaction().enabled();
+  }
+
   /** Returns the offset before which the copy may lack records that the source now keeps. */
   Optional<Long> formerlyCompactedEnd() {
     return Optional.of(compactedEnd)
@@ -169,6 +176,7 @@ final class PartitionCopier implements StateSaver.Requester {
   private void drive() {
     if (state instanceof Idle) {
       MirrorPhase phase = topic().phase();
+      copy.onTiered(orders.isTiered());
       execute(
           phase.isCopying()
               ? copy.next(orders.compaction())
@@ -206,15 +214,33 @@ final class PartitionCopier implements StateSaver.Requester {
 
   private void load() {
     state = new Busy();
-    describe(tail -> {
-      tail.ifPresent(
-          it -> copy.onLog(it.start(), it.committed(), it.end(), it.open(), it.lastBatch()));
-      everLoaded |= tail.isPresent();
-      finish(
-          tail.isPresent()
-              ? Optional.empty()
-              : Optional.of("The partition is waiting for its replicas."));
-    });
+    describe(tail ->
+        tail.ifPresentOrElse(
+            this::onTail, () -> finish(Optional.of("The partition is waiting for its replicas."))));
+  }
+
+  private void onTail(CopiedLogs.Tail tail) {
+    adopt(tail, tail.lastBatch());
+    // A failover compares nothing, so it does not depend on the store.
+    if (!orders.isTiered()
+        || tail.lastBatch().isPresent()
+        || tail.end() <= tail.start()
+        || topic().phase() == MirrorPhase.FAILING_OVER) {
+      finish(Optional.empty());
+      return;
+    }
+    CopyPart.batchAt(context.services(), id, tail.end() - 1)
+        .run(
+            batch -> {
+              adopt(tail, batch);
+              finish(Optional.empty());
+            },
+            e -> finish(Optional.of("The last batch of the copy cannot be read. " + e.text())));
+  }
+
+  private void adopt(CopiedLogs.Tail tail, Optional<ByteBuffer> lastBatch) {
+    copy.onLog(tail.start(), tail.committed(), tail.end(), tail.open(), lastBatch);
+    everLoaded = true;
   }
 
   private void append(CopyStep.Append append) {

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 final class Route {
   private static final long RATE_WINDOW_MS = 2_000;
 
+  /** The time for which a source may respond without records while it loads remote ones. */
+  private static final long LOAD_MS = 30_000;
+
   /** What is known of the source's leader. */
   private sealed interface State {}
 
@@ -172,7 +175,8 @@ final class Route {
     }
     Fetcher.Contact last = fetcher.orElseThrow().contact();
     return last.number() - it.since().number() > fetcher.orElseThrow().size()
-        && last.receivedMs() - it.since().receivedMs() > silenceMs;
+        && last.receivedMs() - it.since().receivedMs()
+            > (copier.isCompacted() ? silenceMs : LOAD_MS);
   }
 
   /** Returns the condition on the source that prevents copying, if any. */
@@ -184,8 +188,13 @@ final class Route {
       case Unconfirmed(Optional<String> problem) -> throttling.or(() -> problem);
       case Confirmed it when throttling.isEmpty() && isAtGap() ->
           Optional.of(
-              "The source returns no records for offsets %d to %d at the end of its log. Compaction by older Kafka releases leaves such a gap. Write one record to this partition on the source."
-                  .formatted(it.offset(), it.highWatermark() - 1));
+              "The source returns no records for offsets %d to %d. %s Write one record to this partition on the source."
+                  .formatted(
+                      it.offset(),
+                      it.highWatermark() - 1,
+                      copier.isCompacted()
+                          ? "Compaction by older Kafka releases leaves such a gap at the end of a log."
+                          : "If they are in tiered storage, check the source's store. Otherwise, earlier compaction has left a gap."));
       case Confirmed _ -> throttling;
     };
   }
@@ -197,7 +206,8 @@ final class Route {
       Fetcher.Contact last = fetcher.orElseThrow().contact();
       position().ifPresent(at -> confirm(at.offset(), it.highWatermark(), last));
     }
-    if (copier.copy().isComparing() && isAtGap()) {
+    // Only compaction removes a batch. A tiered source may still be loading it.
+    if (copier.copy().isComparing() && copier.isCompacted() && isAtGap()) {
       copier.update(PartitionCopy::onLastBatchRemoved);
     }
     if (nowMs - windowStartMs >= RATE_WINDOW_MS) {

@@ -2,9 +2,14 @@ package io.dure.mirror.core;
 
 import io.dure.config.Setting;
 import io.dure.config.TopicKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
+import io.dure.model.MirrorFinding;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -14,14 +19,23 @@ import java.util.TreeMap;
  *
  * @param values the overrides of the copy, sorted by key. All keys satisfy {@link
  *     TopicKeys#isCopied}
+ * @param initial the settings for tiered storage and deletion protection, which a copy gets unless
+ *     it has a value of its own. A mirror never changes or removes them
  * @param omitted the sorted keys that the source's topic overrides and that are not copied
  */
-public record CopiedSettings(Map<String, String> values, List<String> omitted) {
+public record CopiedSettings(
+    Map<String, String> values, Map<String, String> initial, List<String> omitted) {
   /** Kafka 3.6 replaced this setting with one limit for each direction. */
   private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
 
   private static final String UNLIMITED = Long.toString(Long.MAX_VALUE);
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
+  private static final List<Setting<?>> TIERING =
+      List.of(
+          TopicKeys.REMOTE_STORAGE_ENABLE,
+          TopicKeys.LOCAL_RETENTION_MS,
+          TopicKeys.LOCAL_RETENTION_BYTES);
 
   /**
    * Translates the settings of a topic.
@@ -49,10 +63,22 @@ public record CopiedSettings(Map<String, String> values, List<String> omitted) {
     // Kafka accepts any negative size as unlimited, and smaller segments before 4.0.
     raise(values, TopicKeys.RETENTION_BYTES.key(), -1);
     raise(values, TopicKeys.SEGMENT_BYTES.key(), MIN_SEGMENT_BYTES);
+    List<Setting<?>> own = new ArrayList<>(List.of(TopicKeys.DELETION_PROTECTION));
+    if (Boolean.parseBoolean(effective.get(TopicKeys.REMOTE_STORAGE_ENABLE.key()))) {
+      own.addAll(TIERING);
+    }
+    Map<String, String> initial = new TreeMap<>();
+    for (Setting<?> setting : own) {
+      Optional.ofNullable(effective.get(setting.key()))
+          .filter(it -> !it.equals(setting.defaultValue()))
+          .ifPresent(it -> initial.put(setting.key(), it));
+    }
     return new CopiedSettings(
         Collections.unmodifiableMap(values),
+        Collections.unmodifiableMap(initial),
         overridden.stream()
             .filter(key -> !TopicKeys.isCopied(key) && !key.equals(TIMESTAMP_DIFFERENCE))
+            .filter(key -> own.stream().noneMatch(it -> it.key().equals(key)))
             .sorted()
             .toList());
   }
@@ -83,5 +109,39 @@ public record CopiedSettings(Map<String, String> values, List<String> omitted) {
     Map<String, String> copied = new TreeMap<>(overrides);
     copied.keySet().removeIf(key -> !TopicKeys.isCopied(key));
     return copied.equals(values);
+  }
+
+  /** Returns the settings to request for a copy that has these overrides. */
+  public Map<String, String> wanted(Map<String, String> overrides, ClusterImage image) {
+    Map<String, String> wanted = new TreeMap<>(initial);
+    wanted.keySet().removeAll(overrides.keySet());
+    if (image.backup().claim().isEmpty() || !isTiered(overrides)) {
+      TIERING.forEach(it -> wanted.remove(it.key()));
+    }
+    wanted.putAll(values);
+    return wanted;
+  }
+
+  private boolean isTiered(Map<String, String> overrides) {
+    String key = TopicKeys.REMOTE_STORAGE_ENABLE.key();
+    return Boolean.parseBoolean(overrides.getOrDefault(key, initial.get(key)));
+  }
+
+  /** Returns a finding if a copy that should be tiered keeps all of its records on the disks. */
+  public Optional<MirrorFinding> untiered(
+      String topic, Map<String, String> overrides, ClusterImage image) {
+    boolean hasStore = image.backup().claim().isPresent();
+    if (!isTiered(overrides) || (hasStore && FeatureLevel.RELEASE_0_3.isReached(image))) {
+      return Optional.empty();
+    }
+    String remedy =
+        hasStore
+            ? "until the upgrade of this cluster is finalized."
+            : "because this cluster has no backup. Start its brokers with backup.url. If the disks can hold the whole topic, set remote.storage.enable=false on the copy instead.";
+    String message =
+        "Topic '%s' uses tiered storage, but its copy keeps all records on the disks %s"
+            .formatted(topic, remedy);
+    return Optional.of(
+        MirrorFinding.Code.SETTINGS_NOT_COPIED.ofTopic(topic, message).advisory(hasStore));
   }
 }

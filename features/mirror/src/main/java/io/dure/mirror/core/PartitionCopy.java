@@ -48,6 +48,8 @@ public final class PartitionCopy {
   /** Whether the source may have another log than at its last response. */
   private boolean interrupted = true;
 
+  private boolean isTiered;
+
   // ---- events ----
 
   /** Adopts the state of the leader's log, with its last batch. */
@@ -78,6 +80,11 @@ public final class PartitionCopy {
     }
     state = next;
     horizon.onStored(next.completeAtMs());
+  }
+
+  /** Records whether the copy may have remote records, which only a trim deletes. */
+  public void onTiered(boolean value) {
+    isTiered = value;
   }
 
   public void onCommitted(long committedEnd) {
@@ -312,7 +319,7 @@ public final class PartitionCopy {
       discardResponse();
       return decide(compaction);
     }
-    if (startBelow(log.committed()) > log.start()) {
+    if (startBelow(log.committed()) > (isTiered ? log.durableStart() : log.start())) {
       return new CopyStep.Trim(startBelow(log.committed()));
     }
     long intervalMs = Math.max(compaction.deleteRetentionMs() / 4, compaction.checkpointMs());

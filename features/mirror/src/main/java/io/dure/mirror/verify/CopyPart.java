@@ -6,12 +6,14 @@ import io.dure.config.TopicKeys;
 import io.dure.log.segment.LogSlice;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MirroredPartition;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.mirror.core.LogComparison;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.model.CopySeal;
 import io.dure.runtime.loop.Async;
+import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.LogReading;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -29,7 +31,7 @@ import java.util.Optional;
  * @param lastEpoch the source's epoch of the batch before {@code end}, or -1
  * @param writtenSince whether records follow {@code end}, which compaction may have used
  */
-record CopyPart(
+public record CopyPart(
     long start,
     long end,
     long lastStable,
@@ -39,12 +41,33 @@ record CopyPart(
     LogComparison.Side side) {
   private static final long LOAD_TIMEOUT_MS = 10_000;
 
+  /** Reads the batch at an offset from either tier. The step completes on the home event loop. */
+  public static Async<Optional<ByteBuffer>> batchAt(
+      MirrorServices services, PartitionId id, long offset) {
+    return read(services, id, offset, 1, false)
+        .map(it -> Optional.of(it.side().batches()).filter(ByteBuffer::hasRemaining));
+  }
+
   /**
-   * Reads the log. The step must be started on the partition's event loop, and completes there.
+   * Reads the log. The step completes on the home event loop.
    *
    * @param offset the first offset to read, or -1 to read no batches
    */
   static Async<CopyPart> read(
+      MirrorServices services, PartitionId id, long offset, int maxBytes, boolean readCommitted) {
+    Loop home = services.home();
+    return (done, failed) ->
+        services
+            .partitions()
+            .loopOf(id)
+            .execute(() ->
+                readOnItsLoop(services, id, offset, maxBytes, readCommitted)
+                    .run(
+                        part -> home.execute(() -> done.accept(part)),
+                        e -> home.execute(() -> failed.accept(e))));
+  }
+
+  private static Async<CopyPart> readOnItsLoop(
       MirrorServices services, PartitionId id, long offset, int maxBytes, boolean readCommitted) {
     List<CopyPart> read = new ArrayList<>();
     LogReading.Reader reader =
@@ -61,14 +84,22 @@ record CopyPart(
         .map(_ ->
             read.stream()
                 .findFirst()
-                .orElseThrow(() -> new StepException("The topic is no longer mirrored.")));
+                .orElseThrow(() ->
+                    new StepException(
+                        "The topic is no longer mirrored, or its leader has changed.")));
   }
 
   private static Optional<CopyPart> of(
       MirrorServices services, PartitionId id, LeaderLog log, LogComparison.Side side) {
     ClusterImage image = services.cluster().image();
     Optional<TopicImage> topic = image.topic(id.topic());
-    if (topic.isEmpty() || image.mirrors().topic(id.topic()).isEmpty()) {
+    // An image from before the election may lack the latest remote records.
+    boolean leads =
+        image
+            .partition(id)
+            .flatMap(PartitionImage::leader)
+            .equals(Optional.of(services.cluster().self()));
+    if (topic.isEmpty() || !leads || image.mirrors().topic(id.topic()).isEmpty()) {
       return Optional.empty();
     }
     MirroredPartition state = image.mirrors().partition(id);

@@ -16,6 +16,7 @@ import io.dure.mirror.source.SourceMetadata;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.Verification;
+import io.dure.text.Units;
 import io.dure.wire.WireRecords;
 import java.util.List;
 import java.util.Objects;
@@ -34,12 +35,17 @@ final class VerifyRun {
   private static final int TAIL_OFFSETS = 16;
   private static final long MAX_DELAY_MS = 500;
 
+  private static final long MIN_RELOAD_MS = 20;
+
   private final MirrorServices services;
   private final Function<MirrorImage, RateLimit> rateLimits;
   private final PartitionId id;
   private final boolean tailOnly;
   private Consumer<Verification> done = _ -> {};
   private Optional<Range> range = Optional.empty();
+
+  /** The time of the first response that had no records at the current position. */
+  private Optional<Long> emptySinceMs = Optional.empty();
 
   /**
    * The offsets that are compared, and the state of their comparison.
@@ -240,22 +246,44 @@ final class VerifyRun {
     Optional<String> difference =
         comparison.compare(
             new LogComparison.Side(WireRecords.bytes(data), aborted), local.side(), current.end());
+    if (comparison.position() > before) {
+      emptySinceMs = Optional.empty();
+    }
     if (difference.isPresent()) {
       differ(difference.get());
     } else if (comparison.position() == before) {
-      // The copy's last stable offset is higher if it never had the start of an open transaction.
-      boolean isUnstable =
-          current.compacted() && data.lastStableOffset() <= before && before < data.highWatermark();
-      fail(
-          isUnstable
-              ? "An open transaction on the source blocks reading at offset %d. Try again when it has ended."
-                  .formatted(before)
-              : "The source returned no records at offset %d. It may have deleted them meanwhile."
-                  .formatted(before));
+      onNoRecords(current, data, before);
     } else if (comparison.position() < current.end()) {
       finish(Verification.State.RUNNING, "");
     } else {
       conclude(current);
+    }
+  }
+
+  /** A source responds without records while it loads them from tiered storage or from a disk. */
+  private void onNoRecords(Range current, FetchResponseData.PartitionData data, long offset) {
+    long nowMs = services.cluster().nowMs();
+    long waitedMs = nowMs - emptySinceMs.orElse(nowMs);
+    emptySinceMs = Optional.of(nowMs - waitedMs);
+    if (data.errorCode() != 0 || offset >= data.highWatermark()) {
+      fail(
+          "The source has no offset %d. It may have deleted the records meanwhile."
+              .formatted(offset));
+    } else if (current.compacted() && data.lastStableOffset() <= offset) {
+      // The copy's last stable offset is higher if it never had the start of an open transaction.
+      fail(
+          "An open transaction on the source blocks reading at offset %d. Try again when it has ended."
+              .formatted(offset));
+    } else if (waitedMs >= services.timing().requestTimeoutMs()) {
+      fail(
+          "The source has returned no records at offset %d for %s. Check its disks and its tiered storage."
+              .formatted(offset, Units.formatDuration(waitedMs)));
+    } else {
+      services
+          .home()
+          .schedule(
+              Math.clamp(waitedMs / 2, MIN_RELOAD_MS, MAX_DELAY_MS),
+              () -> finish(Verification.State.RUNNING, ""));
     }
   }
 
@@ -321,14 +349,7 @@ final class VerifyRun {
   }
 
   private void readCopy(long offset, int maxBytes, boolean readCommitted, Consumer<CopyPart> then) {
-    services
-        .partitions()
-        .loopOf(id)
-        .execute(() ->
-            CopyPart.read(services, id, offset, maxBytes, readCommitted)
-                .run(
-                    part -> services.home().execute(() -> then.accept(part)),
-                    e -> services.home().execute(() -> fail(e.text()))));
+    CopyPart.read(services, id, offset, maxBytes, readCommitted).run(then, e -> fail(e.text()));
   }
 
   private void differ(String detail) {

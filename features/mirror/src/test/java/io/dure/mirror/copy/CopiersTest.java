@@ -97,6 +97,7 @@ class CopiersTest {
 
   @Test
   void gapAtTheEndIsNamedUntilARecordFollows() {
+    node.followPolicy("a", "compact");
     node.whilePaused(() -> a.end = 8);
     assertThat(node.progress("a").problem().orElseThrow()).contains("offsets 3 to 7", "Write");
     assertInSync("b");
@@ -108,6 +109,7 @@ class CopiersTest {
 
   @Test
   void gapThatFollowsTheRecordsOfAResponseIsNamed() {
+    node.followPolicy("a", "compact");
     node.whilePaused(() -> {
       a.write("k=3");
       a.end = 8;
@@ -307,6 +309,7 @@ class CopiersTest {
 
   @Test
   void lastBatchThatTheSourceHasRemovedIsNoDifference() {
+    node.followPolicy("a", "compact");
     node.whilePaused(() -> {
       a.batches.removeLast();
       a.write("k=3");

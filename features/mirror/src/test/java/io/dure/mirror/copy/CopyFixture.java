@@ -1,5 +1,6 @@
 package io.dure.mirror.copy;
 
+import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.RateLimit;
@@ -14,9 +15,11 @@ import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.segment.LogSlice;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MirrorChange;
 import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirroredPartition;
@@ -36,6 +39,7 @@ import io.dure.runtime.partition.api.CopiedLogs.Compactable;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.wire.WireError;
@@ -77,6 +81,12 @@ final class CopyFixture implements CopiedLogs {
     long end;
     long compactableEnd;
     long compactedEnd;
+
+    /** The offset before which the records are in tiered storage. */
+    long localStart;
+
+    /** Whether the remote records cannot be read yet. */
+    boolean isLoading;
 
     void add(ByteBuffer... more) {
       for (ByteBuffer batch : more) {
@@ -178,6 +188,15 @@ final class CopyFixture implements CopiedLogs {
     }
   }
 
+  /** Makes a copy tiered, with all of its present records in the store. */
+  void offload(String name) {
+    controller.configure(
+        new MetadataRecord.TopicConfigured(
+            id(name).topic(), "remote.storage.enable", Optional.of("true")));
+    copies.get(name).localStart = copies.get(name).end;
+    copiers.onImage();
+  }
+
   /** Gives the copy of a topic another cleanup policy, as the mirror's coordinator does. */
   void followPolicy(String name, String policy) {
     var topic =
@@ -236,7 +255,24 @@ final class CopyFixture implements CopiedLogs {
                 "highWatermark",
                 _ -> log.end,
                 "visibleEnd",
-                _ -> log.end)));
+                _ -> log.end,
+                "read",
+                it -> read(log, (Long) it[0]),
+                "whenLoaded",
+                _ -> true)));
+  }
+
+  private static ReadOutcome.InLog read(Log log, long offset) {
+    if (log.isLoading && offset < log.localStart) {
+      return new ReadOutcome.Loading(offset, true, log.end, log.start, log.end);
+    }
+    ByteBuffer bytes = Batches.join(log.from(offset).toArray(ByteBuffer[]::new));
+    DiskFile file =
+        fake(
+            DiskFile.class,
+            Map.of("read", it -> ((ByteBuffer) it[1]).put(bytes.duplicate()).position()));
+    var slice = new LogSlice(file, 0, bytes.remaining(), offset, log.end);
+    return new ReadOutcome.Found(slice, log.end, log.start, log.end, List.of());
   }
 
   /** Returns the first part of a comparison of a topic whose copy is empty. */
@@ -246,6 +282,21 @@ final class CopyFixture implements CopiedLogs {
         .verify(new MirrorRequest.Verify(id(topic), MIRROR, 0, false), parts::add);
     settle();
     return parts.getFirst();
+  }
+
+  /** Runs a comparison to its end, and returns its result. */
+  Verification verify(String topic, Runnable afterPart) {
+    var verifier = new Verifier(services(), _ -> new RateLimit(1 << 30));
+    List<Verification> parts = new ArrayList<>();
+    while (parts.isEmpty() || parts.getLast().state() == Verification.State.RUNNING) {
+      int part = parts.size();
+      verifier.verify(new MirrorRequest.Verify(id(topic), MIRROR, part, false), parts::add);
+      while (parts.size() == part) {
+        loop.advance(10);
+      }
+      afterPart.run();
+    }
+    return parts.getLast();
   }
 
   /** Records another epoch for the copy's last batch, of which this broker does not learn. */
@@ -371,7 +422,7 @@ final class CopyFixture implements CopiedLogs {
           new FetchResponseData.PartitionData()
               .setLogStartOffset(log.start)
               .setHighWatermark(log.end);
-      List<ByteBuffer> batches = log.from(at.fetchOffset());
+      List<ByteBuffer> batches = log.isLoading ? List.of() : log.from(at.fetchOffset());
       List<Long> range = List.of(log.start, log.end);
       boolean unchanged = range.equals(known.put(name, range));
       if (at.fetchOffset() < log.start || at.fetchOffset() > log.end) {
@@ -471,7 +522,7 @@ final class CopyFixture implements CopiedLogs {
             log.end,
             log.compactedEnd,
             List.of(),
-            log.from(log.end - 1).stream().findFirst());
+            log.from(log.end - 1).stream().findFirst().filter(_ -> log.end > log.localStart));
     caller.execute(() -> done.accept(Optional.of(tail)));
   }
 
@@ -490,7 +541,7 @@ final class CopyFixture implements CopiedLogs {
       log.add(batches.slice(at, size));
       at += size;
     }
-    log.start = start;
+    log.start = start >= log.localStart ? start : log.start;
     caller.execute(() -> written.accept(Optional.empty()));
     caller.execute(() -> committed.accept(true));
   }

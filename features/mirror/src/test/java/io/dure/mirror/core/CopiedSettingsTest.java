@@ -36,7 +36,6 @@ class CopiedSettingsTest {
     List<String> keys =
         List.of(
             "confluent.tier.enable",
-            "deletion.protection",
             "durability",
             "flush.ms",
             "leader.replication.throttled.replicas",
@@ -64,7 +63,7 @@ class CopiedSettingsTest {
     assertThat(CopiedSettings.of(Map.of(old, MAX), Set.of()).values())
         .isEqualTo(Map.of(before, MAX, after, MAX));
     assertThat(CopiedSettings.of(Map.of(old, "5", before, MAX, after, "7"), Set.of(old)))
-        .isEqualTo(new CopiedSettings(Map.of(before, "5", after, "7"), List.of()));
+        .isEqualTo(new CopiedSettings(Map.of(before, "5", after, "7"), Map.of(), List.of()));
   }
 
   @Test

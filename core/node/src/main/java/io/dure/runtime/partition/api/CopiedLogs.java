@@ -22,10 +22,11 @@ public interface CopiedLogs {
   /**
    * The end of a leader's log.
    *
+   * @param start the log start offset, including remote records
    * @param end the log end offset, including uncommitted records
    * @param compactedEnd the offset (exclusive) up to which this replica has been compacted
    * @param open the transactions that have no marker below {@code end}
-   * @param lastBatch empty if the log has no records, or the batch is damaged
+   * @param lastBatch empty if the disk has no records, or the batch is damaged
    */
   record Tail(
       long start,

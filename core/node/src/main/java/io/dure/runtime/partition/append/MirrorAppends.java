@@ -8,6 +8,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.model.CopySeal;
 import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.read.TieredLog;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class MirrorAppends {
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
     return new CopiedLogs.Tail(
-        log.startOffset(),
+        TieredLog.of(host).start(),
         host.partition().highWatermark(),
         log.endOffset(),
         log.purgeGuard().compactedEnd(),
