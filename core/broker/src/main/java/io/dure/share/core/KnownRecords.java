@@ -94,16 +94,11 @@ final class KnownRecords {
    * instance that still are on its shelf.
    */
   KnownRecords of(Page page, int mode) {
-    StateCounts all = page.totals;
-    boolean keepsDelayed = all.delayed <= MAX_STORED;
-    boolean keepsBlocked =
-        keepsDelayed && all.blocked <= MAX_STORED && (all.delayed > 0 || !isEmpty());
     List<Known> found = new ArrayList<>();
-    if ((keepsDelayed && page.counts.delayed > 0) || (keepsBlocked && page.counts.blocked > 0)) {
+    if (page.counts.delayed + page.counts.blocked > 0 && page.totals.delayed <= MAX_STORED) {
       for (int i = 0; i < page.size; i++) {
         var record = new PendingRecord(page, i);
-        RecordState state = record.state();
-        if (state == RecordState.DELAYED || (keepsBlocked && state == RecordState.BLOCKED)) {
+        if (wouldStore(record)) {
           OptionalLong key =
               record.is(PendingRecord.Flag.CHAINED)
                   ? OptionalLong.of(record.key())
@@ -121,6 +116,15 @@ final class KnownRecords {
       found.sort(Comparator.comparingLong(Known::offset));
     }
     return found.isEmpty() ? NONE : new KnownRecords(found);
+  }
+
+  /** Returns whether a record that is not shelved is stored with its page. */
+  boolean wouldStore(PendingRecord record) {
+    StateCounts all = record.page().totals;
+    boolean keepsBlocked = all.blocked <= MAX_STORED && (all.delayed > 0 || !isEmpty());
+    return all.delayed <= MAX_STORED
+        && (record.state() == RecordState.DELAYED
+            || (record.state() == RecordState.BLOCKED && keepsBlocked));
   }
 
   /** Writes the form that {@code docs/formats.md} describes. */

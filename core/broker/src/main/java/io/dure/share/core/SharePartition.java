@@ -369,6 +369,7 @@ public final class SharePartition {
       reopened += window.reopen(offset) ? 1 : 0;
     }
     if (reopened > 0) {
+      records.known = KnownRecords.NONE; // it may have an earlier retry time of these records
       window.restartScan();
     }
     records.settle();

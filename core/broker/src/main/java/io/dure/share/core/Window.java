@@ -245,7 +245,13 @@ public final class Window {
   public boolean onRecord(long offset, Optional<ByteBuffer> key, long deliveryMs) {
     OptionalLong hash =
         key.isPresent() ? OptionalLong.of(KeyChains.hash(key.get())) : OptionalLong.empty();
-    return onHashedRecord(offset, hash, deliveryMs);
+    boolean isReadAgain = offset < end;
+    boolean fits = onHashedRecord(offset, hash, deliveryMs);
+    PendingRecord record = isReadAgain ? records.find(offset) : null;
+    if (record != null && records.known.wouldStore(record)) {
+      record.page().isDirty = true; // the next owner need not read it
+    }
+    return fits;
   }
 
   boolean onHashedRecord(long offset, OptionalLong key, long deliveryMs) {

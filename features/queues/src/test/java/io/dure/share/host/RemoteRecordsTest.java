@@ -10,7 +10,9 @@ import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ApplyRemedy;
 import io.dure.rpc.ShareRequest.FindOldest;
 import io.dure.rpc.ShareRequest.ListRecords;
+import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareSummary;
+import io.dure.share.core.Acknowledgement;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -107,6 +109,43 @@ class RemoteRecordsTest {
     node.append(queue, 1, _ -> "k0", 0);
 
     assertThat(work(1_000)).isEmpty();
+  }
+
+  @Test
+  void keysThatWereNotStoredAreReadOnlyOnce() {
+    create(true);
+    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 1));
+    append(1, DAY_MS);
+    work(200);
+    log.offload();
+    node.cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
+
+    for (int load = 0; load < 2; load++) {
+      node.reload(queue);
+      work(20_000);
+    }
+
+    assertThat(log.loads).containsExactly(0L);
+  }
+
+  @Test
+  void redrivenRecordDoesNotWaitForTheRetryTimeThatWasStored() {
+    create(false);
+    enableDeadLetters();
+    node.configure(queue, "share.retry.delay.ms", "600000");
+    append(2, 0);
+    LeaderFixture.Member member = node.start(queue, 500, DAY_MS, 100);
+    node.loop.advance(100);
+    var release = new Acknowledgement(0, 1, List.of(Acknowledgement.Type.RELEASE));
+    node.leader.acknowledge(queue, member.id, List.of(release), node.loop, _ -> {});
+    log.offload();
+    node.reload(queue);
+    assertThat(node.call(new ApplyRemedy(queue, 0, Remedy.REJECT, false)).message()).isEmpty();
+    node.loop.advance(1_000);
+
+    assertThat(node.call(new Redrive(queue, List.of(0L))).redriven()).isOne();
+
+    assertThat(work(2_000)).containsExactly(0L);
   }
 
   @Test
