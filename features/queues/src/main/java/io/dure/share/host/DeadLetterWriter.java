@@ -142,7 +142,11 @@ final class DeadLetterWriter {
             key, source.get(), settings.copiesRecord(), letters, maxBytes, services.now().wallMs());
     Optional<String> unread = read(batch, log.get());
     if (unread.isPresent() && batch.letters().isEmpty()) {
-      from = Math.max(letters.getFirst().offset() + 1, log.get().localStartOffset());
+      long first = letters.getFirst().offset();
+      long localStart = log.get().localStartOffset();
+      // The disk is waited for, which keeps the letters in order.
+      from =
+          first < localStart || !obstacle.isAwaiting(first) ? Math.max(first + 1, localStart) : 0;
       fail(unread.get());
       return;
     }

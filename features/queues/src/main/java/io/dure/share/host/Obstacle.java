@@ -29,7 +29,7 @@ final class Obstacle {
   private long offset = -1;
   private long sinceMs;
   private long lastMs;
-  private boolean isAwaiting;
+  private long awaited = -1;
   private boolean isRepeated;
   private Optional<String> failure = Optional.empty();
   private String loadingText = "";
@@ -42,12 +42,12 @@ final class Obstacle {
   void onLoading(LeaderLog log, Loading loading) {
     meet(loading.offset());
     loadingText = LogReading.late(loading);
-    if (!isAwaiting) {
-      isAwaiting = true;
+    if (awaited != loading.offset()) {
+      awaited = loading.offset();
       log.whenLoaded(
           loading,
           () -> {
-            isAwaiting = false;
+            awaited = awaited == loading.offset() ? -1 : awaited;
             onLoaded.run();
           });
     }
@@ -78,7 +78,7 @@ final class Obstacle {
 
   /** Returns whether the reader will be woken when the records at an offset have been loaded. */
   boolean isAwaiting(long at) {
-    return isAwaiting && at == offset;
+    return at == awaited;
   }
 
   /** Returns the offset of the last obstacle, or -1 if it has been read since. */

@@ -66,6 +66,7 @@ record RecordRequests(
   private LogReading.Reader scanTo(long offset) {
     int[] steps = {0};
     return log -> {
+      core.window().onLogStart(log.startOffset()); // it may have moved during a load
       Optional<ReadOutcome.Loading> awaited = Optional.empty();
       while (awaited.isEmpty()
           && steps[0] < MAX_SCAN_STEPS
