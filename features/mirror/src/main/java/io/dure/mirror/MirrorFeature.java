@@ -22,7 +22,11 @@ public final class MirrorFeature implements BrokerFeature {
    * @param links connects to the sources of mirrors
    */
   public MirrorFeature(BrokerServices broker, ApiHandlers handlers, SourceLink.Factory links) {
-    MirrorTiming timing = MirrorTiming.DEFAULTS;
+    this(broker, handlers, links, MirrorTiming.DEFAULTS);
+  }
+
+  public MirrorFeature(
+      BrokerServices broker, ApiHandlers handlers, SourceLink.Factory links, MirrorTiming timing) {
     mirrors =
         Mirrors.of(
             new MirrorServices(

@@ -25,7 +25,7 @@ public final class SimCluster {
 
   private record Link(NodeId from, NodeId to) {}
 
-  private final SimScheduler scheduler = new SimScheduler();
+  private final SimScheduler scheduler;
   private final SimRng rng;
   private final List<NodeId> voters;
   private List<NodeId> founders;
@@ -41,6 +41,12 @@ public final class SimCluster {
   private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
 
   public SimCluster(long seed, int nodeCount, int loops) {
+    this(new SimScheduler(), seed, nodeCount, loops);
+  }
+
+  /** Creates a cluster that shares its time with others. */
+  public SimCluster(SimScheduler scheduler, long seed, int nodeCount, int loops) {
+    this.scheduler = scheduler;
     this.rng = new SimRng(seed);
     this.loops = loops;
     var ids = new ArrayList<NodeId>();

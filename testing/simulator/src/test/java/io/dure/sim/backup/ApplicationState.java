@@ -1,15 +1,16 @@
 package io.dure.sim.backup;
 
+import static io.dure.sim.Violation.require;
 import static io.dure.sim.backup.Applications.COPIES;
 import static io.dure.sim.backup.Applications.EVENTS;
 import static io.dure.sim.backup.Applications.INPUT;
 import static io.dure.sim.backup.Applications.OUTPUT;
 import static io.dure.sim.backup.Applications.REPARTITION;
-import static io.dure.sim.backup.Deployment.require;
 import static io.dure.sim.backup.Deployment.requireEqual;
 
 import io.dure.group.GroupPositions;
 import io.dure.log.format.LogRecord;
+import io.dure.sim.broker.RecordLog;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -10,6 +10,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.SimRng;
 import io.dure.sim.broker.Client;
+import io.dure.sim.broker.RecordLog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
  *
  * @param maxStepMs the longest usual delay of a request between brokers
  */
-record BackupProfile(
+public record BackupProfile(
     long intervalMs,
     long retentionMs,
     int requestTimeoutMs,
@@ -28,7 +28,7 @@ record BackupProfile(
     int segmentBytes,
     long maxStepMs,
     FaultyStore.Faults faults) {
-  static final String URL = "file:///backup";
+  public static final String URL = "file:///backup";
 
   static BackupProfile pick(SimRng rng) {
     return new BackupProfile(
@@ -41,6 +41,15 @@ record BackupProfile(
         FaultyStore.Faults.pick(rng));
   }
 
+  public BackupSettings settings() {
+    return Modified.of(TestSettings.of(Map.of(BackupKeys.URL.key(), URL)))
+        .with(BackupKeys.INTERVAL_MS, intervalMs)
+        .with(BackupKeys.RETENTION_MS, retentionMs)
+        .with(BackupKeys.REQUEST_TIMEOUT_MS, requestTimeoutMs)
+        .with(BackupKeys.CHUNK_BYTES, chunkBytes)
+        .get();
+  }
+
   /**
    * @param ofNode returns the settings of a node, given those of the profile
    */
@@ -49,24 +58,19 @@ record BackupProfile(
       FaultyStore store,
       SimRng rng,
       BiFunction<NodeId, BackupSettings, BackupSettings> ofNode) {
-    BackupSettings settings =
-        Modified.of(TestSettings.of(Map.of(BackupKeys.URL.key(), URL)))
-            .with(BackupKeys.INTERVAL_MS, intervalMs)
-            .with(BackupKeys.RETENTION_MS, retentionMs)
-            .with(BackupKeys.REQUEST_TIMEOUT_MS, requestTimeoutMs)
-            .with(BackupKeys.CHUNK_BYTES, chunkBytes)
-            .get();
+    BackupSettings settings = settings();
     return new CompleteBrokers(
         scheduler,
         rng,
         (sim, services, handlers) ->
-            new BackupFeature(
-                services,
-                handlers,
-                ofNode.apply(sim.id(), settings),
-                store,
-                store.workersOf(sim),
-                new MemoryScratch()));
+            List.of(
+                new BackupFeature(
+                    services,
+                    handlers,
+                    ofNode.apply(sim.id(), settings),
+                    store,
+                    store.workersOf(sim),
+                    new MemoryScratch())));
   }
 
   /** Returns the settings of a topic whose tombstones and markers are purged soon. */

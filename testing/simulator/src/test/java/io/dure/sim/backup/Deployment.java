@@ -1,8 +1,9 @@
 package io.dure.sim.backup;
 
+import static io.dure.sim.Violation.require;
+
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.BackupSettings;
-import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
@@ -12,8 +13,6 @@ import io.dure.broker.request.Cluster;
 import io.dure.config.BackupKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.state.TopicNames;
-import io.dure.log.PartitionLog;
-import io.dure.log.segment.LogSlice;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -26,12 +25,12 @@ import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
-import io.dure.sim.Violation;
 import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.broker.ObservedLogs;
+import io.dure.sim.broker.RecordLog;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.store.FaultyStore;
 import io.dure.sim.store.StoreContents;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,8 +43,6 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A cluster with faults and a backup, and everything that it has ever committed. */
 final class Deployment implements FaultyCluster.Listener {
@@ -59,7 +56,7 @@ final class Deployment implements FaultyCluster.Listener {
   final SimRng rng;
   final HealthWatch health;
   private final Trace trace;
-  private final Map<PartitionId, RecordLog> logs = new HashMap<>();
+  private final ObservedLogs logs = new ObservedLogs();
   private final Set<PartitionId> adopted = new HashSet<>();
   private final List<Runnable> turnChecks = new ArrayList<>();
   private final List<Runnable> imageListeners = new ArrayList<>();
@@ -229,7 +226,7 @@ final class Deployment implements FaultyCluster.Listener {
   @Override
   public void afterTurn(SimNode sim) {
     if (!sim.isDead()) {
-      NodeProbe.eachLog(sim.node(), this::inspect);
+      NodeProbe.eachLog(sim.node(), logs);
       turnChecks.forEach(Runnable::run);
     }
   }
@@ -238,36 +235,9 @@ final class Deployment implements FaultyCluster.Listener {
     turnChecks.add(check);
   }
 
-  private void inspect(PartitionId partition, PartitionLog log, long highWatermark) {
-    RecordLog known = committed(partition);
-    long end = Math.min(highWatermark, log.endOffset());
-    try {
-      while (known.end() < end) {
-        // A restore can commit and delete the offsets before its first record within one turn.
-        known.skipTo(log.history().start());
-        if (known.end() < end) {
-          known.append(bytesOf(log.read(known.end(), 1 << 20, end)));
-        }
-      }
-    } catch (DiskException _) {
-      // Another replica has the records.
-    }
-  }
-
-  static ByteBuffer bytesOf(LogSlice slice) {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
-    slice.file().read(slice.position(), bytes);
-    for (RecordBatch batch : MemoryRecords.readableRecords(bytes.flip().duplicate()).batches()) {
-      if (!batch.isValid()) {
-        throw DiskException.corrupt("a batch has a wrong checksum");
-      }
-    }
-    return bytes;
-  }
-
   /** Returns the committed records, including those that have been deleted or compacted. */
   RecordLog committed(PartitionId partition) {
-    return logs.computeIfAbsent(partition, _ -> new RecordLog());
+    return logs.of(partition);
   }
 
   /** Returns the records that a chunk of this leader epoch has been read from. */
@@ -358,12 +328,6 @@ final class Deployment implements FaultyCluster.Listener {
 
   void log(Supplier<String> event) {
     trace.log("backup", event);
-  }
-
-  static void require(boolean holds, String rule, Supplier<String> detail) {
-    if (!holds) {
-      throw new Violation(rule + ": " + detail.get());
-    }
   }
 
   static void requireEqual(Object expected, Object found, String rule, Object subject) {

@@ -10,6 +10,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.model.BackupFloor;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.broker.ObservedLogs;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ final class Erasure {
     Set<Long> kept = new HashSet<>();
     try {
       for (long next = start; next < end; ) {
-        ByteBuffer batches = Deployment.bytesOf(log.read(next, 1 << 20, end));
+        ByteBuffer batches = ObservedLogs.bytesOf(log.read(next, 1 << 20, end));
         LogRecord.in(batches).forEach(it -> kept.add(it.offset()));
         next = LogRecord.endOf(batches);
       }

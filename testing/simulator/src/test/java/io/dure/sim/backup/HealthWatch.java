@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;

@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 import static io.dure.sim.backup.Deployment.requireEqual;
 
 import io.dure.backup.format.Keys;
@@ -16,6 +16,7 @@ import io.dure.model.Chunk;
 import io.dure.model.PartitionBackup;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.broker.RecordLog;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.HashMap;

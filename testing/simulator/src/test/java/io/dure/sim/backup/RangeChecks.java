@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 import static io.dure.sim.backup.Deployment.requireEqual;
 
 import io.dure.backup.format.Keys;
@@ -8,6 +8,7 @@ import io.dure.backup.store.BackupException;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.sim.Violation;
+import io.dure.sim.broker.RecordLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -15,6 +15,7 @@ import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.AcceptRestoreGaps;
 import io.dure.rpc.BackupAdminRequest.FindRestoreGaps;
 import io.dure.sim.broker.Client;
+import io.dure.sim.broker.RecordLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

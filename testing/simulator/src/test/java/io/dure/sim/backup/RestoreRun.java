@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 import static io.dure.sim.backup.Deployment.requireEqual;
 
 import io.dure.backup.format.RestorePoint;
@@ -16,8 +16,9 @@ import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimClient;
+import io.dure.sim.broker.ObservedLogs;
+import io.dure.sim.broker.RecordLog;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,8 +37,6 @@ final class RestoreRun {
   private final RestoreOptions options;
   private final Map<PartitionId, Original> originals = new LinkedHashMap<>();
   private boolean isFinished;
-
-  private static final String PROBE = "early";
 
   private record Original(RestorePoint.Topic topic, PartitionBackup range, RecordLog records) {}
 
@@ -93,7 +92,7 @@ final class RestoreRun {
             if (Deployment.isCompacted(topic.configs())) {
               partitions.append(
                   id,
-                  SimClient.batch(PROBE),
+                  SimClient.batch(RecordLog.PROBE),
                   -1,
                   site.scheduler.nowMs() + 500,
                   Runnable::run,
@@ -105,11 +104,6 @@ final class RestoreRun {
     if (!isFinished) {
       site.scheduler.afterMs(site.rng.between(5, 50), this::probe);
     }
-  }
-
-  static boolean isProbe(LogRecord record) {
-    return record.key().isEmpty()
-        && record.value().equals(Optional.of(StandardCharsets.UTF_8.encode(PROBE)));
   }
 
   private void requireLate(boolean hasHappened, String what) {
@@ -213,11 +207,11 @@ final class RestoreRun {
         if (!(log.read(next, 1 << 20, isolation) instanceof Partitions.ReadOutcome.Found found)) {
           return false;
         }
-        ByteBuffer bytes = Deployment.bytesOf(found.slice());
+        ByteBuffer bytes = ObservedLogs.bytesOf(found.slice());
         for (LogRecord record : LogRecord.in(bytes)) {
           if (record.offset() >= start
               && record.marker().isEmpty()
-              && !isProbe(record)
+              && !RecordLog.isProbe(record)
               && !isAborted(found, record)) {
             visible.add(record);
           }

@@ -1,6 +1,6 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.store.Bucket;

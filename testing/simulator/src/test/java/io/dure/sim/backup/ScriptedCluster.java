@@ -28,6 +28,7 @@ import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import io.dure.sim.broker.Client;
 import io.dure.sim.broker.CompleteBrokers;
+import io.dure.sim.broker.RecordLog;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,6 +12,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.model.PartitionBackup;
 import io.dure.model.PointRef;
 import io.dure.sim.Violation;
+import io.dure.sim.broker.RecordLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -15,6 +15,7 @@ import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
 import io.dure.sim.broker.CompleteBrokers.Broker;
+import io.dure.sim.broker.ObservedLogs;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
@@ -181,7 +182,7 @@ final class TierReaders {
   private static Fetched copy(ReadOutcome outcome, long offset) {
     try {
       if (outcome instanceof ReadOutcome.Found found && found.slice().sizeBytes() > 0) {
-        List<LogRecord> all = LogRecord.in(Deployment.bytesOf(found.slice()));
+        List<LogRecord> all = LogRecord.in(ObservedLogs.bytesOf(found.slice()));
         return new Fetched(
             outcome, Optional.of(all.stream().filter(it -> it.offset() >= offset).toList()));
       }

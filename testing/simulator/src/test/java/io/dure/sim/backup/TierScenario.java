@@ -15,6 +15,8 @@ import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.sim.SimClient;
+import io.dure.sim.broker.ObservedLogs;
+import io.dure.sim.broker.RecordLog;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +115,7 @@ abstract class TierScenario {
       if (found.slice().sizeBytes() == 0) {
         return values;
       }
-      for (LogRecord it : LogRecord.in(Deployment.bytesOf(found.slice()))) {
+      for (LogRecord it : LogRecord.in(ObservedLogs.bytesOf(found.slice()))) {
         if (it.marker().isEmpty()
             && found.aborted().stream().noneMatch(txn -> txn.producerId() == it.producerId())) {
           values.add(RecordLog.text(it.value()));

@@ -1,12 +1,13 @@
 package io.dure.sim.backup;
 
-import static io.dure.sim.backup.Deployment.require;
+import static io.dure.sim.Violation.require;
 import static io.dure.sim.backup.Deployment.requireEqual;
 
 import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.sim.broker.RecordLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;

@@ -26,12 +26,21 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** The Kafka requests of the applications. A step fails at any error, and is not retried. */
-public record Client(CompleteBrokers brokers) {
+/**
+ * The Kafka requests of the applications. A step fails at any error, and is not retried.
+ *
+ * @param memberId the member of a group that commits the offsets, or empty
+ */
+public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) {
+  public Client(CompleteBrokers brokers) {
+    this(brokers, "", -1);
+  }
+
   /** A producer in one transaction, each of which has its own epoch. */
   public record Producer(String transactionalId, long id, short epoch) {}
 
-  private static void require(short error) {
+  /** Fails the current step unless the error code is 0. */
+  public static void require(short error) {
     if (error != 0) {
       throw BackupException.retriable(Errors.forCode(error).name());
     }
@@ -123,6 +132,8 @@ public record Client(CompleteBrokers brokers) {
     var request =
         new OffsetCommitRequestData()
             .setGroupId(group)
+            .setMemberId(memberId)
+            .setGenerationIdOrMemberEpoch(memberEpoch)
             .setTopics(
                 List.of(
                     new OffsetCommitRequestData.OffsetCommitRequestTopic()
@@ -134,7 +145,7 @@ public record Client(CompleteBrokers brokers) {
                                     .setCommittedOffset(offset)))));
     return brokers
         .<OffsetCommitResponseData>call(
-            brokers.coordinatorOf(InternalTopics.OFFSETS, group), 8, request)
+            brokers.coordinatorOf(InternalTopics.OFFSETS, group), 9, request)
         .accept(it -> require(it.topics().getFirst().partitions().getFirst().errorCode()));
   }
 
@@ -146,6 +157,8 @@ public record Client(CompleteBrokers brokers) {
             .setProducerId(producer.id())
             .setProducerEpoch(producer.epoch())
             .setGroupId(group)
+            .setMemberId(memberId)
+            .setGenerationIdOrMemberEpoch(memberEpoch)
             .setTopics(
                 List.of(
                     new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()

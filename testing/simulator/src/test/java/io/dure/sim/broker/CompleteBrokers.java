@@ -49,7 +49,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Runs the production handlers, the coordinators and one feature on every node, assembled as the
+ * Runs the production handlers, the coordinators and features on every node, assembled as the
  * server does, and passes the requests of clients to them.
  */
 public final class CompleteBrokers {
@@ -65,16 +65,34 @@ public final class CompleteBrokers {
       BinaryOperator.maxBy(Comparator.comparingInt(Leadership::epoch));
 
   /** One process. */
-  public record Broker(SimNode sim, Cluster view, ApiHandlers handlers) {}
+  public record Broker(SimNode sim, Cluster view, ApiHandlers handlers) {
+    public void handle(ApiMessage request, RequestContext context, Reply<ApiMessage> reply) {
+      handlers
+          .operations()
+          .handlerOf(ApiKeys.forId(request.apiKey()))
+          .orElseThrow()
+          .handle(request, context, reply);
+    }
+  }
 
-  /** Creates the feature of a process. */
+  /** Creates the features of a process. */
   public interface Assembly {
-    BrokerFeature of(SimNode sim, BrokerServices services, ApiHandlers handlers);
+    List<BrokerFeature> of(SimNode sim, BrokerServices services, ApiHandlers handlers);
   }
 
   /** Decides when the feature's requests to other brokers are sent. */
   public interface Dispatch {
     void send(NodeId to, TypedRequest<?> request, Runnable send);
+  }
+
+  /** Passes a Kafka request to its handler, on the broker's event loop. */
+  public interface Transport {
+    /** Passes the messages as objects, without quotas. */
+    Transport DIRECT =
+        (broker, version, request, reply) ->
+            broker.handle(request, RequestContext.ofNode(version, broker.sim().loop()), reply);
+
+    void deliver(Broker to, short version, ApiMessage request, Reply<ApiMessage> reply);
   }
 
   private final SimScheduler scheduler;
@@ -83,6 +101,8 @@ public final class CompleteBrokers {
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
   private final Map<PartitionId, Leadership> newest = new HashMap<>();
   private boolean keepsEpochs;
+  private UnaryOperator<BrokerServices> tuning = UnaryOperator.identity();
+  private Transport transport = Transport.DIRECT;
   private Supplier<UnaryOperator<ClusterImage>> imageFilters = UnaryOperator::identity;
   private Dispatch dispatch = (_, _, send) -> send.run();
 
@@ -102,6 +122,15 @@ public final class CompleteBrokers {
     imageFilters = ofProcess;
   }
 
+  /** Changes the settings of the processes that start from now on. */
+  public void setTuning(UnaryOperator<BrokerServices> next) {
+    tuning = next;
+  }
+
+  public void setTransport(Transport next) {
+    transport = next;
+  }
+
   public void setDispatch(Dispatch next) {
     dispatch = next;
   }
@@ -109,7 +138,7 @@ public final class CompleteBrokers {
   /** Must be called for each new process, before it starts. */
   public void onStart(SimNode sim, Cluster view) {
     Node node = sim.node();
-    var services =
+    var defaults =
         new BrokerServices(
             view,
             node.partitions(),
@@ -134,17 +163,18 @@ public final class CompleteBrokers {
             ValidationThreads.DIRECT,
             sim.loop(),
             Runnable::run);
+    BrokerServices services = tuning.apply(defaults);
     ApiHandlers handlers = ApiHandlers.of(services);
-    BrokerFeature feature =
+    List<BrokerFeature> features =
         assembly.of(
             sim,
             Modified.of(services).with(BrokerServices::cluster, dispatched(sim, view)).get(),
             handlers);
-    feature.register(handlers.operations(), node.brokerHandlers());
+    features.forEach(it -> it.register(handlers.operations(), node.brokerHandlers()));
     handlers.registerWith(node.brokerHandlers());
     sim.onKafkaRequest(handlers.dispatcher().forNodes(sim.loop()));
-    node.onImage(_ -> feature.onImage());
-    sim.loop().execute(feature::start);
+    node.onImage(_ -> features.forEach(BrokerFeature::onImage));
+    sim.loop().execute(() -> features.forEach(BrokerFeature::start));
     brokers.put(sim.id(), new Broker(sim, view, handlers));
   }
 
@@ -212,40 +242,44 @@ public final class CompleteBrokers {
   }
 
   /** Sends a Kafka request. The step fails without a broker, or after a timeout. */
-  @SuppressWarnings("unchecked") // each handler returns the response type of its API
   public <R extends ApiMessage> Async<R> call(
       Optional<Broker> to, int version, ApiMessage request) {
+    return call(to, transport, TIMEOUT_MS, version, request);
+  }
+
+  /** Sends a Kafka request of another client than the applications. */
+  @SuppressWarnings("unchecked") // each handler returns the response type of its API
+  public <R extends ApiMessage> Async<R> call(
+      Optional<Broker> to, Transport over, long timeoutMs, int version, ApiMessage request) {
     return exchange(
         to,
+        timeoutMs,
         (broker, done) ->
-            broker
-                .handlers()
-                .operations()
-                .handlerOf(ApiKeys.forId(request.apiKey()))
-                .orElseThrow()
-                .handle(
-                    request,
-                    RequestContext.ofNode((short) version, broker.sim().loop()),
-                    new Reply<>() {
-                      @Override
-                      public void send(ApiMessage response) {
-                        done.accept(Async.of((R) response));
-                      }
+            over.deliver(
+                broker,
+                (short) version,
+                request,
+                new Reply<>() {
+                  @Override
+                  public void send(ApiMessage response) {
+                    done.accept(Async.of((R) response));
+                  }
 
-                      @Override
-                      public void completeWithoutResponse() {}
+                  @Override
+                  public void completeWithoutResponse() {}
 
-                      @Override
-                      public void closeConnection(String reason) {
-                        done.accept(failure(reason));
-                      }
-                    }));
+                  @Override
+                  public void closeConnection(String reason) {
+                    done.accept(failure(reason));
+                  }
+                }));
   }
 
   /** Sends an admin request to any broker. */
   public <R> Async<R> call(AdminRequest<R> request) {
     return exchange(
         any(),
+        TIMEOUT_MS,
         (broker, done) ->
             broker
                 .handlers()
@@ -257,7 +291,8 @@ public final class CompleteBrokers {
                     denial -> done.accept(failure(denial.toString()))));
   }
 
-  private <R> Async<R> exchange(Optional<Broker> to, BiConsumer<Broker, Consumer<Async<R>>> send) {
+  private <R> Async<R> exchange(
+      Optional<Broker> to, long timeoutMs, BiConsumer<Broker, Consumer<Async<R>>> send) {
     return (done, failed) -> {
       var isComplete = new AtomicBoolean();
       Consumer<Async<R>> complete =
@@ -270,7 +305,7 @@ public final class CompleteBrokers {
                     }
                   });
       scheduler.afterMs(
-          to.isPresent() ? TIMEOUT_MS : 0, () -> complete.accept(failure("no response")));
+          to.isPresent() ? timeoutMs : 0, () -> complete.accept(failure("no response")));
       to.ifPresent(broker -> broker.sim().loop().execute(() -> send.accept(broker, complete)));
     };
   }

@@ -2,14 +2,11 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
-import io.dure.broker.BrokerFeature;
-import io.dure.broker.operation.Operations;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.runtime.peer.RequestHandlers;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -48,14 +45,6 @@ final class LivenessWorld implements FaultyCluster.Listener {
     FULL_DISK
   }
 
-  private static final class NoFeature implements BrokerFeature {
-    @Override
-    public void register(Operations table, RequestHandlers peers) {}
-
-    @Override
-    public void start() {}
-  }
-
   private final NodeWorld world;
   private final SimRng rng;
   private final CompleteBrokers brokers;
@@ -66,7 +55,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   LivenessWorld(long seed, Trace.Sink sink) {
     world = new NodeWorld(seed, sink, Map.of(), _ -> NodeFaults.NONE);
     rng = new SimRng(seed ^ 0x11FE5L);
-    brokers = new CompleteBrokers(world.scheduler(), rng.split(), (_, _, _) -> new NoFeature());
+    brokers = new CompleteBrokers(world.scheduler(), rng.split(), (_, _, _) -> List.of());
     brokers.keepLeaderEpochs();
     liveness = new Liveness(world, brokers);
     replicas = rng.below(5) == 0 ? 2 : 3;

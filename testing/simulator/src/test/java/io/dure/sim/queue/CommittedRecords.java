@@ -7,7 +7,6 @@ import io.dure.log.format.LogRecord;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -127,14 +125,5 @@ final class CommittedRecords {
         .filter(record -> record.marker().isEmpty())
         .filter(record -> !readCommitted || !log.abortedOffsets.contains(record.offset()))
         .toList();
-  }
-
-  /** Returns the value of a record's last header with this name, as text. */
-  static Optional<String> header(LogRecord record, String name) {
-    return record.headers().reversed().stream()
-        .filter(header -> header.key().equals(name))
-        .findFirst()
-        .flatMap(LogRecord.Header::value)
-        .map(value -> new String(value, StandardCharsets.UTF_8));
   }
 }

@@ -6,6 +6,7 @@ import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
 import io.dure.share.core.Acknowledgement;
 import io.dure.sim.Violation;
+import io.dure.sim.broker.RecordLog;
 import io.dure.sim.queue.History.Events;
 import io.dure.sim.queue.History.RecordId;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ final class DeadLetters {
   }
 
   private boolean hasContent(LogRecord letter, RecordId id, long committedNs) {
-    boolean hasCopyError = CommittedRecords.header(letter, PREFIX + "copy.error").isPresent();
+    boolean hasCopyError = RecordLog.header(letter, PREFIX + "copy.error").isPresent();
     if (!profile.copiesRecord() || hasCopyError) {
       return letter.key().isEmpty()
           && letter.value().isEmpty()
@@ -94,12 +95,12 @@ final class DeadLetters {
 
   private static List<String> describe(LogRecord record) {
     return record.headers().stream()
-        .map(each -> each.key() + "=" + CommittedRecords.header(record, each.key()).orElse(""))
+        .map(each -> each.key() + "=" + RecordLog.header(record, each.key()).orElse(""))
         .toList();
   }
 
   private static String header(LogRecord letter, String name) {
-    return CommittedRecords.header(letter, PREFIX + name)
+    return RecordLog.header(letter, PREFIX + name)
         .orElseThrow(() -> new Violation("a dead letter has no header " + PREFIX + name));
   }
 

@@ -5,7 +5,6 @@ import static io.dure.sim.queue.History.NS_PER_MS;
 import io.dure.base.PartitionId;
 import io.dure.log.format.LogRecord;
 import io.dure.share.core.Acknowledgement;
-import io.dure.share.core.DeliveryTime;
 import io.dure.sim.Violation;
 import io.dure.sim.queue.History.Ack;
 import io.dure.sim.queue.History.Delivery;
@@ -13,13 +12,9 @@ import io.dure.sim.queue.History.Events;
 import io.dure.sim.queue.History.RecordId;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
 
 /** The rules on when a single record may be delivered, and to which member. */
 final class DeliveryRules {
-  /** Brokers measure time in whole milliseconds. */
-  private static final long ROUNDING_MS = 2;
-
   private final QueueProfile profile;
   private final History history;
   private final CompletionRules completion;
@@ -45,52 +40,10 @@ final class DeliveryRules {
         if (record == null) {
           throw violation("only visible records are delivered", id, events.deliveries());
         }
-        checkAcknowledgements(id, events);
-        checkDeliveryTime(id, record, events);
+        new TimingRules(profile).check(id, record, events);
         checkCounts(id, events);
         checkLocks(id, events);
         checkHolders(id, events);
-      }
-    }
-  }
-
-  private void checkAcknowledgements(RecordId id, Events events) {
-    for (Ack ack : events.confirmedAcks()) {
-      for (Delivery later : events.confirmedDeliveries()) {
-        if (later.call().startNs() < ack.call().confirmedNs()
-            || events.mayBeRedriven(ack.call().startNs(), later.lockedNs())) {
-          continue;
-        }
-        if (ack.isFinal()) {
-          throw violation("an acknowledged record is not delivered again", id, List.of(ack, later));
-        }
-        if (ack.type() == Acknowledgement.Type.RELEASE) {
-          checkRetry(id, ack, later);
-        }
-      }
-    }
-  }
-
-  private void checkRetry(RecordId id, Ack release, Delivery retry) {
-    if (retry.count() <= release.count()) {
-      throw violation("a confirmed release is counted", id, List.of(release, retry));
-    }
-    long delayMs = profile.delayAfterMs(release.count()) - 2 * profile.maxSkewMs() - ROUNDING_MS;
-    if (retry.lockedNs() < release.call().startNs() + delayMs * NS_PER_MS) {
-      throw violation("a retry waits for its delay", id, List.of(release, retry));
-    }
-  }
-
-  private void checkDeliveryTime(RecordId id, LogRecord record, Events events) {
-    Optional<String> header = CommittedRecords.header(record, DeliveryTime.HEADER);
-    if (header.isEmpty() || !profile.deliversLater()) {
-      return;
-    }
-    long dueMs = Long.parseLong(header.get()) - History.WALL_ORIGIN_MS;
-    for (Delivery delivery : events.confirmedDeliveries()) {
-      if (delivery.lockedNs() / NS_PER_MS < dueMs - profile.maxSkewMs() - ROUNDING_MS) {
-        throw violation(
-            "a record waits for its delivery time", id, List.of("due at " + dueMs, delivery));
       }
     }
   }
@@ -132,7 +85,7 @@ final class DeliveryRules {
             .filter(ack -> ack.call().member().equals(member) && ack.call().confirmedNs() < atNs)
             .mapToLong(ack -> ack.call().startNs())
             .reduce(fromNs, Math::max);
-    return atNs >= lockedNs + (profile.lockMs() - ROUNDING_MS) * NS_PER_MS
+    return atNs >= lockedNs + (profile.lockMs() - TimingRules.ROUNDING_MS) * NS_PER_MS
         || history.hasSessionEnded(member, fromNs, atNs)
         || events.acks().stream()
             .filter(ack ->

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
@@ -19,16 +20,16 @@ import java.util.stream.LongStream;
  * <p>Times are nanoseconds of virtual time. No two events have the same time, so that times also
  * give their order.
  */
-final class History {
+public final class History {
   /** The time of an event that has not happened. */
-  static final long NEVER = Long.MAX_VALUE;
+  public static final long NEVER = Long.MAX_VALUE;
 
-  static final long NS_PER_MS = 1_000_000;
+  public static final long NS_PER_MS = 1_000_000;
 
   /** The wall clock of a node without skew at virtual time 0. */
-  static final long WALL_ORIGIN_MS = 1_700_000_000_000L;
+  public static final long WALL_ORIGIN_MS = 1_700_000_000_000L;
 
-  record RecordId(PartitionId partition, long offset) {
+  public record RecordId(PartitionId partition, long offset) {
     @Override
     public String toString() {
       return "offset %d of partition %d".formatted(offset, partition.index());
@@ -36,7 +37,7 @@ final class History {
   }
 
   /** A request that has reached a node. Its outcome is unknown until the node responds. */
-  static final class Call {
+  public static final class Call {
     private final SimNode node;
     private final String member;
     private final long startNs;
@@ -53,21 +54,21 @@ final class History {
       return member;
     }
 
-    long startNs() {
+    public long startNs() {
       return startNs;
     }
 
     /** Returns the time at which the node reported success, or {@link #NEVER}. */
-    long confirmedNs() {
+    public long confirmedNs() {
       return confirmedNs;
     }
 
-    boolean isConfirmed() {
+    public boolean isConfirmed() {
       return confirmedNs != NEVER;
     }
 
     /** Returns false if the node reported that the request had no effect. */
-    boolean mayHaveEffect() {
+    public boolean mayHaveEffect() {
       return !isRefused;
     }
 
@@ -92,7 +93,7 @@ final class History {
    * @param leaderEpoch the partition's epoch according to the node
    * @param lockedNs a time shortly after the record was locked
    */
-  record Delivery(Call call, int count, int leaderEpoch, long lockedNs) {
+  public record Delivery(Call call, int count, int leaderEpoch, long lockedNs) {
     @Override
     public String toString() {
       return "delivery %d (%s)".formatted(count, call);
@@ -104,7 +105,7 @@ final class History {
    *
    * @param count the delivery count that the worker had received
    */
-  record Ack(Call call, Acknowledgement.Type type, int count) {
+  public record Ack(Call call, Acknowledgement.Type type, int count) {
     boolean isFinal() {
       return type == Acknowledgement.Type.ACCEPT || type == Acknowledgement.Type.REJECT;
     }
@@ -116,8 +117,8 @@ final class History {
   }
 
   /** The events of one record, each list in the order of the calls. */
-  record Events(List<Delivery> deliveries, List<Ack> acks, List<Call> redrives) {
-    List<Delivery> confirmedDeliveries() {
+  public record Events(List<Delivery> deliveries, List<Ack> acks, List<Call> redrives) {
+    public List<Delivery> confirmedDeliveries() {
       return deliveries.stream().filter(each -> each.call().isConfirmed()).toList();
     }
 
@@ -126,14 +127,14 @@ final class History {
     }
 
     /** Returns true if a redrive may have taken effect between the two times. */
-    boolean mayBeRedriven(long fromNs, long toNs) {
+    public boolean mayBeRedriven(long fromNs, long toNs) {
       return redrives.stream()
           .anyMatch(
               each -> each.mayHaveEffect() && each.startNs() < toNs && each.confirmedNs() > fromNs);
     }
 
     /** Returns the times of the acknowledgements of this type that may have taken effect. */
-    LongStream submitted(Acknowledgement.Type type) {
+    public LongStream submitted(Acknowledgement.Type type) {
       return acks.stream()
           .filter(each -> each.type() == type && each.call().mayHaveEffect())
           .mapToLong(each -> each.call().startNs());
@@ -155,12 +156,12 @@ final class History {
   private final Map<PartitionId, NavigableMap<Long, Long>> deletions = new HashMap<>();
   private long lastNs;
 
-  History(SimScheduler scheduler) {
+  public History(SimScheduler scheduler) {
     this.scheduler = scheduler;
   }
 
   /** Returns the time of a new event. */
-  long nextNs() {
+  public long nextNs() {
     lastNs = Math.max(lastNs + 1, scheduler.nowUs() * 1_000);
     return lastNs;
   }
@@ -170,26 +171,45 @@ final class History {
     return ns == NEVER ? "no time" : "%d.%03d".formatted(ns / NS_PER_MS, ns / 1_000 % 1_000);
   }
 
-  Call begin(SimNode node, String member) {
+  public Call begin(SimNode node, String member) {
     return new Call(node, member, nextNs());
   }
 
-  void confirm(Call call) {
+  public void confirm(Call call) {
     call.confirmedNs = nextNs();
   }
 
-  void refuse(Call call) {
+  public void refuse(Call call) {
     call.isRefused = true;
   }
 
-  Events of(RecordId record) {
+  public Events of(RecordId record) {
     return events.computeIfAbsent(
         record, _ -> new Events(new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
   /** Returns the records that may have events. */
-  List<RecordId> records() {
+  public List<RecordId> records() {
     return List.copyOf(events.keySet());
+  }
+
+  /**
+   * Continues in another cluster, which has the state of some moment between two times. A call that
+   * was confirmed after the first may be without effect, and one that began after the second is.
+   *
+   * @param exists whether the other cluster has a record
+   */
+  public void rewind(long sinceNs, long untilNs, Predicate<RecordId> exists) {
+    events.keySet().removeIf(exists.negate());
+    for (Events each : events.values()) {
+      List<Call> calls = new ArrayList<>(each.redrives());
+      each.deliveries().forEach(it -> calls.add(it.call()));
+      each.acks().forEach(it -> calls.add(it.call()));
+      for (Call call : calls) {
+        call.confirmedNs = call.confirmedNs > sinceNs ? NEVER : call.confirmedNs;
+        call.isRefused |= call.startNs > untilNs;
+      }
+    }
   }
 
   void onSessionEnd(String member) {

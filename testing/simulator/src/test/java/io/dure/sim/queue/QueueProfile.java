@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param hasBacklog whether producers write so fast that the pending records fill several pages
  * @param maxSkewMs the maximum difference between a node's wall clock and the true time
  */
-record QueueProfile(
+public record QueueProfile(
     int partitions,
     int workersPerPartition,
     boolean keyOrder,
@@ -30,9 +30,9 @@ record QueueProfile(
     boolean redrives,
     boolean deletesRecords,
     long maxSkewMs) {
-  static final String GROUP = "workers";
-  static final String TOPIC = "jobs";
-  static final String DEAD_LETTER_TOPIC = "dlq.jobs";
+  public static final String GROUP = "workers";
+  public static final String TOPIC = "jobs";
+  public static final String DEAD_LETTER_TOPIC = "dlq.jobs";
 
   static QueueProfile pick(SimRng rng, int minPartitions) {
     boolean hasDeadLetters = rng.below(4) > 0;
@@ -65,7 +65,7 @@ record QueueProfile(
     return Math.min(retryDelayMs << (deliveryCount - 1), retryDelayMaxMs());
   }
 
-  Map<String, String> groupSettings() {
+  public Map<String, String> groupSettings() {
     var settings = new TreeMap<String, String>();
     settings.put("share.auto.offset.reset", "earliest");
     settings.put("share.ordering", keyOrder ? "key" : "none");

@@ -14,6 +14,7 @@ import io.dure.sim.SimRng;
 import io.dure.sim.Trace;
 import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.store.FaultyStore;
+import java.util.List;
 import java.util.Map;
 
 /** Gives the brokers a backup without faults, whose restore points soon expire. */
@@ -35,13 +36,14 @@ final class TierStore {
             cluster.scheduler(),
             rng.split(),
             (sim, services, handlers) ->
-                new BackupFeature(
-                    services,
-                    handlers,
-                    settings,
-                    store,
-                    store.workersOf(sim),
-                    new MemoryScratch()));
+                List.of(
+                    new BackupFeature(
+                        services,
+                        handlers,
+                        settings,
+                        store,
+                        store.workersOf(sim),
+                        new MemoryScratch())));
     cluster.withSetup(sim ->
         brokers.onStart(
             sim,

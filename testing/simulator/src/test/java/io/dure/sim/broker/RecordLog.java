@@ -1,4 +1,4 @@
-package io.dure.sim.backup;
+package io.dure.sim.broker;
 
 import io.dure.log.format.LogRecord;
 import java.nio.ByteBuffer;
@@ -14,10 +14,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The records of a partition, with the outcome of each transaction. */
-final class RecordLog {
+public final class RecordLog {
+  /** The value of a record without a key that only tests whether a topic is writable. */
+  public static final String PROBE = "early";
+
   /** A record, and the marker that has ended its transaction. */
-  static final class Entry {
-    final LogRecord record;
+  public static final class Entry {
+    public final LogRecord record;
     private long markerOffset = Long.MAX_VALUE;
     private boolean isCommitted;
 
@@ -26,10 +29,10 @@ final class RecordLog {
     }
 
     /** Returns whether a {@code read_committed} consumer gets the record from a log of this end. */
-    boolean isVisible(long end) {
+    public boolean isVisible(long end) {
       return record.offset() < end
           && record.marker().isEmpty()
-          && !RestoreRun.isProbe(record)
+          && !isProbe(record)
           && (!record.transactional() || (isCommitted && markerOffset < end));
     }
   }
@@ -40,8 +43,12 @@ final class RecordLog {
   private Optional<RecordLog> origin = Optional.empty();
   private long end;
 
-  void append(ByteBuffer batches) {
-    for (LogRecord record : LogRecord.in(batches)) {
+  public void append(ByteBuffer batches) {
+    append(LogRecord.in(batches), LogRecord.endOf(batches));
+  }
+
+  private void append(List<LogRecord> records, long nextEnd) {
+    for (LogRecord record : records) {
       var entry = new Entry(record);
       entries.put(record.offset(), entry);
       if (record.marker().isPresent()) {
@@ -54,23 +61,32 @@ final class RecordLog {
         open.computeIfAbsent(record.producerId(), _ -> new ArrayList<>()).add(entry);
       }
     }
-    end = LogRecord.endOf(batches);
+    end = nextEnd;
+  }
+
+  /** Replaces the records below an offset with those of the log that they were copied from. */
+  public void inherit(RecordLog source, long offset) {
+    List<LogRecord> records = new ArrayList<>(source.all(0, offset));
+    records.addAll(all(offset, Long.MAX_VALUE));
+    entries.clear();
+    open.clear();
+    append(records, end);
   }
 
   /** Makes the skipped offsets those of another log, from which this one is restored. */
-  void borrowFrom(RecordLog source) {
+  public void borrowFrom(RecordLog source) {
     origin = Optional.of(source);
   }
 
   /** Omits the records that were committed and deleted before they could be observed. */
-  List<LogRecord> withoutSkipped(List<LogRecord> records) {
+  public List<LogRecord> withoutSkipped(List<LogRecord> records) {
     return records.stream()
         .filter(it -> entries.containsKey(it.offset()) || !skipped.get((int) it.offset()))
         .toList();
   }
 
   /** Removes the records from this offset on, and returns the log as it was. */
-  RecordLog truncateTo(long offset) {
+  public RecordLog truncateTo(long offset) {
     var former = new RecordLog();
     former.entries.putAll(entries);
     former.skipped.or(skipped);
@@ -81,7 +97,7 @@ final class RecordLog {
   }
 
   /** Returns the last stable offset that the log had when it ended at this offset. */
-  long lastStableAt(long offset) {
+  public long lastStableAt(long offset) {
     return entries.headMap(offset).values().stream()
         .filter(it -> it.record.transactional() && it.record.marker().isEmpty())
         .filter(it -> it.markerOffset >= offset)
@@ -90,7 +106,7 @@ final class RecordLog {
         .orElse(offset);
   }
 
-  void skipTo(long offset) {
+  public void skipTo(long offset) {
     if (offset > end) {
       skipped.set((int) end, (int) offset);
       origin.ifPresent(it -> entries.putAll(it.entries.subMap(end, offset)));
@@ -98,29 +114,29 @@ final class RecordLog {
     end = Math.max(end, offset);
   }
 
-  long end() {
+  public long end() {
     return end;
   }
 
-  long lastStable() {
+  public long lastStable() {
     return open.values().stream().mapToLong(it -> it.getFirst().record.offset()).min().orElse(end);
   }
 
-  Collection<Entry> entries() {
+  public Collection<Entry> entries() {
     return entries.values();
   }
 
-  Optional<Entry> at(long offset) {
+  public Optional<Entry> at(long offset) {
     return Optional.ofNullable(entries.get(offset));
   }
 
   /** Returns the records and markers from {@code from} to {@code to} (exclusive). */
-  List<LogRecord> all(long from, long to) {
+  public List<LogRecord> all(long from, long to) {
     return entries.subMap(from, to).values().stream().map(it -> it.record).toList();
   }
 
   /** Returns the visible records, as if the log ended at {@code to} and the rest were aborted. */
-  List<LogRecord> visible(long from, long to) {
+  public List<LogRecord> visible(long from, long to) {
     return entries.subMap(from, Math.max(from, to)).values().stream()
         .filter(it -> it.isVisible(to))
         .map(it -> it.record)
@@ -128,7 +144,7 @@ final class RecordLog {
   }
 
   /** Returns the last visible value of each key. */
-  Map<String, String> state(long to) {
+  public Map<String, String> state(long to) {
     Map<String, String> state = new TreeMap<>();
     for (LogRecord record : visible(0, to)) {
       if (record.value().isPresent()) {
@@ -140,7 +156,21 @@ final class RecordLog {
     return state;
   }
 
-  static String text(Optional<ByteBuffer> bytes) {
+  public static boolean isProbe(LogRecord record) {
+    return record.key().isEmpty()
+        && record.value().equals(Optional.of(StandardCharsets.UTF_8.encode(PROBE)));
+  }
+
+  /** Returns the value of a record's last header with this name, as text. */
+  public static Optional<String> header(LogRecord record, String name) {
+    return record.headers().reversed().stream()
+        .filter(header -> header.key().equals(name))
+        .findFirst()
+        .flatMap(LogRecord.Header::value)
+        .map(value -> new String(value, StandardCharsets.UTF_8));
+  }
+
+  public static String text(Optional<ByteBuffer> bytes) {
     return StandardCharsets.ISO_8859_1.decode(bytes.orElseThrow().duplicate()).toString();
   }
 }
