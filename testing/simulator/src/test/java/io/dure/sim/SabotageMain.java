@@ -61,6 +61,7 @@ public final class SabotageMain {
     MIRROR("mirror", "io.dure.sim.mirror.MirrorSimulation"),
     BACKUP("backup", "io.dure.sim.backup.BackupSimulation"),
     TIERS("tiers", "io.dure.sim.backup.TiersSimulation"),
+    COMBINED("combined", "io.dure.sim.combined.CombinedSimulation"),
     NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String directory;
@@ -226,7 +227,7 @@ public final class SabotageMain {
           switch (level) {
             case CORES -> seeds;
             case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, TIERS, NODES ->
+            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, TIERS, COMBINED, NODES ->
                 Math.min(seeds, NODE_SEEDS);
           };
       List<String> with = header(patch, "With: ").toList();

@@ -3,6 +3,7 @@ package io.dure.sim;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.backup.BackupSimulation;
 import io.dure.sim.backup.TiersSimulation;
+import io.dure.sim.combined.CombinedSimulation;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.group.GroupSimulation;
@@ -23,16 +24,17 @@ import java.util.function.BiFunction;
 /**
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
  * {@code --level cores}, {@code nodes}, {@code liveness}, {@code groups}, {@code queues}, {@code
- * mirror}, {@code backup}, {@code tiers}, {@code txn} or {@code compaction} selects those of one
- * level, {@code --only NAME} a single one. {@code --seed S} repeats one seed with its trace. {@code
- * --sabotage} runs {@link SabotageMain} with the other options, {@code --sweep} runs {@link
- * SweepMain}, and {@code --sites} {@link SitesMain}. Exit status 1 on a violation.
+ * mirror}, {@code backup}, {@code tiers}, {@code combined}, {@code txn} or {@code compaction}
+ * selects those of one level, {@code --only NAME} a single one. {@code --seed S} repeats one seed
+ * with its trace. {@code --sabotage} runs {@link SabotageMain} with the other options, {@code
+ * --sweep} runs {@link SweepMain}, and {@code --sites} {@link SitesMain}. Exit status 1 on a
+ * violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
   private static final long REPORT_INTERVAL_NS = 5_000_000_000L;
   private static final String OPTIONS =
-      "--seeds N, --from S, --seed S, --level cores|nodes|liveness|groups|queues|mirror|backup|tiers|txn|compaction|all, --only NAME";
+      "--seeds N, --from S, --seed S, --level cores|nodes|liveness|groups|queues|mirror|backup|tiers|combined|txn|compaction|all, --only NAME";
 
   private record Named(String name, BiFunction<Long, Trace.Sink, Stats> runs)
       implements Simulation {
@@ -101,7 +103,7 @@ public final class SimMain {
               + only
               + " at level "
               + level
-              + "; levels: cores, nodes, liveness, groups, queues, mirror, backup, tiers, txn, compaction, all");
+              + "; levels: cores, nodes, liveness, groups, queues, mirror, backup, tiers, combined, txn, compaction, all");
       return 2;
     }
     int status = 0;
@@ -139,6 +141,9 @@ public final class SimMain {
     if (level.equals("tiers") || level.equals("all")) {
       all.add(new TiersSimulation());
     }
+    if (level.equals("combined") || level.equals("all")) {
+      all.add(new CombinedSimulation());
+    }
     if (level.equals("txn") || level.equals("all")) {
       all.add(new TxnSimulation());
     }
@@ -171,13 +176,15 @@ public final class SimMain {
       long done = seed - from + 1;
       if (System.nanoTime() - toldNs > REPORT_INTERVAL_NS && done < seeds) {
         toldNs = System.nanoTime();
-        out.printf("%s: %,d of %,d seeds, %s%n", simulation.name(), done, seeds, sum);
+        out.printf(
+            "%s: %,d of %,d seeds, %s%n", simulation.name(), done, seeds, simulation.summary(sum));
       }
     }
     double seconds = (System.nanoTime() - startedNs) / 1e9;
     out.printf(
         "%s: %,d seeds without a violation in %.1f s: %s%n",
-        simulation.name(), seeds, seconds, sum);
+        simulation.name(), seeds, seconds, simulation.summary(sum));
+    simulation.details(sum).forEach(out::println);
     return 0;
   }
 

@@ -1,5 +1,6 @@
 package io.dure.sim;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -9,6 +10,16 @@ public interface Simulation {
 
   /** Runs one seed to its end. Throws {@link Violation} if an invariant is violated. */
   Stats run(long seed, Trace.Sink sink);
+
+  /** Describes the statistics of some runs in one line. */
+  default String summary(Stats stats) {
+    return stats.toString();
+  }
+
+  /** Returns the lines that follow the summary of all runs. */
+  default List<String> details(Stats stats) {
+    return List.of();
+  }
 
   /**
    * The statistics of one or more runs.

@@ -1,0 +1,48 @@
+package io.dure.sim.combined;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.dure.sim.Seeds;
+import io.dure.sim.Trace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** With any features, applications observe only what is promised, wherever they move. */
+class CombinedSimulationTest {
+  private static final int SOAK_SEEDS = 100;
+
+  private final CombinedSimulation simulation = new CombinedSimulation();
+
+  @Test
+  @Tag("seeds")
+  void featuresKeepTheirGuaranteesForEverySeed() {
+    List<Long> seeds =
+        Seeds.fromProperties(SOAK_SEEDS).limit(Seeds.scaled(SOAK_SEEDS)).boxed().toList();
+    Map<String, Long> reached = new TreeMap<>();
+    for (long seed : seeds) {
+      assertThatCode(() -> reached.putAll(simulation.run(seed, Trace.DISCARD).others()))
+          .as("./dev sim --level combined --seed %d", seed)
+          .doesNotThrowAnyException();
+    }
+    if (seeds.size() >= SOAK_SEEDS) {
+      assertThat(Coverage.missing(reached)).as("the missing pairs and cases").isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void sameSeedProducesSameTrace() {
+    for (long seed = 0; seed < 3; seed++) {
+      var first = new ArrayList<String>();
+      var second = new ArrayList<String>();
+      simulation.run(seed, first::add);
+      simulation.run(seed, second::add);
+      assertThat(second).hasSizeGreaterThan(100).isEqualTo(first);
+    }
+  }
+}

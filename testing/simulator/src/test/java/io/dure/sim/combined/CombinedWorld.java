@@ -1,0 +1,181 @@
+package io.dure.sim.combined;
+
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Simulation;
+import io.dure.sim.Trace;
+import io.dure.sim.Violation;
+import io.dure.sim.queue.History;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * One run. The applications use the features of its {@link Profile}, and follow its moves from
+ * cluster to cluster. In the last cluster, they must finish their work.
+ */
+final class CombinedWorld {
+  private static final int FINAL_REDRIVES = 4;
+
+  private final Run run;
+  private final Profile profile;
+  private final Deque<Move> moves;
+  private final Model model;
+  private int sites;
+  private Workload workload;
+  private Optional<Standby> standby = Optional.empty();
+  private boolean acceptsDeadLetters = true;
+
+  /** The wall-clock time from which the applications have used the current cluster. */
+  private long arrivedMs;
+
+  CombinedWorld(long seed, Trace.Sink sink) {
+    run = Run.of(seed, sink);
+    profile = run.profile();
+    moves = new ArrayDeque<>(profile.moves());
+    Site first = newSite(Optional.empty());
+    model = new Model(run, first);
+    workload = new Workload(run, first, model);
+  }
+
+  /** Most clusters have one broker, which costs much less, unless a reassignment needs three. */
+  private Site newSite(Optional<Site> source) {
+    boolean reassigns =
+        moves.stream()
+            .skip(source.isPresent() ? indexOfSwitch() + 1 : 0)
+            .takeWhile(it -> !it.changesCluster())
+            .anyMatch(Move.REASSIGNMENT::equals);
+    int nodes = reassigns || run.rng().chance(350) ? 3 : 1;
+    return new Site(run, String.valueOf((char) ('A' + sites++)), nodes, source);
+  }
+
+  private long indexOfSwitch() {
+    return moves.stream().takeWhile(it -> !it.needsStandby()).count();
+  }
+
+  Simulation.Stats run() {
+    workload.site.log(profile::toString);
+    begin();
+    while (!moves.isEmpty()) {
+      Move next = moves.stream().filter(Move::changesCluster).findFirst().orElse(Move.RESTORE);
+      if (standby.isEmpty()
+          && next.needsStandby()
+          && (moves.getFirst() == next || run.rng().chance(500))) {
+        standby = Optional.of(new Standby(run, newSite(Optional.of(workload.site)), workload.site));
+        // The standby's queue can be given only a topic that accepts dead letters.
+        boolean accepts = acceptsDeadLetters;
+        setAcceptsDeadLetters(true);
+        standby.get().start();
+        setAcceptsDeadLetters(accepts);
+      }
+      apply(moves.removeFirst());
+      run.pause(100, 500);
+    }
+    finish();
+    SimScheduler scheduler = run.scheduler();
+    long committed =
+        profile.partitions().stream().mapToLong(it -> model.records.log(it).end()).sum();
+    return new Simulation.Stats(
+        scheduler.steps(), committed, 0, 0, scheduler.nowMs(), run.coverage().counts());
+  }
+
+  private void begin() {
+    Site site = workload.site;
+    site.start();
+    new Operator(run, site).setUp();
+    arrivedMs = run.wallMs();
+    if (profile.queue().deliversLater()) {
+      var jobs = new Partition(Profile.JOBS, 0);
+      run.retry(
+          "a reminder is written",
+          () -> workload.writer.writeUnrelated(jobs, OptionalLong.of(QueueModel.REMINDER_MS)));
+    }
+    setAcceptsDeadLetters(!profile.queue().breaksDeadLetters());
+    workload.start();
+    if (profile.has(Feature.QUEUES) && profile.queue().hasBacklog()) {
+      run.pause(500, 1_200);
+    }
+    workload.startWorkers();
+    run.pause(500, 1_200);
+    run.await(
+        "the queue delivers", () -> !profile.has(Feature.QUEUES) || model.queue.hasDeliveredAny());
+    new IdleGroup(run, site, model).commit();
+  }
+
+  private void setAcceptsDeadLetters(boolean accepts) {
+    acceptsDeadLetters = accepts;
+    new Operator(run, workload.site).setAcceptsDeadLetters(accepts);
+  }
+
+  private void apply(Move move) {
+    workload.site.log(() -> "the next move is " + move);
+    var local = new LocalMoves(run, workload, model);
+    switch (move) {
+      case CRASH -> local.crash();
+      case REASSIGNMENT -> local.reassign();
+      case UNDELETION -> local.undelete();
+      case OUTAGE -> {
+        setAcceptsDeadLetters(true);
+        local.outage();
+      }
+      case RESTORE -> {
+        Site target = newSite(Optional.empty());
+        arrive(move, target, new Restore(run, workload, arrivedMs).into(target));
+      }
+      case PROMOTION -> {
+        Standby target = standby.orElseThrow();
+        arrive(
+            move, target.site, target.promote(workload));
+      }
+      case FAILOVER ->
+          arrive(move, standby.orElseThrow().site, standby.orElseThrow().failOver(workload));
+    }
+  }
+
+  /** Restarts the applications in another cluster. */
+  private void arrive(Move move, Site target, Cut cut) {
+    model.move(target, cut);
+    standby = Optional.empty();
+    workload = new Workload(run, target, model);
+    new Operator(run, target).createInternalTopics();
+    setAcceptsDeadLetters(acceptsDeadLetters || run.rng().chance(500));
+    arrivedMs = run.wallMs();
+    workload.start();
+    workload.startWorkers();
+    new IdleGroup(run, target, model).check();
+    run.coverage().count(move);
+  }
+
+  private void finish() {
+    Site site = workload.site;
+    site.log(() -> "the applications finish");
+    setAcceptsDeadLetters(true);
+    workload.drain();
+    if (profile.has(Feature.QUEUES)) {
+      redriveDeadRecords();
+    }
+    run.await(
+        "the processors finish",
+        () -> !model.records.hasOpenTransaction() && model.results.isFinished());
+    model.writes.check();
+    model.results.check();
+    profile.partitions().forEach(new Reader(run, site, model.records)::readAll);
+  }
+
+  /** The oldest dead letters have been through the most moves. */
+  private void redriveDeadRecords() {
+    List<History.RecordId> dead =
+        model.queue.checkNoneForgotten().stream().limit(FINAL_REDRIVES).toList();
+    for (History.RecordId id : dead) {
+      run.retry(
+          id + " is redriven",
+          () -> workload.redrives.redrive(model.queue.letters.of(id).getFirst()));
+    }
+    workload.drain();
+    List<History.RecordId> remaining = new ArrayList<>(model.queue.checkNoneForgotten());
+    remaining.retainAll(dead);
+    Violation.require(remaining.isEmpty(), "a redrive delivers a dead record", remaining::toString);
+  }
+}

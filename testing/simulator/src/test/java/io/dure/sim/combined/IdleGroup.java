@@ -1,0 +1,31 @@
+package io.dure.sim.combined;
+
+import io.dure.sim.broker.Client;
+import java.util.List;
+
+/** A group without members, whose offset is read only in the next cluster. */
+record IdleGroup(Run run, Site site, Model model) {
+  private static final String GROUP = "archive";
+  private static final Partition PARTITION = new Partition(Profile.JOBS, 0);
+
+  /** Commits the end of the log. */
+  void commit() {
+    long offset = model.records.log(PARTITION).end();
+    OffsetModel.Commit commit = model.offsets.begin(GROUP, PARTITION, offset);
+    run.retry(
+        "the idle group commits",
+        () ->
+            new Client(site.brokers)
+                .commitOffset(GROUP, PARTITION.topic(), PARTITION.index(), offset));
+    commit.confirm();
+  }
+
+  void check() {
+    long offset =
+        run.retry(
+            "the idle group's offset is read",
+            () ->
+                new Client(site.brokers).fetchOffset(GROUP, PARTITION.topic(), PARTITION.index()));
+    model.offsets.check(GROUP, PARTITION, offset);
+  }
+}

@@ -1,0 +1,116 @@
+package io.dure.sim.combined;
+
+import io.dure.base.NodeId;
+import io.dure.base.TopicId;
+import io.dure.controller.api.Command;
+import io.dure.metadata.PartitionImage;
+import io.dure.rpc.AdminRequest;
+import io.dure.runtime.loop.Async;
+import io.dure.sim.store.FaultyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The moves within one cluster, during which the applications keep running. */
+record LocalMoves(Run run, Workload workload, Model model) {
+  /** Allows for a restart, an election and the expiry of a lock. */
+  private static final long DELIVERY_TIMEOUT_MS = 8_000;
+
+  private Site site() {
+    return workload.site;
+  }
+
+  void crash() {
+    site().awaitHealthy();
+    site().crash(site().awaitLeader(run.rng().pick(run.profile().partitions())));
+    site().mayCrashWithin(500);
+    site().awaitHealthy();
+    run.coverage().count(Move.CRASH);
+  }
+
+  /** Moves a partition off its leader, to one or two other brokers, and sometimes back to all. */
+  void reassign() {
+    if (site().nodes().size() == 1) {
+      return;
+    }
+    site().mayCrashWithin(300);
+    Partition partition = run.rng().pick(run.profile().partitions());
+    List<NodeId> others = new ArrayList<>(site().nodes());
+    others.remove(site().awaitLeader(partition));
+    reassign(partition, others.subList(run.rng().below(others.size()), others.size()));
+    if (run.rng().chance(700)) {
+      run.pause(0, 300);
+      reassign(partition, site().nodes());
+    }
+    run.coverage().count(Move.REASSIGNMENT);
+  }
+
+  private void reassign(Partition partition, List<NodeId> replicas) {
+    var wanted =
+        new Command.Reassignment(partition.topic(), partition.index(), Optional.of(replicas));
+    site()
+        .ensure(
+            new Command.AlterReassignments(List.of(wanted), true),
+            image -> {
+              PartitionImage current = image.partition(site().idOf(partition)).orElseThrow();
+              return site().nodes().stream()
+                  .allMatch(it -> current.hasMember(it) == replicas.contains(it));
+            });
+  }
+
+  /** A streams group would create its changelog again, so that is not deleted. */
+  void undelete() {
+    String name =
+        run.rng()
+            .pick(
+                run.profile().topics().stream()
+                    .filter(
+                        it -> !it.equals(Profile.RESULTS) || !run.profile().has(Feature.STREAMS))
+                    .toList());
+    TopicId id = site().idOf(new Partition(name, 0)).topic();
+    site()
+        .ensure(
+            new Command.DeleteTopics(List.of(new Command.TopicRef.ById(id))),
+            it -> it.topic(id).isEmpty());
+    site().mayCrashWithin(500);
+    run.pause(50, 700);
+    site().log(() -> "the deletion of " + name + " is undone");
+    run.retry(
+        "the deletion of " + name + " is undone",
+        () ->
+            site().image().topic(id).isPresent()
+                ? Async.DONE
+                : site().brokers.call(new AdminRequest.RestoreTopic(id, name)).accept(_ -> {}));
+    run.await(name + " exists", () -> site().image().topic(id).isPresent());
+    run.coverage().count(Move.UNDELETION);
+  }
+
+  /** A new leader must deliver new records, although it cannot read the old pending ones. */
+  void outage() {
+    var jobs = new Partition(Profile.JOBS, 0);
+    workload.drain();
+    run.await(jobs + " is offloaded", () -> site().localStart(jobs) > 0);
+    NodeId leader = site().awaitLeader(jobs);
+    site().awaitHealthy();
+    site().log(() -> "loses its store");
+    site().store.setFaults(new FaultyStore.Faults(1_000, 0, 0, 0, 2, 0));
+    site().restart(leader);
+    // With key order, a record whose key is unknown could precede any other.
+    if (!run.profile().queue().keyOrder()) {
+      run.retry("a record is redriven", () -> workload.redrives.redriveAny(run.rng()));
+    }
+    String value =
+        run.retry(
+            "a record is written",
+            () -> workload.writer.writeUnrelated(jobs, OptionalLong.empty()));
+    run.await(
+        () -> "an unavailable old record delays no newer one, such as " + value,
+        DELIVERY_TIMEOUT_MS,
+        () -> model.queue.hasDelivered(value));
+    site().log(() -> "has its store again");
+    site().store.setFaults(run.profile().backup().faults());
+    workload.resumeInput();
+    run.coverage().count(Move.OUTAGE);
+  }
+}

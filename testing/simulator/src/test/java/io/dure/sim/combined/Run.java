@@ -1,0 +1,93 @@
+package io.dure.sim.combined;
+
+import io.dure.backup.MemoryBuckets;
+import io.dure.runtime.loop.Async;
+import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
+import io.dure.sim.Trace;
+import io.dure.sim.Violation;
+import io.dure.sim.queue.History;
+import io.dure.sim.store.StoreContents;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** What all clusters and clients of one run share. */
+record Run(
+    Profile profile,
+    SimScheduler scheduler,
+    SimRng rng,
+    Trace trace,
+    StoreContents store,
+    History history,
+    Coverage coverage) {
+  static final long TIMEOUT_MS = 15_000;
+  private static final long POLL_MS = 10;
+  private static final long RETRY_MS = 50;
+
+  static Run of(long seed, Trace.Sink sink) {
+    var rng = new SimRng(seed ^ 0xC0B1EDL);
+    var scheduler = new SimScheduler();
+    return new Run(
+        Profile.pick(rng),
+        scheduler,
+        rng,
+        new Trace(scheduler, sink),
+        new StoreContents(new MemoryBuckets()),
+        new History(scheduler),
+        new Coverage());
+  }
+
+  long wallMs() {
+    return History.WALL_ORIGIN_MS + scheduler.nowMs();
+  }
+
+  /** Returns the time of a new event, which no other has. */
+  long nowNs() {
+    return history.nextNs();
+  }
+
+  void pause(long minMs, long maxMs) {
+    scheduler.runForMs(rng.between(minMs, maxMs));
+  }
+
+  void await(String what, BooleanSupplier condition) {
+    await(() -> what, TIMEOUT_MS, condition);
+  }
+
+  void await(Supplier<String> what, long limitMs, BooleanSupplier condition) {
+    long untilMs = scheduler.nowMs() + limitMs;
+    while (!condition.getAsBoolean()) {
+      Violation.require(scheduler.nowMs() < untilMs, "no progress", what);
+      scheduler.runForMs(POLL_MS);
+    }
+  }
+
+  /** Repeats a step until it succeeds. */
+  <T> T retry(String what, Supplier<Async<T>> step) {
+    return poll(what, step, _ -> true);
+  }
+
+  /** Repeats a step until its result satisfies a condition. */
+  <T> T poll(String what, Supplier<Async<T>> step, Predicate<T> condition) {
+    long untilMs = scheduler.nowMs() + TIMEOUT_MS;
+    while (true) {
+      List<T> results = new ArrayList<>();
+      List<String> failures = new ArrayList<>();
+      Async.defer(step).run(results::add, e -> failures.add(e.text()));
+      while (results.isEmpty() && failures.isEmpty()) {
+        scheduler.step();
+      }
+      if (!results.isEmpty() && condition.test(results.getFirst())) {
+        return results.getFirst();
+      }
+      Violation.require(
+          scheduler.nowMs() < untilMs,
+          "no progress",
+          () -> what + ": " + (results.isEmpty() ? failures : results).getFirst());
+      scheduler.runForMs(RETRY_MS);
+    }
+  }
+}
