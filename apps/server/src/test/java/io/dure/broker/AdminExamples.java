@@ -47,6 +47,7 @@ import io.dure.rpc.MirrorAdminRequest.CheckSource;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
 import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.MirrorAdminRequest.ListMissingCopies;
 import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
@@ -178,6 +179,7 @@ final class AdminExamples {
         of(_ -> new CheckSource(SOURCE, MirrorOptions.DEFAULTS), alter),
         of(_ -> CREATE_MIRROR, copy),
         of(mirrored(new DescribeMirrors(Optional.empty())), describe),
+        of(mirrored(new ListMissingCopies("old")), alter),
         of(mirrored(new VerifyMirror("old", "copy", 1, new UUID(1, 1), 0)), alter, onCopy(READ)),
         of(
             mirrored(

@@ -118,7 +118,7 @@ public final class ControllerRequestHandler {
         MirrorRequest.Change.class,
         (request, respond) ->
             controller.accept(
-                new Command.ChangeMirror(request.change()),
+                new Command.ChangeMirror(request.change(), request.validateOnly()),
                 decided -> respond.accept(decided.map(ControllerRequestHandler::mirrorResult))));
     handlers.register(
         MirrorRequest.UpdatePartitions.class,

@@ -126,6 +126,13 @@ public sealed interface GroupCommand<A extends GroupResponse> extends Coordinato
     }
   }
 
+  /** Deletes those of the offsets that are still copies; see {@link OffsetCopies}. */
+  record DeleteCopies(CopyOffsets copy) implements GroupCommand<GroupResponse.Noted> {}
+
+  /** Lists the offsets that groups of all types have for these topics. */
+  record ListLocalOffsets(Set<TopicId> topics)
+      implements GroupCommand<GroupResponse.LocalOffsets> {}
+
   /** Stores those offsets from a backup that the group does not have, even if it has members. */
   record RestoreOffsets(String groupId, List<OffsetToCommit> offsets)
       implements GroupCommand<GroupResponse.Copied> {

@@ -9,6 +9,7 @@ import io.dure.group.consumer.Topics;
 import io.dure.group.member.PartitionSet;
 import io.dure.group.streams.StreamsResponse;
 import io.dure.model.GroupUse;
+import io.dure.rpc.MirrorRequest;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;
@@ -81,6 +82,8 @@ public sealed interface GroupResponse {
   record Copied(WireError error, Optional<String> message) implements GroupResponse {}
 
   record Used(GroupUse use) implements GroupResponse {}
+
+  record LocalOffsets(List<MirrorRequest.LocalGroup> groups) implements GroupResponse {}
 
   /** {@code offsets} is empty if the whole request is rejected. */
   record Fetched(WireError error, List<FetchedOffset> offsets) implements GroupResponse {

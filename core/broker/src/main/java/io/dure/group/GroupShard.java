@@ -184,6 +184,11 @@ public final class GroupShard {
       case GroupCommand.FetchAllOffsets c -> offsets.fetchAll(ticket, c, decision);
       case GroupCommand.DeleteOffsets c -> offsets.delete(ticket, c, decision);
       case GroupCommand.CopyOffsets c -> decision.reply(ticket, offsetCopies.copy(c, decision));
+      case GroupCommand.DeleteCopies c -> {
+        offsetCopies.delete(c.copy(), decision);
+        decision.reply(ticket, new GroupResponse.Noted());
+      }
+      case GroupCommand.ListLocalOffsets c -> decision.reply(ticket, offsetCopies.list(c.topics()));
       case GroupCommand.RestoreOffsets c ->
           decision.reply(ticket, offsetCopies.restore(c, decision));
       case GroupCommand.DescribeUse c ->

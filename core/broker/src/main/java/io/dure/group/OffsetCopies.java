@@ -1,8 +1,14 @@
 package io.dure.group;
 
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.rpc.MirrorRequest.LocalGroup;
+import io.dure.rpc.MirrorRequest.LocalOffset;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -17,6 +23,7 @@ import java.util.Set;
  *   <li>The final copy of a promotion is not replaced in its step. If two attempts have read
  *       different values, the second fails, and the promotion continues in a new step.
  *   <li>An offset that was committed in this cluster is only raised, and remains such an offset.
+ *   <li>Only a copied offset is deleted, and neither in the final copy nor by an earlier step.
  *   <li>Nothing is written while the group has members or pending offsets.
  * </ul>
  */
@@ -83,6 +90,40 @@ final class OffsetCopies {
                             + " have yet to move here, delete the group in this cluster, or they will"
                             + " skip records.")
                     : Optional.empty()));
+  }
+
+  void delete(GroupCommand.CopyOffsets copy, GroupDecisionBuilder decision) {
+    for (GroupCommand.OffsetToCommit offset : copy.offsets()) {
+      OffsetKey key = offset.key();
+      Optional<Group> unused = table.find(copy.groupId()).filter(it -> !isInUse(it, key));
+      boolean isCopy =
+          stored(unused, key)
+              .filter(it -> it.copiedInStep().orElse(Long.MAX_VALUE) <= copy.step())
+              .isPresent();
+      if (isCopy && !copy.sealed().contains(key.topicId())) {
+        decision.store(
+            new GroupRecord.OffsetForgotten(copy.groupId(), key.storageName(), key.partition()));
+      }
+    }
+  }
+
+  GroupResponse.LocalOffsets list(Set<TopicId> topics) {
+    List<LocalGroup> groups = new ArrayList<>(table.shares().localOffsets(topics));
+    for (Group group : table.all()) {
+      Map<PartitionId, LocalOffset> found = new LinkedHashMap<>();
+      group
+          .offsets()
+          .forEachPartition((_, index, it) -> {
+            if (topics.contains(it.topicId())) {
+              found.put(
+                  new PartitionId(it.topicId(), index),
+                  new LocalOffset(it.offset(), it.copiedInStep().isPresent()));
+            }
+          });
+      groups.add(new LocalGroup(group.id(), false, !group.isEmpty(), found));
+    }
+    groups.removeIf(it -> it.offsets().isEmpty());
+    return new GroupResponse.LocalOffsets(groups);
   }
 
   /** Stores offsets from a backup. It replaces none, so that a delayed request moves no group. */

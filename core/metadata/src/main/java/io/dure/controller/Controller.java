@@ -373,7 +373,7 @@ public final class Controller {
       case Command.AlterCredentials c -> decided(new CredentialChanges(context).alter(c));
       case Command.AlterQuotas c -> decided(new QuotaChanges(context).alter(c));
       case Command.ChangeJoinToken c -> decided(new JoinTokenChanges(context).change(c));
-      case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c.change()));
+      case Command.ChangeMirror c -> decided(new MirrorChanges(context).decide(c));
       case Command.ChangeBackup c -> new BackupChanges(context).decide(c.change());
       case Command.UpdateMirroredPartitions c ->
           decided(new MirroredPartitionUpdates(context).update(c.updates()));

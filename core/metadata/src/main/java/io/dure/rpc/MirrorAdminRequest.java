@@ -66,6 +66,12 @@ public sealed interface MirrorAdminRequest<R> extends AdminRequest<R> {
   record VerifyMirror(String name, String topic, int partition, UUID run, int part)
       implements MirrorAdminRequest<Verification> {}
 
+  /** Lists the source's topics now, and returns why selected ones may have no complete copy. */
+  @Id(159)
+  record ListMissingCopies(String name) implements MirrorAdminRequest<ListMissingCopies.Response> {
+    public record Response(List<String> reasons) {}
+  }
+
   /** The names of the topics that a change affects. The responding broker has applied it. */
   record Changed(List<String> topics) {}
 }

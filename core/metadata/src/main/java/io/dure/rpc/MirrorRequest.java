@@ -12,9 +12,19 @@ import java.util.UUID;
 
 /** The requests that nodes send to each other for mirrors. Their IDs are 50 to 69. */
 public sealed interface MirrorRequest<R> extends TypedRequest<R> {
-  /** Requests a change from the controller. */
+  /**
+   * Requests a change from the controller.
+   *
+   * @param validateOnly whether only the problems of topics or of a group's settings are requested,
+   *     for a mirror that does not exist
+   */
   @Id(50)
-  record Change(MirrorChange change) implements MirrorRequest<MirrorChange.Result> {}
+  record Change(MirrorChange change, @Tag(0) boolean validateOnly)
+      implements MirrorRequest<MirrorChange.Result> {
+    public Change(MirrorChange change) {
+      this(change, false);
+    }
+  }
 
   /**
    * Requests that the controller record the states of partitions. An update is accepted only from
@@ -83,6 +93,38 @@ public sealed interface MirrorRequest<R> extends TypedRequest<R> {
       implements MirrorRequest<DescribeGroup.Response> {
     public record Response(GroupUse use) {}
   }
+
+  /**
+   * Requests the offsets that the groups of a partition of {@code __consumer_offsets} have for the
+   * mirror's read-only topics. There is no response unless the node is the current coordinator,
+   * knows this step of the mirror, and finds at most {@link #MAX_OFFSETS}.
+   */
+  @Id(62)
+  record ListLocalOffsets(UUID mirror, long step, int shard)
+      implements MirrorRequest<ListLocalOffsets.Response> {
+    public static final int MAX_OFFSETS = 200_000;
+
+    public record Response(List<LocalGroup> groups) {}
+  }
+
+  /** A group of this cluster. The offsets of a share group are its start offsets. */
+  record LocalGroup(
+      String id, boolean isShare, boolean hasMembers, Map<PartitionId, LocalOffset> offsets) {}
+
+  /**
+   * An offset in this cluster.
+   *
+   * @param isCopy whether a mirror has stored it, and no application has replaced it since
+   */
+  record LocalOffset(long offset, boolean isCopy) {}
+
+  /**
+   * Requests that a group's coordinator delete these copied offsets or delivery states, which the
+   * source no longer has. The next listing shows whether it has.
+   */
+  @Id(63)
+  record DeleteCopies(CopyOffsets copy, boolean isShare)
+      implements MirrorRequest<PeerRequest.Outcome> {}
 
   /** A committed offset from the source, without the source's leader epoch. */
   record CopiedOffset(long offset, String metadata) {}

@@ -5,6 +5,7 @@ import io.dure.broker.BrokerFeature;
 import io.dure.broker.BrokerServices;
 import io.dure.broker.group.CopyOffsetsHandler;
 import io.dure.broker.operation.Operations;
+import io.dure.broker.request.BrokerConfig;
 import io.dure.mirror.admin.MirrorAdminRequests;
 import io.dure.mirror.admin.Mirrors;
 import io.dure.mirror.core.MirrorTiming;
@@ -12,6 +13,7 @@ import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.source.Sources;
 import io.dure.runtime.peer.RequestHandlers;
+import java.util.stream.Collectors;
 
 /** Assembles mirrors on one broker. */
 public final class MirrorFeature implements BrokerFeature {
@@ -34,6 +36,10 @@ public final class MirrorFeature implements BrokerFeature {
                 broker.partitions(),
                 new Sources(links, broker.home(), timing),
                 broker.settings(),
+                broker.configs().stream()
+                    .collect(
+                        Collectors.toMap(
+                            BrokerConfig::name, BrokerConfig::value, (first, _) -> first)),
                 broker.authorizer(),
                 broker.memory(),
                 timing,

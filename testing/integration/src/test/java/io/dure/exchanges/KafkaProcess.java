@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
  * A new single-node Apache Kafka cluster with broker ID 1, listening on a free local port. Stopped
  * by {@link #close}.
  */
-final class KafkaProcess implements AutoCloseable {
+public final class KafkaProcess implements AutoCloseable {
   private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
   private static final Pattern SERVER = Pattern.compile("kafka_2\\.13-(.*)\\.jar");
@@ -37,6 +37,11 @@ final class KafkaProcess implements AutoCloseable {
     this.users = users;
     this.directory = directory;
     this.process = process;
+  }
+
+  /** Starts a cluster without users. */
+  public static KafkaProcess start(Path libraries, List<String> settings) throws Exception {
+    return start(libraries, Users.NONE, settings);
   }
 
   /**
@@ -81,7 +86,7 @@ final class KafkaProcess implements AutoCloseable {
     }
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 

@@ -27,7 +27,7 @@ class MirrorStreamsIT {
         setStreamsVersion(target, 0);
         var check = target.run("mirror check --from " + source.address());
         assertThat(check.status()).isEqualTo(1);
-        assertThat(check.out()).contains("Streams groups cannot run", "streams.version=1", "shop");
+        assertThat(check.out()).contains("It is a streams group", "streams.version=1", "shop");
 
         setStreamsVersion(target, 1);
         target.ok("mirror create old --from " + source.address());

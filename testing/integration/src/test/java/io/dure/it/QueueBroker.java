@@ -43,6 +43,10 @@ final class QueueBroker implements AutoCloseable {
     queue = new ShareQueue(cluster.bootstrap(), "billing");
   }
 
+  String address() {
+    return cluster.bootstrap();
+  }
+
   BrokerFork process() {
     return cluster.broker(1);
   }

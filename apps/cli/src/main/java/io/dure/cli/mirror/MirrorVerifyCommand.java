@@ -7,19 +7,18 @@ import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
-import io.dure.model.MirrorFinding;
-import io.dure.model.MirrorFinding.Code;
 import io.dure.rpc.CopyProgress;
+import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
-import io.dure.rpc.SyncStatus;
 import io.dure.rpc.Verification;
 import io.dure.text.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -35,13 +34,6 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   private static final long RETRY_MS = 2_000;
   private static final long PROGRESS_MS = 3_000;
   private static final int MAX_FAILED_ROWS = 20;
-  private static final Set<Code> MISSING =
-      Set.of(
-          Code.TOPIC_NOT_COPIED,
-          Code.PARTITIONS_MISSING,
-          Code.SETTINGS_NOT_COPIED,
-          Code.READING_OLD);
-
   @Mixin MirrorTarget target = new MirrorTarget();
   @Mixin TopicPatterns topics = new TopicPatterns();
 
@@ -58,6 +50,9 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     AdminCalls admin = AdminCalls.to(target.cluster);
+    // A copy that is created after the listing is reported, and one created before is compared.
+    List<String> notCopied =
+        topics.isAll() ? notCopied(admin, admin.describe(target.name)) : List.of();
     List<MirrorReport.Topic> selected =
         TopicPatterns.readOnly(topics.select(admin.describe(target.name)));
     if (selected.isEmpty()) {
@@ -77,7 +72,7 @@ final class MirrorVerifyCommand implements Callable<Integer> {
     List<Verifier.Result> equal = results.stream().filter(Verifier.Result::isEqual).toList();
     long records = equal.stream().mapToLong(it -> it.outcome().records()).sum();
     long bytes = equal.stream().mapToLong(it -> it.outcome().bytes()).sum();
-    List<String> notCopied = topics.isAll() ? notCopied(admin.describe(target.name)) : List.of();
+
     boolean isEqual = equal.size() == results.size() && notCopied.isEmpty();
     if (target.cluster.json()) {
       var compared = results.stream().map(Verifier.Result::asMap).toList();
@@ -102,22 +97,18 @@ final class MirrorVerifyCommand implements Callable<Integer> {
   }
 
   /** Returns why selected topics or partitions have no copy, or why that is unknown. */
-  static List<String> notCopied(MirrorReport mirror) {
-    if (mirror.sync().isEmpty()) {
-      return List.of(SyncStatus.UNKNOWN);
+  static List<String> notCopied(AdminCalls admin, MirrorReport mirror)
+      throws ExecutionException, InterruptedException {
+    String unknown =
+        "It is unknown whether every selected topic has a copy, because %s. To compare only the existing copies, add: --topics '.*'";
+    if (mirror.paused() || mirror.switchPhase().filter(it -> !it.isCopying()).isPresent()) {
+      return List.of(unknown.formatted("the mirror is paused or is switching"));
     }
-    SyncStatus sync = mirror.sync().get();
-    if (mirror.paused()
-        || mirror.switchPhase().filter(it -> !it.isCopying()).isPresent()
-        || sync.sourceProblem().isPresent()
-        || sync.contactAgeMs().isEmpty()) {
-      return List.of(
-          "It is unknown whether every selected topic has a copy, because the mirror is paused, is switching or has not reached the source. To compare only the existing copies, add: --topics '.*'");
+    try {
+      return admin.call(new MirrorAdminRequest.ListMissingCopies(mirror.name())).reasons();
+    } catch (UnsupportedVersionException _) {
+      return List.of(unknown.formatted("the broker runs an earlier release"));
     }
-    return sync.problemCodes().stream()
-        .filter(it -> MISSING.contains(it.code()) && it.blocking())
-        .map(MirrorFinding::message)
-        .toList();
   }
 
   private void showUnequal(List<Verifier.Result> results) {

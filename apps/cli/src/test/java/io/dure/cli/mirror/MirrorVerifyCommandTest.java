@@ -7,12 +7,14 @@ import static io.dure.cli.mirror.Reports.mirror;
 import static io.dure.cli.mirror.Reports.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorReport;
 import io.dure.rpc.SampleMirrors;
 import io.dure.rpc.SyncStatus;
 import java.util.List;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
 
 class MirrorVerifyCommandTest {
@@ -20,32 +22,40 @@ class MirrorVerifyCommandTest {
     return mirror(sync, topic("a", phase, copying(0, 7, 7)));
   }
 
-  private static List<String> with(SyncStatus sync) {
-    return notCopied(report(sync, MirrorPhase.FOLLOWING));
+  private static List<String> listed(MirrorReport mirror, RuntimeException failure)
+      throws Exception {
+    AdminCalls admin =
+        new AdminCalls() {
+          @Override
+          @SuppressWarnings("unchecked")
+          public <R> R call(AdminRequest<R> request) {
+            if (failure != null) {
+              throw failure;
+            }
+            return (R) new MirrorAdminRequest.ListMissingCopies.Response(List.of("Topic 'new'"));
+          }
+        };
+    return notCopied(admin, mirror);
   }
 
   @Test
-  void copiesAreKnownOnlyWhileTheSourceIsRead() {
-    assertThat(with(REACHABLE)).isEmpty();
-    assertThat(notCopied(report(REACHABLE, MirrorPhase.CATCHING_UP))).isEmpty();
+  void sourceIsListedWhateverTheStatusSays() throws Exception {
+    assertThat(listed(report(REACHABLE, MirrorPhase.FOLLOWING), null))
+        .containsExactly("Topic 'new'");
+    assertThat(listed(report(REACHABLE, MirrorPhase.CATCHING_UP), null))
+        .containsExactly("Topic 'new'");
+  }
 
+  @Test
+  void copiesAreKnownOnlyWhileTheSourceIsRead() throws Exception {
+    MirrorReport following = report(REACHABLE, MirrorPhase.FOLLOWING);
     assertThat(
             List.of(
-                SampleMirrors.paused(report(REACHABLE, MirrorPhase.FOLLOWING)),
-                report(REACHABLE, MirrorPhase.SEALING),
-                report(REACHABLE, MirrorPhase.FAILING_OVER),
-                report(SampleMirrors.unreachable(), MirrorPhase.FOLLOWING)))
-        .allSatisfy(it ->
-            assertThat(notCopied(it)).singleElement().asString().contains("unknown", "--topics"));
-  }
-
-  @Test
-  void onlyFindingsAboutTopicsCount() {
-    assertThat(with(SampleMirrors.finding(List.of(Code.OFFSETS_AHEAD.of("app", "Ahead.")))))
-        .isEmpty();
-    // The status omits PARTITIONS_MISSING for a topic that has this finding.
-    assertThat(
-            with(SampleMirrors.finding(List.of(Code.SETTINGS_NOT_COPIED.ofTopic("a", "No room.")))))
-        .containsExactly("No room.");
+                listed(SampleMirrors.paused(following), null),
+                listed(report(REACHABLE, MirrorPhase.SEALING), null),
+                listed(report(REACHABLE, MirrorPhase.FAILING_OVER), null),
+                listed(following, new UnsupportedVersionException("old"))))
+        .allSatisfy(
+            it -> assertThat(it).singleElement().asString().contains("unknown", "--topics"));
   }
 }

@@ -78,6 +78,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupResponse>
         || command instanceof GroupCommand.CopyOffsets
         || command instanceof GroupCommand.RestoreOffsets
         || command instanceof GroupCommand.DescribeUse
+        || command instanceof GroupCommand.ListLocalOffsets
         || (command instanceof GroupCommand.OfShare<?> share
             && (share.command() instanceof ShareCommand.ListSummaries
                 || share.command() instanceof ShareCommand.Export

@@ -79,6 +79,9 @@ public sealed interface ShareCommand<R> {
       Set<TopicId> sealed)
       implements ShareCommand<PeerRequest.Outcome> {}
 
+  /** Deletes the states of those partitions of the request that are still copies. */
+  record DeleteCopies(CopyOffsets copy) implements ShareCommand<ShareResponse.Noted> {}
+
   /**
    * Returns the states that a request transfers. They do not refer to the buffer of the request.
    *

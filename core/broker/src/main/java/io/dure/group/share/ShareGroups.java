@@ -26,6 +26,7 @@ public final class ShareGroups {
   private final IsolatedMembers isolated = new IsolatedMembers();
   private final DeliveryStore store;
   private final ShareOffsets offsets;
+  private final StateCopies copies;
 
   /**
    * Creates the rules for the groups in {@code table}.
@@ -37,6 +38,7 @@ public final class ShareGroups {
     membership = new ShareMembership(table, defaults, maxSubscriptionBytes);
     store = new DeliveryStore(table, isolated);
     offsets = new ShareOffsets(table, store);
+    copies = new StateCopies(table, offsets, store);
   }
 
   /** Processes a command. Expired members do not block a change by an operator. */
@@ -62,8 +64,9 @@ public final class ShareGroups {
           case ShareCommand.RestoreOffsets c -> offsets.restore(c, context);
           case ShareCommand.CopyOffsets c -> {
             membership.removeExpired(context);
-            yield new StateCopies(table, offsets).copy(c, context);
+            yield copies.copy(c, context);
           }
+          case ShareCommand.DeleteCopies c -> copies.delete(c.copy(), context);
           case ShareCommand.DeleteOffsets c -> {
             membership.removeExpired(context);
             yield offsets.delete(c, context);

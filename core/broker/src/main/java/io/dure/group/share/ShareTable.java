@@ -3,8 +3,11 @@ package io.dure.group.share;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.memory.MemoryBudget;
+import io.dure.rpc.MirrorRequest.LocalGroup;
+import io.dure.rpc.MirrorRequest.LocalOffset;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.DeliveryState;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +77,23 @@ public final class ShareTable {
         }
       }
       all.put(group.id(), states);
+    }
+    return all;
+  }
+
+  /** Returns the start offsets that each group has for these topics. */
+  public List<LocalGroup> localOffsets(Set<TopicId> topics) {
+    List<LocalGroup> all = new ArrayList<>();
+    for (ShareGroup group : groups.values()) {
+      Map<PartitionId, LocalOffset> starts = new LinkedHashMap<>();
+      for (PartitionId id : group.storedPartitions()) {
+        group
+            .partition(id)
+            .filter(it -> topics.contains(id.topic()) && it.summary().isPresent())
+            .ifPresent(it ->
+                starts.put(id, new LocalOffset(it.summary().orElseThrow().start(), it.isCopy())));
+      }
+      all.add(new LocalGroup(group.id(), true, !group.isEmpty(), starts));
     }
     return all;
   }

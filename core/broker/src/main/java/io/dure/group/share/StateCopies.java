@@ -20,21 +20,23 @@ import java.util.Optional;
  *   <li>The final copy of a promotion completes no further record, because it may be from an
  *       earlier attempt in the same step. The promotion continues in a new step instead.
  *   <li>Records that were completed in this cluster remain completed.
+ *   <li>Only an unused copy is deleted, and not in the final copy.
  *   <li>Nothing is written while the group has members.
  * </ul>
  */
 final class StateCopies {
   private final ShareTable table;
   private final ShareOffsets offsets;
+  private final DeliveryStore store;
 
-  StateCopies(ShareTable table, ShareOffsets offsets) {
+  StateCopies(ShareTable table, ShareOffsets offsets, DeliveryStore store) {
     this.table = table;
     this.offsets = offsets;
+    this.store = store;
   }
 
   Outcome copy(ShareCommand.CopyOffsets copy, ShareContext context) {
-    var mirror = context.image().mirrors().mirror(copy.mirror());
-    if (mirror.filter(it -> it.step() == copy.step()).isEmpty()) {
+    if (!isCurrent(copy, context)) {
       return new Outcome(WireError.COORDINATOR_NOT_AVAILABLE.code(), Optional.empty());
     }
     Optional<String> disabled = FeatureLevel.SHARE_GROUPS.rejection(context.image());
@@ -85,6 +87,28 @@ final class StateCopies {
     return isBehind
         ? outcome(WireError.FENCED_STATE_EPOCH, "They have just advanced. The copy is repeated.")
         : new Outcome(WireError.NONE.code(), Optional.empty());
+  }
+
+  ShareResponse.Noted delete(ShareCommand.CopyOffsets copy, ShareContext context) {
+    if (isCurrent(copy, context) && !offsets.hasMembers(copy.groupId())) {
+      copy.states().keySet().stream()
+          .filter(it -> !copy.sealed().contains(it.topic()))
+          .sorted(ShareGroup.PARTITION_ORDER)
+          .map(it -> new ShareKey(copy.groupId(), it))
+          .filter(key -> table.find(key).filter(StoredPartition::isCopy).isPresent())
+          .toList()
+          .forEach(key -> store.delete(key, context));
+    }
+    return new ShareResponse.Noted();
+  }
+
+  private static boolean isCurrent(ShareCommand.CopyOffsets copy, ShareContext context) {
+    return context
+        .image()
+        .mirrors()
+        .mirror(copy.mirror())
+        .filter(it -> it.step() == copy.step())
+        .isPresent();
   }
 
   private static boolean hasOwnCompletions(StoredPartition stored, DeliveryState source) {

@@ -289,7 +289,11 @@ public sealed interface Command {
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
       implements Command {}
 
-  record ChangeMirror(MirrorChange change) implements Command {}
+  record ChangeMirror(MirrorChange change, boolean validateOnly) implements Command {
+    public ChangeMirror(MirrorChange change) {
+      this(change, false);
+    }
+  }
 
   record ChangeBackup(BackupChange change) implements Command {}
 

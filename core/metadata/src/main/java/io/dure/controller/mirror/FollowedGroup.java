@@ -15,7 +15,8 @@ final class FollowedGroup {
   private FollowedGroup() {}
 
   /** An invalid value does not prevent the other changes, on which a failover may depend. */
-  static CommandResult follow(ControllerContext context, MirrorChange.FollowGroup change) {
+  static CommandResult follow(
+      ControllerContext context, MirrorChange.FollowGroup change, boolean validateOnly) {
     List<Command.ConfigChange> all = new ArrayList<>();
     change
         .settings()
@@ -26,9 +27,9 @@ final class FollowedGroup {
                     value.isPresent() ? Command.Change.SET : Command.Change.DELETE,
                     value.orElse(""))));
     List<MirrorChange.Problem> problems = new ArrayList<>();
-    if (alter(context, change.group(), all).isPresent()) {
+    if (alter(context, change.group(), all, validateOnly).isPresent()) {
       for (Command.ConfigChange each : all) {
-        alter(context, change.group(), List.of(each))
+        alter(context, change.group(), List.of(each), validateOnly)
             .ifPresent(why -> problems.add(new MirrorChange.Problem(change.group(), why)));
       }
     }
@@ -37,11 +38,14 @@ final class FollowedGroup {
 
   /** Returns the reason if the changes are rejected. */
   private static Optional<String> alter(
-      ControllerContext context, String group, List<Command.ConfigChange> changes) {
+      ControllerContext context,
+      String group,
+      List<Command.ConfigChange> changes,
+      boolean validateOnly) {
     ConfigResource resource = ConfigResource.group(group);
     var alteration = new Command.Alteration(new Command.ConfigTarget.Of(resource), false, changes);
     return new ConfigChanges(context)
-        .alter(alteration, resource, Optional.empty(), false)
+        .alter(alteration, resource, Optional.empty(), validateOnly)
         .message();
   }
 }

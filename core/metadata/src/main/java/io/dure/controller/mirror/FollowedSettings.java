@@ -57,6 +57,14 @@ record FollowedSettings(Map<String, Optional<String>> changes, Map<String, Strin
     return new FollowedSettings(changes, rejected);
   }
 
+  List<MirrorChange.Problem> problems(String topic) {
+    return rejected.entrySet().stream()
+        .map(it ->
+            "The setting %.100s cannot be copied: %.500s".formatted(it.getKey(), it.getValue()))
+        .map(it -> new MirrorChange.Problem(topic, it))
+        .toList();
+  }
+
   private static Optional<String> rejection(
       ControllerContext context,
       TopicId topic,

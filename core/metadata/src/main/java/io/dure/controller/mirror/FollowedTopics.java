@@ -53,6 +53,24 @@ final class FollowedTopics {
     return new CommandResult.MirrorChanged(problems);
   }
 
+  /** Returns the problems that the names and settings of these topics would have. */
+  static CommandResult validate(
+      ControllerContext context, List<MirrorChange.FollowedTopic> topics) {
+    List<MirrorChange.Problem> problems = new ArrayList<>();
+    for (MirrorChange.FollowedTopic source : topics) {
+      Optional<TopicImage> copy = context.image().topic(source.id());
+      if (copy.isEmpty()) {
+        TopicNames.rejection(source.name(), context)
+            .flatMap(CommandResult.Result::message)
+            .ifPresent(it -> problems.add(new MirrorChange.Problem(source.name(), it)));
+      }
+      problems.addAll(
+          FollowedSettings.of(context, source, copy.map(TopicImage::configs).orElse(Map.of()))
+              .problems(source.name()));
+    }
+    return new CommandResult.MirrorChanged(problems);
+  }
+
   private Optional<String> obstacle(MirrorChange.FollowedTopic source) {
     if (mirror.finished() || !phaseOfNewTopics().isCopying()) {
       return Optional.of("The topic appeared on the source after the mirror stopped copying.");
@@ -162,10 +180,7 @@ final class FollowedTopics {
   private FollowedSettings settings(
       MirrorChange.FollowedTopic source, Map<String, String> overrides) {
     FollowedSettings settings = FollowedSettings.of(context, source, overrides);
-    settings
-        .rejected()
-        .forEach((key, why) ->
-            report(source, "The setting %.100s cannot be copied: %.500s".formatted(key, why)));
+    problems.addAll(settings.problems(source.name()));
     return settings;
   }
 

@@ -1,5 +1,6 @@
 package io.dure.controller.mirror;
 
+import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.ControllerContext;
 import io.dure.controller.topic.TopicDeletions;
@@ -34,7 +35,18 @@ public final class MirrorChanges {
     this.mirrors = context.image().mirrors();
   }
 
-  public CommandResult decide(MirrorChange change) {
+  public CommandResult decide(Command.ChangeMirror command) {
+    if (!command.validateOnly()) {
+      return decide(command.change());
+    } else if (command.change() instanceof MirrorChange.FollowTopics c) {
+      return FollowedTopics.validate(context, c.topics());
+    }
+    return command.change() instanceof MirrorChange.FollowGroup c
+        ? FollowedGroup.follow(context, c, true)
+        : MirrorResults.invalid("Only topics and the settings of groups can be validated.");
+  }
+
+  private CommandResult decide(MirrorChange change) {
     return switch (change) {
       case MirrorChange.Create c -> create(c);
       case MirrorChange.Alter c -> on(c, it -> alter(it, c));
@@ -46,7 +58,8 @@ public final class MirrorChanges {
       case MirrorChange.Advance c -> on(c, it -> new MirrorSwitches(context, it).advance(c));
       case MirrorChange.FollowTopics c ->
           inStep(c, c.step(), it -> new FollowedTopics(context, it).follow(c.topics()));
-      case MirrorChange.FollowGroup c -> inStep(c, c.step(), _ -> FollowedGroup.follow(context, c));
+      case MirrorChange.FollowGroup c ->
+          inStep(c, c.step(), _ -> FollowedGroup.follow(context, c, false));
       case MirrorChange.FollowAcls c ->
           inStep(c, c.step(), it -> new FollowedAcls(context, it).follow(c));
     };

@@ -26,8 +26,10 @@ import io.dure.metadata.MirrorImage;
 import io.dure.metadata.MirrorsImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.mirror.coordinator.TopicListing;
 import io.dure.mirror.source.MirrorServices;
 import io.dure.mirror.verify.VerifiedStops;
+import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorOptions;
 import io.dure.rpc.MirrorAdminRequest;
 import io.dure.rpc.MirrorAdminRequest.AlterMirror;
@@ -37,6 +39,7 @@ import io.dure.rpc.MirrorAdminRequest.CheckSource;
 import io.dure.rpc.MirrorAdminRequest.CreateMirror;
 import io.dure.rpc.MirrorAdminRequest.DeleteMirror;
 import io.dure.rpc.MirrorAdminRequest.DescribeMirrors;
+import io.dure.rpc.MirrorAdminRequest.ListMissingCopies;
 import io.dure.rpc.MirrorAdminRequest.RecoverMirror;
 import io.dure.rpc.MirrorAdminRequest.SwitchMirror;
 import io.dure.rpc.MirrorAdminRequest.VerifyMirror;
@@ -88,6 +91,7 @@ public final class MirrorAdminRequests {
         .read(DescribeMirrors.class, cluster(DESCRIBE), this::describe)
         // These make the broker connect to a source. A difference also stops its partition.
         .read(CheckSource.class, ADMINISTRATOR, this::check)
+        .read(ListMissingCopies.class, ADMINISTRATOR, this::listMissing)
         .read(VerifyMirror.class, ADMINISTRATOR.and(topic(READ)), this::verify)
         // MirrorPermissions has the rules for topics and groups.
         .change(
@@ -131,6 +135,26 @@ public final class MirrorAdminRequests {
     Loop loop = context.loop();
     Runnable collect = () -> MirrorReports.collect(cluster, request, loop, done);
     request.name().ifPresentOrElse(name -> find(name, loop, _ -> collect.run(), rejected), collect);
+  }
+
+  private void listMissing(
+      ListMissingCopies request,
+      RequestContext context,
+      Consumer<ListMissingCopies.Response> done,
+      Consumer<Denial> rejected) {
+    Consumer<List<MirrorFinding>> respond =
+        found ->
+            done.accept(
+                new ListMissingCopies.Response(
+                    found.stream().map(MirrorFinding::message).toList()));
+    services
+        .home()
+        .execute(() ->
+            find(
+                request.name(),
+                services.home(),
+                it -> TopicListing.run(services, it).whenDone(respond),
+                rejected));
   }
 
   void verify(

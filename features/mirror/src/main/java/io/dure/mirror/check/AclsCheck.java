@@ -1,11 +1,10 @@
 package io.dure.mirror.check;
 
 import io.dure.metadata.TopicImage;
-import io.dure.mirror.core.AccessComparison;
+import io.dure.mirror.coordinator.AclSync;
 import io.dure.mirror.core.CopiedAcls;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.Source;
-import io.dure.model.MirrorFinding;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
@@ -44,17 +43,13 @@ final class AclsCheck {
   }
 
   private void onUnreadable(String reason) {
-    report(
+    findings.add(
+        inspection.options().copyAcls(),
         "The ACLs cannot be read: "
             + reason
             + ". It is unknown which topics and groups the source hides, which applications this cluster would deny, and which ACLs can be added safely.",
         "Correct the cause, or omit the ACLs with --no-acls. If the source denies access, this command is safe:\n"
             + new AclCommands(inspection).grantCluster());
-  }
-
-  /** Reports a difference in access, which the operator has taken over with --no-acls. */
-  private void report(String message, String remedy, String... subjects) {
-    findings.add(inspection.options().copyAcls(), message, remedy, subjects);
   }
 
   private void check(Source.Acls source, List<String> groups) {
@@ -75,21 +70,9 @@ final class AclsCheck {
     if (inspection.options().copyAcls()) {
       acls = checkCopy(source, rules);
     }
-    new AccessComparison(rules, inspection.services().authorizer(), acls)
-        .findings(source.acls())
-        .forEach(this::report);
-  }
-
-  private void report(MirrorFinding found) {
-    if (found.code() == MirrorFinding.Code.NO_ACL) {
-      report(
-          "This cluster would deny the applications of %s that have no ACL. On the source, they depend on allow.everyone.if.no.acl.found, on super.users, or on the absence of an authorizer."
-              .formatted(found.topics().isEmpty() ? "groups" : "topics"),
-          "Grant these applications access in this cluster with acl add, also to their transactional IDs.",
-          found.name());
-    } else {
-      report(found.message(), "");
-    }
+    // With --no-acls, the operator has taken over the differences.
+    AclSync.differences(rules, source, inspection.services().authorizer(), acls)
+        .forEach(it -> findings.add(it.advisory(!inspection.options().copyAcls())));
   }
 
   /** Returns the ACLs that this cluster would have. */
@@ -107,12 +90,6 @@ final class AclsCheck {
             acl.principal() + " " + acl.operation());
       }
     }
-    for (String acl : source.unsupported()) {
-      findings.block(
-          "This cluster cannot represent some ACLs, which are not copied.",
-          "Replace them with other ACLs if they are needed.",
-          acl);
-    }
     boolean enforced = inspection.services().authorizer().isPresent();
     CopiedAcls.Changes changes = rules.changes(source.acls(), AclSet.EMPTY, AclSet.EMPTY);
     count = Optional.of(enforced ? changes.copied() : 0);
@@ -124,9 +101,7 @@ final class AclsCheck {
 
   private void check(CopiedAcls.Changes changes) {
     if (changes.tooMany()) {
-      findings.block(
-          "The mirror would need more than %d ACLs.".formatted(CopiedAcls.MAX_ACLS),
-          "Copy wildcard and prefix ACLs unchanged with --wide-acls, or omit the ACLs with --no-acls.");
+      findings.add(AclSync.tooMany("add --wide-acls."));
     }
     for (Acl acl : changes.narrowed()) {
       findings.note(

@@ -9,7 +9,6 @@ import static io.dure.security.ResourceType.TRANSACTIONAL_ID;
 import io.dure.config.SecurityKeys;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.source.SourceMetadata;
-import io.dure.mirror.source.SourceRequests;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
@@ -26,9 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Compares the settings of both authorizers, and finds the ACLs that can be added on the source.
@@ -38,7 +34,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class AuthorizerCheck {
   private static final String OPEN = SecurityKeys.ALLOW_EVERYONE.key();
   private static final String SUPER_USERS = SecurityKeys.SUPER_USERS.key();
-  private static final byte BROKER_RESOURCE = 4;
 
   /** A topic that is unlikely to exist. Requesting its metadata does not create it. */
   private static final String PROBE = "0-dure-mirror-check";
@@ -63,34 +58,10 @@ final class AuthorizerCheck {
   }
 
   Async<Unit> run() {
-    var broker = inspection.metadata().brokers().entrySet().iterator().next();
-    var resource =
-        new DescribeConfigsRequestData.DescribeConfigsResource()
-            .setResourceType(BROKER_RESOURCE)
-            .setResourceName(broker.getKey().toString())
-            .setConfigurationKeys(List.of(OPEN, SUPER_USERS));
-    var request = new DescribeConfigsRequestData().setResources(List.of(resource));
-    var query =
-        new SourceRequests.Query<>(
-            ApiKeys.DESCRIBE_CONFIGS,
-            1,
-            4,
-            _ -> request,
-            it -> read((DescribeConfigsResponseData) it.body()));
+    Async<SourceResult<Map<String, String>>> read =
+        (done, _) -> inspection.source().brokerSettings(inspection.metadata(), done);
     // The settings remain unknown if the source rejects the request.
-    return inspection
-        .requests()
-        .ask(broker.getValue(), query)
-        .orElse(false, _ -> {})
-        .then(_ -> probe());
-  }
-
-  private SourceResult<Boolean> read(DescribeConfigsResponseData response) {
-    response.results().stream()
-        .flatMap(it -> it.configs().stream())
-        .filter(it -> it.value() != null)
-        .forEach(it -> settings.put(it.name(), it.value().strip()));
-    return new SourceResult.Ok<>(true);
+    return read.accept(it -> it.handle(settings::putAll, _ -> {})).then(_ -> probe());
   }
 
   /** A source that denies a topic without an ACL does not allow everyone. */

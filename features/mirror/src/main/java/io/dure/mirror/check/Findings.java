@@ -2,11 +2,13 @@ package io.dure.mirror.check;
 
 import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourceErrors;
+import io.dure.model.MirrorFinding;
 import io.dure.rpc.SourceReport;
 import io.dure.text.PrintableText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ final class Findings {
   }
 
   private final Map<SourceReport.Finding, Subjects> findings = new LinkedHashMap<>();
+  private final Map<MirrorFinding.Code, Integer> counts = new EnumMap<>(MirrorFinding.Code.class);
   private boolean omitted;
   private boolean omittedBlocking;
 
@@ -39,6 +42,19 @@ final class Findings {
   /** Adds a condition that the operator should know of; see {@link #block}. */
   void note(String message, String remedy, String... subjects) {
     add(false, message, remedy, subjects);
+  }
+
+  /** Adds a finding of the promotion's rules. Beyond the first of a code, only names are listed. */
+  void add(MirrorFinding found) {
+    String remedy =
+        found.blocking()
+            ? "A promotion would wait with %s.".formatted(found.code())
+            : "The code of this note is %s.".formatted(found.code());
+    if (counts.merge(found.code(), 1, Integer::sum) <= MAX_NAMED) {
+      add(found.blocking(), found.message(), remedy);
+    } else {
+      add(found.blocking(), "There are further findings of this kind.", remedy, found.name());
+    }
   }
 
   void noteUnmatched(String option, List<String> patterns, Collection<String> names) {

@@ -15,8 +15,6 @@ import io.dure.model.MirrorOptions;
 import io.dure.runtime.loop.Async;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
 
 /**
@@ -74,12 +72,7 @@ record Inspection(
   }
 
   List<SourcePartition> partitions() {
-    return topics.stream().flatMap(Inspection::partitions).toList();
-  }
-
-  static Stream<SourcePartition> partitions(SourceMetadata.Topic topic) {
-    return IntStream.range(0, topic.leaders().size())
-        .mapToObj(index -> new SourcePartition(topic.name(), index));
+    return topics.stream().flatMap(SourceMetadata.Topic::partitions).toList();
   }
 
   /** Asks the brokers until one responds. The step fails if none does. */

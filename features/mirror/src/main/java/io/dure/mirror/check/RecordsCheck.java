@@ -26,7 +26,7 @@ final class RecordsCheck {
   private static final String RETRY = "Correct the cause, and run the check again.";
 
   private final Inspection inspection;
-  private final Map<SourcePartition, FormatCheck.Range> ranges = new LinkedHashMap<>();
+  private final Map<SourcePartition, SourceRange> ranges = new LinkedHashMap<>();
   private final Set<String> denied = new HashSet<>();
 
   RecordsCheck(Inspection inspection) {
@@ -35,37 +35,44 @@ final class RecordsCheck {
 
   /** Returns the number of offsets in a partition, or 0 if it is unknown. */
   long offsets(SourcePartition partition) {
-    FormatCheck.Range range = ranges.get(partition);
-    return range == null ? 0 : range.end() - range.start();
+    SourceRange range = ranges.get(partition);
+    return range == null ? 0 : Math.max(0, range.highWatermark() - range.start());
   }
 
-  Async<Unit> run() {
+  /** Returns the ranges that could be read. Must complete before {@link #run}. */
+  Async<Map<SourcePartition, SourceRange>> readRanges() {
     List<SourcePartition> partitions = inspection.partitions();
     return RangeReader.read(inspection.source(), inspection.metadata(), partitions)
         .accept(
             read -> partitions.forEach(it -> addRange(it, Objects.requireNonNull(read.get(it)))))
-        .then(_ -> checkPermissions())
-        .map(_ -> ranges.values().stream().filter(this::isReadable).toList())
+        .map(_ -> ranges);
+  }
+
+  Async<Unit> run() {
+    return checkPermissions()
+        .map(_ -> readable())
         .then(readable -> new FormatCheck(inspection).run(readable));
   }
 
-  private boolean isReadable(FormatCheck.Range range) {
-    return range.end() > range.start() && !denied.contains(range.partition().topic());
+  private List<FormatCheck.Range> readable() {
+    return ranges.entrySet().stream()
+        .filter(it -> offsets(it.getKey()) > 0 && !denied.contains(it.getKey().topic()))
+        .map(it ->
+            new FormatCheck.Range(
+                it.getKey(), it.getValue().start(), it.getValue().highWatermark()))
+        .toList();
   }
 
   private void addRange(SourcePartition partition, SourceResult<SourceRange> result) {
-    result
-        .map(it ->
-            new FormatCheck.Range(partition, it.start(), Math.max(it.start(), it.highWatermark())))
-        .handle(
-            range -> ranges.put(partition, range),
-            reason ->
-                inspection
-                    .findings()
-                    .block(
-                        "The offsets of partitions cannot be read: " + reason + ".",
-                        RETRY,
-                        partition.toString()));
+    result.handle(
+        range -> ranges.put(partition, range),
+        reason ->
+            inspection
+                .findings()
+                .block(
+                    "The offsets of partitions cannot be read: " + reason + ".",
+                    RETRY,
+                    partition.toString()));
   }
 
   /** Fetches from the end of one partition of each topic, because offsets need only DESCRIBE. */
@@ -89,8 +96,8 @@ final class RecordsCheck {
 
   private Async<Unit> probe(Endpoint leader, List<SourcePartition> batch) {
     var ends = new LinkedHashMap<SourcePartition, Long>();
-    batch.forEach(
-        partition -> ends.put(partition, Objects.requireNonNull(ranges.get(partition)).end()));
+    batch.forEach(partition ->
+        ends.put(partition, Objects.requireNonNull(ranges.get(partition)).highWatermark()));
     return inspection
         .probe(leader, ends)
         .accept(responses -> batch.forEach(it -> onProbed(it.topic(), responses.get(it))));

@@ -1,6 +1,7 @@
 package io.dure.mirror.check;
 
 import io.dure.broker.request.Ids;
+import io.dure.mirror.coordinator.Preview;
 import io.dure.mirror.link.SourceLogin;
 import io.dure.mirror.link.SourceResult;
 import io.dure.mirror.link.SourceSettings;
@@ -50,7 +51,8 @@ public final class SourceCheck {
               var inspection =
                   Inspection.of(
                       services, visit.source, metadata, identity.version(), options, sampleUntilMs);
-              var survey = new Survey(inspection, principal);
+              var preview = new Preview(services, source, options, visit.source, metadata);
+              var survey = new Survey(inspection, preview, principal);
               visit.atLimit = () -> new SourceResult.Ok<>(survey.report());
               survey.run().whenDone(_ -> visit.finish(visit.atLimit));
             })));

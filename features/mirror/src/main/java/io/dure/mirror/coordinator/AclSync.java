@@ -13,6 +13,7 @@ import io.dure.model.MirrorFinding.Code;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import io.dure.security.Acl;
+import io.dure.security.AclSet;
 import io.dure.security.Authorizer;
 import io.dure.security.PermissionType;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Copies the ACLs of a mirror's source, as {@link CopiedAcls} decides. */
-final class AclSync {
+public final class AclSync {
   private static final int ACLS_PER_REQUEST = 1_000;
   private static final int EXAMPLES = 4;
 
@@ -123,20 +124,44 @@ final class AclSync {
     ClusterImage image = round.image();
     if (here.isEmpty() || !source.enabled()) {
       // A source whose authorizer was turned off has not deleted its ACLs.
-      return Async.of(new AccessComparison(rules, here, image.acls()).findings(source.acls()));
+      return Async.of(differences(rules, source, here, image.acls()));
     }
     CopiedAcls.Changes changes =
         rules.changes(source.acls(), image.acls(), image.mirrors().aclsOf(round.mirror()));
     List<MirrorFinding> found = omitted(rules, source);
     found.addAll(limitations(round.mirror(), changes));
-    found.addAll(
-        new AccessComparison(rules, here, changes.applyTo(image.acls())).findings(source.acls()));
+    found.addAll(differences(rules, source, here, changes.applyTo(image.acls())));
     sourceDenies =
         source.acls().stream()
             .anyMatch(it -> it.permission() == PermissionType.DENY && rules.isRelevant(it));
     copied = changes.copied() - changes.added().size();
     return Async.each(requests(round.mirror(), changes), 1, it -> send(round, it, found))
         .map(_ -> found);
+  }
+
+  /**
+   * Returns the ways in which access would differ from the source.
+   *
+   * @param local the ACLs of this cluster, including the copied ones
+   */
+  public static List<MirrorFinding> differences(
+      CopiedAcls rules, Source.Acls source, Optional<Authorizer> here, AclSet local) {
+    List<MirrorFinding> found =
+        new ArrayList<>(new AccessComparison(rules, here, local).findings(source.acls()));
+    for (String acl : source.unsupported()) {
+      found.add(
+          Code.ACLS_NOT_ENFORCED.of(
+              "", Messages.because("An ACL is not supported and is not copied", acl)));
+    }
+    return found;
+  }
+
+  /** Returns the finding for a mirror that would exceed the limit. */
+  public static MirrorFinding tooMany(String remedy) {
+    return Code.ACLS_NOT_COPIED.of(
+        "",
+        "New ACLs are not copied, because the mirror would need more than %d. To copy wildcard and prefix ACLs unchanged, %s"
+            .formatted(CopiedAcls.MAX_ACLS, remedy));
   }
 
   /** After a failure, only revocations are sent: any other change may rely on the failed one. */
@@ -178,11 +203,7 @@ final class AclSync {
     String option = Messages.command("alter", mirror) + " --wide-acls";
     List<MirrorFinding> found = new ArrayList<>();
     if (changes.tooMany()) {
-      found.add(
-          Code.ACLS_NOT_COPIED.of(
-              "",
-              "New ACLs are not copied, because the mirror would need more than %d. To copy wildcard and prefix ACLs unchanged, run: %s"
-                  .formatted(CopiedAcls.MAX_ACLS, option)));
+      found.add(tooMany("run: " + option));
     } else if (!changes.narrowed().isEmpty()) {
       found.add(
           Code.ACLS_ADAPTED.of(
@@ -224,11 +245,6 @@ final class AclSync {
               "",
               "The source denies WRITE on copied topics to User:*. These ACLs are not copied, so"
                   + " that producers can write here after the promotion."));
-    }
-    for (String acl : source.unsupported()) {
-      omitted.add(
-          Code.ACLS_NOT_ENFORCED.of(
-              "", Messages.because("An ACL is not supported and is not copied", acl)));
     }
     return omitted;
   }

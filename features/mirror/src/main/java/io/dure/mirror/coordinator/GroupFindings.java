@@ -4,6 +4,7 @@ import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** Describes the groups that have offsets for the partitions of a promotion. */
 final class GroupFindings {
@@ -48,22 +49,28 @@ final class GroupFindings {
     return found;
   }
 
-  /** Compares the groups whose offsets were copied with the groups that were read afterwards. */
-  static List<MirrorFinding> afterCopy(SourceGroups copied, SourceGroups source) {
+  /**
+   * Compares the groups whose offsets were copied with both clusters afterwards.
+   *
+   * @param matches whether this cluster has a group's offsets, or a finding explains why not
+   */
+  static List<MirrorFinding> afterCopy(
+      SourceGroups copied,
+      SourceGroups source,
+      BiPredicate<String, SourceGroups.Positions> matches) {
     List<MirrorFinding> found = of(source);
     source
         .groups()
         .forEach((id, group) -> {
           SourceGroups.Positions before = copied.groups().get(id);
-          if (before == null) {
-            found.add(
-                Code.OFFSETS_PENDING.of(
-                    id,
-                    "Group %s has appeared on the source, and its offsets are not copied yet."
-                        .formatted(Messages.quoted(id))));
-          } else if (!before.committed().equals(group.committed())
-              || !before.states().equals(group.states())) {
+          if (before != null
+              && (!before.committed().equals(group.committed())
+                  || !before.states().equals(group.states()))) {
             found.add(committing(id));
+          } else if (before == null || !matches.test(id, group)) {
+            String text =
+                "The offsets of group %s differ between the clusters, and are copied again.";
+            found.add(Code.OFFSETS_PENDING.of(id, text.formatted(Messages.quoted(id))));
           }
         });
     return found;

@@ -16,12 +16,13 @@ import io.dure.text.ProgramName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The owner of a group ID that the source uses. Only a group that belongs to the mirror gets ACLs
  * and settings, so the source has no authority over the applications of this cluster.
  */
-public enum GroupOwner {
+enum GroupOwner {
   MIRROR,
   CLUSTER,
   /** The group's coordinator is unavailable. */
@@ -30,36 +31,25 @@ public enum GroupOwner {
   private static final int CONCURRENT_REQUESTS = 64;
 
   /**
-   * The consequence of an owner other than the mirror.
+   * Returns the groups with their owners, which the coordinators of this cluster determine.
    *
-   * @param effect completes a sentence whose subject is the group
+   * @param isAdopted the groups that are known to be the mirror's
    */
-  public record Problem(Code code, String effect, String remedy) {
-    MirrorFinding of(String group) {
-      return code.of(group, "Group %s %s %s".formatted(Messages.quoted(group), effect, remedy));
-    }
-  }
-
-  /**
-   * Asks the coordinators of this cluster. Runs on the home event loop.
-   *
-   * @param groups for each ID, whether it is a share group on the source
-   */
-  public static Async<Map<String, GroupOwner>> find(
-      MirrorServices services, Map<String, Boolean> groups) {
+  static Async<SourceGroups> find(Round round, SourceGroups source, Predicate<String> isAdopted) {
     Map<String, GroupOwner> owners = new TreeMap<>();
     return Async.each(
-            groups.entrySet(),
+            source.groups().entrySet().stream().filter(it -> !isAdopted.test(it.getKey())).toList(),
             CONCURRENT_REQUESTS,
             group ->
-                ask(services, new MirrorRequest.DescribeGroup(group.getKey(), group.getValue()))
+                ask(
+                        round,
+                        new MirrorRequest.DescribeGroup(group.getKey(), group.getValue().isShare()))
                     .accept(owner -> owners.put(group.getKey(), owner)))
-        .map(_ -> owners);
+        .map(_ -> source.with(owners));
   }
 
-  private static Async<GroupOwner> ask(
-      MirrorServices services, MirrorRequest.DescribeGroup request) {
-    ClusterImage image = services.cluster().image();
+  private static Async<GroupOwner> ask(Round round, MirrorRequest.DescribeGroup request) {
+    ClusterImage image = round.image();
     Optional<NodeId> coordinator = GroupCoordinators.of(image, request.groupId());
     if (image.topic(InternalTopics.OFFSETS).isEmpty()) {
       return Async.of(MIRROR);
@@ -67,15 +57,10 @@ public enum GroupOwner {
     if (coordinator.isEmpty()) {
       return Async.of(UNKNOWN);
     }
-    long deadlineMs = services.cluster().nowMs() + services.timing().syncMs();
-    Async<Optional<MirrorRequest.DescribeGroup.Response>> sent =
-        (done, _) ->
-            services
-                .cluster()
-                .requests()
-                .request(coordinator.get(), request, deadlineMs, services.home(), done);
-    return sent.map(
-        response -> response.map(it -> of(services, request.groupId(), it.use())).orElse(UNKNOWN));
+    return round
+        .request(coordinator.get(), request, round.timing().syncMs())
+        .map(response ->
+            response.map(it -> of(round.services(), request.groupId(), it.use())).orElse(UNKNOWN));
   }
 
   private static GroupOwner of(MirrorServices services, String group, GroupUse use) {
@@ -104,21 +89,24 @@ public enum GroupOwner {
   }
 
   /** Returns why a group with this owner is not copied completely. */
-  public Optional<Problem> problem() {
+  Optional<MirrorFinding> finding(String id) {
+    String group = "Group " + Messages.quoted(id);
     return switch (this) {
       case MIRROR -> Optional.empty();
       case CLUSTER ->
           Optional.of(
-              new Problem(
-                  Code.GROUP_NOT_COPIED,
-                  "is not copied, because this cluster has its own group with that ID, for other topics or of another type.",
-                  "Delete the group in this cluster, or select other groups with --groups."));
+              Code.GROUP_NOT_COPIED.of(
+                  id,
+                  group
+                      + " is not copied, because this cluster has its own group with that ID, for other topics or of another type. Delete the group in this cluster, or select other groups with --groups."));
       case UNKNOWN ->
           Optional.of(
-              new Problem(
-                  Code.OFFSETS_PENDING,
-                  "is not copied yet, because its coordinator in this cluster is unavailable.",
-                  "If this persists, run: " + ProgramName.DURE + " doctor"));
+              Code.OFFSETS_PENDING.of(
+                  id,
+                  group
+                      + " is not copied yet, because its coordinator in this cluster is unavailable. If this persists, run: "
+                      + ProgramName.DURE
+                      + " doctor"));
     };
   }
 }

@@ -15,6 +15,7 @@ import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ final class GroupReader {
   private final Map<String, SourceGroups.Positions> groups = new TreeMap<>();
   private final Map<String, String> unreadable = new TreeMap<>();
   private final List<MirrorFinding> unselected = new ArrayList<>();
+  private final Set<String> listedIds = new HashSet<>();
   private List<String> typos = List.of();
   private Optional<String> incomplete = Optional.empty();
   private long remainingBytes;
@@ -76,11 +78,12 @@ final class GroupReader {
       Set<SourcePartition> partitions,
       Map<String, Source.Group> known) {
     var reader = new GroupReader(round, partitions, known);
-    return (partitions.isEmpty() ? Async.DONE : reader.list(metadata)).map(_ -> reader.result());
+    return (partitions.isEmpty() && !round.isPreview() ? Async.DONE : reader.list(metadata))
+        .map(_ -> reader.result());
   }
 
   private SourceGroups result() {
-    return new SourceGroups(groups, unreadable, incomplete, unselected, Map.of());
+    return new SourceGroups(groups, unreadable, incomplete, listedIds, unselected, Map.of());
   }
 
   private Async<Unit> list(SourceMetadata metadata) {
@@ -109,16 +112,26 @@ final class GroupReader {
     Map<String, Source.Group> all = new TreeMap<>();
     known.forEach((id, group) -> all.put(id, new Source.Group(id, group.type(), true)));
     listed.forEach(it -> all.put(it.id(), it));
+    listed.forEach(it -> listedIds.add(it.id()));
     // Naming every partition for every group is expensive, so only the final check does it.
     var named = Optional.of(partitions).filter(_ -> round.isIn(MirrorPhase.SEALING));
     typos = MirrorSelection.unmatched(round.mirror().options().groups(), all.keySet());
-    boolean promoting = round.isIn(MirrorPhase.CATCHING_UP) || round.isIn(MirrorPhase.SEALING);
-    all.keySet().removeIf(id -> !promoting && !round.selection().copiesGroup(id));
+    all.keySet()
+        .removeIf(id ->
+            !round.selection().copiesGroup(id) && !isPromoting() && !seemsOmittedByMistake(id));
     return Async.inGroups(
         List.copyOf(all.values()),
         GROUPS_PER_QUERY,
         1,
         chunk -> remainingBytes < 0 ? Async.DONE : readChunk(chunk, named));
+  }
+
+  private boolean isPromoting() {
+    return round.isIn(MirrorPhase.CATCHING_UP) || round.isIn(MirrorPhase.SEALING);
+  }
+
+  private boolean seemsOmittedByMistake(String id) {
+    return known.containsKey(id) || !typos.isEmpty();
   }
 
   private Async<Unit> readChunk(List<Source.Group> chunk, Optional<Set<SourcePartition>> named) {
@@ -148,16 +161,24 @@ final class GroupReader {
     }
   }
 
-  /** Names a group that a promotion leaves behind. It blocks only if that seems unintended. */
+  /**
+   * Names a group that a promotion leaves behind. It blocks the promotion only if that seems
+   * unintended, and is a note before then.
+   */
   private void addUnselected(String id, SourceResult<Source.GroupOffsets> read) {
     if (!(read instanceof SourceResult.Ok<Source.GroupOffsets>(var offsets))) {
-      unselected.add(GroupFindings.unselected(round, id, false, List.of()));
+      if (isPromoting()) {
+        unselected.add(GroupFindings.unselected(round, id, false, List.of()));
+      }
       return;
     }
     var used = offsets.committed().keySet().stream().filter(partitions::contains);
     List<String> topics = used.map(SourcePartition::topic).distinct().toList();
     if (!topics.isEmpty()) {
-      unselected.add(GroupFindings.unselected(round, id, known.containsKey(id), typos).in(topics));
+      unselected.add(
+          GroupFindings.unselected(round, id, known.containsKey(id), typos)
+              .in(topics)
+              .advisory(!isPromoting()));
     }
   }
 

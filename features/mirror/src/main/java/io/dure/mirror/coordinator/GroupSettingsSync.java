@@ -33,10 +33,21 @@ final class GroupSettingsSync {
                 copy(round, group.getKey(), group.getValue().settings(), rejected)
                     .accept(reasons -> {
                       if (!reasons.isEmpty()) {
-                        findings.add(finding(group.getKey(), group.getValue(), reasons));
+                        findings.add(
+                            finding(group.getKey(), group.getValue(), reasons)
+                                .advisory(isSetLater(round, group.getValue(), reasons)));
                       }
                     }))
         .map(_ -> findings);
+  }
+
+  /** The settings for dead letters can be set only when their topic has been copied. */
+  private static boolean isSetLater(
+      Round round, SourceGroups.Positions group, List<String> reasons) {
+    return round.isPreview()
+        && group.settings() instanceof SourceResult.Ok<CopiedGroupSettings>(var settings)
+        && reasons.equals(
+            settings.omitted(round.image().configs().of(ConfigResource.group(settings.group()))));
   }
 
   /** Returns the reasons for which the settings are not copied completely. */
@@ -52,9 +63,9 @@ final class GroupSettingsSync {
 
   private static Async<List<String>> follow(
       Round round, String group, CopiedGroupSettings settings, boolean isRejected) {
-    Optional<String> disabled = settings.streamsRejection(round.image());
+    Optional<String> disabled = settings.typeRejection(round.image());
     if (disabled.isPresent()) {
-      return Async.of(List.of("It is a streams group.", disabled.get()));
+      return Async.of(List.of(disabled.get()));
     }
     Map<String, String> overrides = round.image().configs().of(ConfigResource.group(group));
     List<String> reasons = new ArrayList<>(settings.omitted(overrides));

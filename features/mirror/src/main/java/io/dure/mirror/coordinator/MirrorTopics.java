@@ -8,6 +8,7 @@ import io.dure.metadata.MirroredPartition;
 import io.dure.metadata.MirroredTopic;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.mirror.core.MirrorSelection;
 import io.dure.mirror.source.SourcePartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +41,26 @@ record MirrorTopics(
       boolean switching) {}
 
   static MirrorTopics of(ClusterImage image, MirrorImage mirror) {
+    return of(image, mirror, image.mirrors().topicsOf(mirror));
+  }
+
+  /** Returns the selected topics that any mirror has created from this mirror's source. */
+  static MirrorTopics ofSource(ClusterImage image, MirrorImage mirror, MirrorSelection selection) {
+    List<MirroredTopic> topics =
+        image.mirrors().all().stream()
+            .filter(it -> it.sourceClusterId().equals(mirror.sourceClusterId()))
+            .flatMap(it -> image.mirrors().topicsOf(it).stream())
+            .filter(
+                it -> selection.copiesTopic(it.name(), false) && image.topic(it.id()).isPresent())
+            .toList();
+    return of(image, mirror, topics);
+  }
+
+  private static MirrorTopics of(
+      ClusterImage image, MirrorImage mirror, List<MirroredTopic> topics) {
     Map<String, MirroredTopic> readOnly = new TreeMap<>();
     Map<String, MirroredTopic> switched = new TreeMap<>();
-    for (MirroredTopic topic : image.mirrors().topicsOf(mirror)) {
+    for (MirroredTopic topic : topics) {
       if (topic.phase().isWritable()) {
         switched.put(topic.name(), topic);
       } else if (image.topic(topic.id()).isPresent()) {

@@ -42,14 +42,40 @@ final class Round {
   private final MirrorImage mirror;
   private final MirrorSelection selection;
   private final long startMs;
+  private final boolean isPreview;
+  private Optional<String> unvalidated = Optional.empty();
   private boolean canceled;
 
   Round(Context context, MirrorImage mirror) {
+    this(context, mirror, false);
+  }
+
+  private Round(Context context, MirrorImage mirror, boolean isPreview) {
+    this.isPreview = isPreview;
     this.context = context;
     this.services = context.services();
     this.mirror = mirror;
     this.selection = MirrorSelection.of(mirror.options());
     this.startMs = services.cluster().nowMs();
+  }
+
+  /**
+   * Returns a round that belongs to no coordinator, and is never canceled.
+   *
+   * @param isPreview whether the mirror does not exist, so that changes are only validated
+   */
+  static Round detached(
+      MirrorServices services, MirrorImage mirror, Source source, boolean isPreview) {
+    return new Round(new Context(services, _ -> source, () -> {}), mirror, isPreview);
+  }
+
+  boolean isPreview() {
+    return isPreview;
+  }
+
+  /** Returns why the controller has not validated a change of a preview, if it has not. */
+  Optional<String> unvalidated() {
+    return unvalidated;
   }
 
   MirrorServices services() {
@@ -78,7 +104,9 @@ final class Round {
 
   /** Returns the mirror's topics in the current image. */
   MirrorTopics topics() {
-    return MirrorTopics.of(image(), mirror);
+    return isPreview
+        ? MirrorTopics.ofSource(image(), mirror, selection)
+        : MirrorTopics.of(image(), mirror);
   }
 
   /** Returns whether a promotion or failover is in this phase. */
@@ -144,13 +172,20 @@ final class Round {
    * if the whole change was rejected or its result is unknown.
    */
   Async<List<MirrorChange.Problem>> change(MirrorChange change) {
+    // A controller of release 0.2.0 validates nothing, which must not prevent a migration.
+    return isPreview
+        ? send(change).orElse(List.of(), e -> unvalidated = Optional.of(e.text()))
+        : send(change);
+  }
+
+  private Async<List<MirrorChange.Problem>> send(MirrorChange change) {
     Async<Optional<MirrorChange.Result>> sent =
         await(done ->
             services
                 .cluster()
                 .requests()
                 .requestController(
-                    new MirrorRequest.Change(change),
+                    new MirrorRequest.Change(change, isPreview),
                     nowMs() + timing().requestTimeoutMs(),
                     services.home(),
                     done));

@@ -23,13 +23,15 @@ import java.util.TreeMap;
  * @param groups by ID, in order
  * @param unreadable the reason for each group whose offsets could not be read
  * @param incomplete the reason why groups may be missing, if any may
- * @param unselected during a promotion, the findings about groups that the mirror does not select
+ * @param listed the IDs of all groups that the source lists
+ * @param unselected the findings about groups that the mirror does not select
  * @param owners the owners of the IDs in this cluster. A group without an entry is the mirror's
  */
 record SourceGroups(
     Map<String, SourceGroups.Positions> groups,
     Map<String, String> unreadable,
     Optional<String> incomplete,
+    Set<String> listed,
     List<MirrorFinding> unselected,
     Map<String, GroupOwner> owners) {
 
@@ -54,6 +56,11 @@ record SourceGroups(
     /** Returns whether a share group has no members, and has completed all of the partition. */
     boolean hasDrained(SourcePartition partition) {
       return !active && lags.getOrDefault(partition, -1L) == 0;
+    }
+
+    /** Returns whether the group has an offset for the partition, or may get one. */
+    boolean has(SourcePartition partition) {
+      return committed.containsKey(partition) || pending.contains(partition);
     }
 
     /** Returns the topics that the group has offsets for, in order. */
@@ -82,22 +89,29 @@ record SourceGroups(
   SourceGroups of(Set<SourcePartition> partitions) {
     Map<String, Positions> found = new TreeMap<>();
     groups.forEach((id, positions) -> positions.of(partitions).ifPresent(it -> found.put(id, it)));
-    return new SourceGroups(found, unreadable, incomplete, unselected, owners);
+    return new SourceGroups(found, unreadable, incomplete, listed, unselected, owners);
   }
 
   SourceGroups with(Map<String, GroupOwner> found) {
-    return new SourceGroups(groups, unreadable, incomplete, unselected, found);
+    return new SourceGroups(groups, unreadable, incomplete, listed, unselected, found);
   }
 
   /** Returns the groups whose IDs have this owner. */
   SourceGroups ownedBy(GroupOwner wanted) {
     Map<String, Positions> found = new TreeMap<>(groups);
     found.keySet().removeIf(id -> owner(id) != wanted);
-    return new SourceGroups(found, unreadable, incomplete, unselected, owners);
+    return new SourceGroups(found, unreadable, incomplete, listed, unselected, owners);
   }
 
   private GroupOwner owner(String id) {
     return owners.getOrDefault(id, GroupOwner.MIRROR);
+  }
+
+  /**
+   * Returns whether a selected group has no other offsets than these, and its ID is the mirror's.
+   */
+  boolean isKnown(String id) {
+    return incomplete.isEmpty() && !unreadable.containsKey(id) && owner(id) == GroupOwner.MIRROR;
   }
 
   /** Returns whether all groups were read, and the owner of each is known. */
@@ -119,8 +133,8 @@ record SourceGroups(
                     "The offsets of group %s cannot be read from the source"
                         .formatted(Messages.quoted(id)),
                     reason))));
-    groups.forEach((id, group) ->
-        owner(id).problem().ifPresent(it -> failures.add(it.of(id).in(group.topics()))));
+    groups.forEach(
+        (id, group) -> owner(id).finding(id).ifPresent(it -> failures.add(it.in(group.topics()))));
     return failures;
   }
 }

@@ -1,8 +1,6 @@
 package io.dure.mirror.coordinator;
 
-import io.dure.base.Endpoint;
 import io.dure.base.PartitionId;
-import io.dure.base.StepException;
 import io.dure.mirror.core.Promotion;
 import io.dure.mirror.core.SourceRange;
 import io.dure.mirror.core.SwitchReadings;
@@ -23,16 +21,14 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the readings that {@link Promotion} requests in one round. It decides nothing. */
 final class SwitchReader {
-  private static final int CONCURRENT_BROKERS = 4;
 
   private final Round round;
   private final Sync sync;
@@ -99,13 +95,20 @@ final class SwitchReader {
           Sync.readProgress(round, partitions).accept(it -> progress = it).map(_ -> List.of());
       case SETTINGS ->
           sync.copyTopicsAndAcls(round, TopicComparison.of(round, metadata.orElseThrow()), true)
-              .map(_ -> sync.topicAndAclProblems());
+              .then(_ -> sync.conditions.compareLimits(round, metadata.orElseThrow()))
+              .map(it -> Stream.concat(sync.topicAndAclProblems().stream(), it.stream()).toList());
       case GROUPS -> sync.readGroups(round, metadata.orElseThrow(), names()).map(this::onGroups);
       case OFFSETS -> copyOffsets();
-      case BROKERS -> readBrokers();
+      case BROKERS ->
+          TopicListing.compare(
+              round,
+              metadata.orElseThrow(),
+              view -> metadata = metadata.map(it -> withLatestLeaders(it, view)));
       case GROUPS_AGAIN ->
-          GroupReader.read(round, metadata.orElseThrow(), names(), sync.knownGroups)
-              .map(it -> GroupFindings.afterCopy(copiedGroups.orElseThrow(), it));
+          sync.readLocalOffsets(round)
+              .then(local ->
+                  GroupReader.read(round, metadata.orElseThrow(), names(), sync.knownGroups)
+                      .map(it -> compareGroups(local, it)));
       case RANGES -> readRanges();
     };
   }
@@ -155,36 +158,38 @@ final class SwitchReader {
   }
 
   private Async<List<MirrorFinding>> copyOffsets() {
+    return new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, sealedRanges());
+  }
+
+  private Map<PartitionId, CopyRange> sealedRanges() {
     Map<PartitionId, CopyRange> sealed = new HashMap<>();
     partitions.forEach(it ->
         sealed.put(it.id(), CopyRange.of(it.state().sealIn(round.mirror().step()).orElseThrow())));
-    return new OffsetSync().run(round, copiedGroups.orElseThrow(), partitions, sealed);
+    return sealed;
   }
 
-  /** Asks every broker, because one that lags would not know of a new topic or partition. */
-  private Async<List<MirrorFinding>> readBrokers() {
-    Map<Integer, Endpoint> brokers = new TreeMap<>(metadata.orElseThrow().brokers());
-    List<MirrorFinding> found = new ArrayList<>();
-    Consumer<String> unknown = text -> found.add(Code.SOURCE_UNREACHABLE.of("", text));
-    Consumer<SourceMetadata> compare =
-        view -> {
-          found.addAll(TopicComparison.of(round, view).differences());
-          if (!brokers.keySet().containsAll(view.brokers().keySet())) {
-            unknown.accept("A broker has joined the source during the promotion.");
-          }
-          metadata = metadata.map(it -> withLatestLeaders(it, view));
-        };
-    if (brokers.isEmpty()) {
-      unknown.accept("The source lists no brokers.");
-    }
-    Consumer<StepException> failed =
-        e -> unknown.accept(Messages.because("A broker of the source cannot be reached", e.text()));
-    return Async.each(
-            brokers.values(),
-            CONCURRENT_BROKERS,
-            it ->
-                round.metadataFrom(it, Optional.empty()).accept(compare).orElse(Unit.UNIT, failed))
-        .map(_ -> found);
+  /** Compares the offsets of both clusters in both directions. */
+  private List<MirrorFinding> compareGroups(LocalOffsets local, SourceGroups source) {
+    SourceGroups copied = copiedGroups.orElseThrow();
+    Map<PartitionId, CopyRange> sealed = sealedRanges();
+    // The operator has accepted these differences, or the check would have ended.
+    Set<String> accepted =
+        Objects.requireNonNull(readings.get(Subject.OFFSETS)).findings().stream()
+            .filter(it -> it.blocking() && it.code() != Code.GROUP_SETTINGS_NOT_COPIED)
+            .map(MirrorFinding::name)
+            .collect(Collectors.toSet());
+    // The coordinator of a share group has compared the whole state, which a start does not show.
+    List<MirrorFinding> found =
+        GroupFindings.afterCopy(
+            copied,
+            source,
+            (id, group) ->
+                group.isShare()
+                    || accepted.contains(id)
+                    || !local.isComplete()
+                    || local.matches(id, group, partitions, sealed));
+    found.addAll(local.findings(round, source.with(copied.owners()), partitions));
+    return found;
   }
 
   /** Prefers the leaders of later epochs, because a deposed leader reports an old end. */

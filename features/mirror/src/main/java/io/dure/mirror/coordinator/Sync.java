@@ -33,6 +33,8 @@ final class Sync {
   private final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
   final OffsetSync offsets = new OffsetSync();
+  private final OffsetRemoval removal = new OffsetRemoval();
+  final SourceConditions conditions = new SourceConditions();
   private final GrowthWatch watch = new GrowthWatch();
   final Map<String, Source.Group> knownGroups = new HashMap<>();
   private long nextThoroughMs = Long.MIN_VALUE;
@@ -102,7 +104,9 @@ final class Sync {
       nextThoroughMs = round.startMs() + round.timing().slowSyncMs();
       offsets.resendAll();
     }
-    return copyTopicsAndAcls(round, TopicComparison.of(round, metadata), thorough);
+    boolean isBlocked = conditions.findings().stream().anyMatch(MirrorFinding::blocking);
+    return copyTopicsAndAcls(round, TopicComparison.of(round, metadata), thorough)
+        .then(_ -> thorough || isBlocked ? conditions.run(round, metadata) : Async.DONE);
   }
 
   /** Copies the ACLs and then the topics that they protect. */
@@ -127,11 +131,33 @@ final class Sync {
         partitions.stream().map(MirrorTopics.Partition::source).collect(Collectors.toSet());
     // The ends are read first, because a share group without members may start at them.
     return readProgress(round, comparison.topics().partitions())
-        .then(progress -> readGroups(round, metadata, names).map(it -> new Findings(it, progress)))
-        .then(read ->
-            offsets
-                .run(round, read.groups(), partitions, read.ranges())
-                .map(problems -> onCopied(round, comparison, read, problems)));
+        .then(progress ->
+            readLocalOffsets(round)
+                .then(local ->
+                    readGroups(round, metadata, names)
+                        .map(it -> new Findings(it, progress))
+                        .then(read ->
+                            follow(round, read, local, partitions)
+                                .map(problems -> onCopied(round, comparison, read, problems)))));
+  }
+
+  /** Reads the offsets of this cluster, and notes the groups that have copies. */
+  Async<LocalOffsets> readLocalOffsets(Round round) {
+    return LocalOffsets.read(round)
+        .map(local -> {
+          local.addCopiedTo(knownGroups);
+          return local;
+        });
+  }
+
+  /** Deletes the copies that the source lacks, and stores the source's offsets. */
+  private Async<List<MirrorFinding>> follow(
+      Round round, Findings read, LocalOffsets local, List<MirrorTopics.Partition> partitions) {
+    List<MirrorFinding> surplus = local.findings(round, read.groups(), partitions);
+    return removal
+        .run(round, local.stale(read.groups(), partitions))
+        .then(_ -> offsets.run(round, read.groups(), partitions, read.ranges()))
+        .map(problems -> Stream.concat(problems.stream(), surplus.stream()).toList());
   }
 
   private Findings onCopied(
@@ -155,15 +181,8 @@ final class Sync {
         partitions.size() == comparison.topics().partitions().size()
             && comparison.followed().values().stream().allMatch(it -> it.local().isPresent());
     return GroupReader.read(round, metadata, partitions, knownGroups)
-        .then(read -> findOwners(round, read))
+        .then(read -> GroupOwner.find(round, read, acls::hasAdopted))
         .then(groups -> acls.onGroups(round, comparison, groups, all).map(_ -> groups));
-  }
-
-  private Async<SourceGroups> findOwners(Round round, SourceGroups source) {
-    Map<String, Boolean> unknown = new LinkedHashMap<>();
-    source.groups().forEach((id, group) -> unknown.put(id, group.isShare()));
-    unknown.keySet().removeIf(acls::hasAdopted);
-    return round.await(GroupOwner.find(round.services(), unknown)::whenDone).map(source::with);
   }
 
   /** Asks the leaders for their progress. A partition whose leader does not respond is omitted. */
@@ -197,7 +216,8 @@ final class Sync {
 
   /** Returns the findings about topics first, so that a shortened list still has them. */
   List<MirrorFinding> problems() {
-    return Stream.of(topicProblems, copyProblems, acls.problems(), offsetProblems)
+    return Stream.of(
+            topicProblems, copyProblems, conditions.findings(), acls.problems(), offsetProblems)
         .flatMap(List::stream)
         .toList();
   }

@@ -71,7 +71,7 @@ record TopicComparison(
                 Code.TOPIC_NOT_COPIED.ofTopic(
                     name,
                     ("Topic %s is not copied, because this cluster has another topic with that name."
-                            + " Delete that topic, or promote only the other topics with --topics.")
+                            + " Delete that topic, omit it with --exclude, or promote only the other topics with --topics.")
                         .formatted(Messages.quoted(name))));
           } else {
             followed.put(name, new Followed(topic, Optional.empty()));

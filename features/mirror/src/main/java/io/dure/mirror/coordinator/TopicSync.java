@@ -78,7 +78,10 @@ final class TopicSync {
       return Optional.empty();
     }
     Map<String, String> overrides = topic.local().map(TopicImage::configs).orElse(Map.of());
-    settings.untiered(topic.name(), overrides, round.image()).ifPresent(this::add);
+    // One remedy is a setting of the copy, so this must not prevent the creation of a mirror.
+    settings
+        .untiered(topic.name(), overrides, round.image())
+        .ifPresent(it -> add(round.isPreview() ? it.advisory(true) : it));
     Map<String, String> wanted = settings.wanted(overrides, round.image());
     if (topic.hasAllPartitions()
         && settings.matches(overrides)

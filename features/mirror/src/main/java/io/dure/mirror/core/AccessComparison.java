@@ -78,7 +78,7 @@ public record AccessComparison(CopiedAcls rules, Optional<Authorizer> authorizer
           && !grantedHere.hasAclFor(it.type(), it.name())) {
         boolean topic = it.type() == ResourceType.TOPIC;
         String message =
-            "No ACL allows the use of %s '%s', so this cluster would deny its applications. Grant them access here."
+            "No ACL allows the use of %s '%s', so this cluster would deny its applications. Grant them access here with acl add, also to their transactional IDs."
                 .formatted(topic ? "topic" : "group", it.name());
         found.add(
             topic ? Code.NO_ACL.ofTopic(it.name(), message) : Code.NO_ACL.of(it.name(), message));

@@ -100,6 +100,7 @@ public final class Promotion {
     for (Partition partition : known.partitions()) {
       PartitionFindings.ofStop(mirror, partition)
           .or(() -> PartitionFindings.ofCopy(partition, timing))
+          .filter(it -> !isExplained(it))
           .ifPresent(found::add);
     }
     List<MirrorFinding> blockers = blockers();
@@ -109,6 +110,17 @@ public final class Promotion {
     // The quiet period is routine, so it is mentioned only if nothing else blocks.
     var others = blockers.stream().filter(it -> it.code() != Code.SOURCE_NOT_IDLE).toList();
     return new Wait(others.isEmpty() ? blockers : others);
+  }
+
+  /** The pass has a better remedy for a transaction that hangs. */
+  private boolean isExplained(MirrorFinding finding) {
+    return finding.code() == Code.OPEN_TRANSACTION
+        && found.stream()
+            .anyMatch(it ->
+                it.blocking()
+                    && it.code() == finding.code()
+                    && it.topics().equals(finding.topics())
+                    && it.name().equals(finding.name()));
   }
 
   private Decision checkSealed() {

@@ -40,7 +40,7 @@ public record SwitchReadings(
     OFFSETS,
     /** The source's topics, from every broker. */
     BROKERS,
-    /** The changes since {@link #GROUPS}. */
+    /** The source's changes since {@link #GROUPS}, and the offsets that differ in this cluster. */
     GROUPS_AGAIN,
     /** The {@link SourceRange} of each partition. */
     RANGES

@@ -42,9 +42,15 @@ public record CopiedGroupSettings(String group, String prefix, Map<String, Strin
     return setting.rejection(value).isEmpty() && !setting.isDefault(value);
   }
 
-  /** Returns why this cluster cannot run a streams group, if these are the settings of one. */
-  public Optional<String> streamsRejection(ClusterImage image) {
-    return FeatureLevel.STREAMS_GROUPS.rejection(image).filter(_ -> prefix.equals("streams."));
+  /** Returns why this cluster cannot run a group of this type, if it cannot. */
+  public Optional<String> typeRejection(ClusterImage image) {
+    return switch (prefix) {
+      case "streams." ->
+          FeatureLevel.STREAMS_GROUPS.rejection(image).map(it -> "It is a streams group. " + it);
+      case "share." ->
+          FeatureLevel.SHARE_GROUPS.rejection(image).map(it -> "It is a share group. " + it);
+      default -> Optional.empty();
+    };
   }
 
   /** Returns the changes for a group with these overrides. An empty value removes an override. */

@@ -5,9 +5,11 @@ import io.dure.base.TopicId;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -93,6 +95,27 @@ final class LinkedSource implements Source {
       results.computeIfPresent(name, (_, read) -> read.flatMap(value -> same.map(_ -> value)));
     });
     return results;
+  }
+
+  @Override
+  public void brokerSettings(
+      SourceMetadata metadata, Consumer<SourceResult<Map<String, String>>> done) {
+    int broker = Collections.min(metadata.brokers().keySet());
+    String name = Integer.toString(broker);
+    new SettingsQuery(SettingsQuery.Resource.BROKER)
+        .run(
+            brokers.sender(Objects.requireNonNull(metadata.brokers().get(broker))),
+            requests.home(),
+            List.of(name),
+            read -> done.accept(Objects.requireNonNull(read.get(name)).map(SettingValue::values)));
+  }
+
+  @Override
+  public void orphanedTransactions(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Consumer<Map<SourcePartition, SourceResult<OrphanedTransaction>>> done) {
+    new TransactionsQuery(requests, metadata).run(partitions, done);
   }
 
   @Override

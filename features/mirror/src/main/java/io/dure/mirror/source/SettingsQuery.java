@@ -16,7 +16,10 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** One read of the settings of a source's topics or groups. Confined to the home event loop. */
+/**
+ * One read of the settings of a source's topics, groups or brokers. Confined to the home event
+ * loop.
+ */
 final class SettingsQuery {
   private static final int TOPICS_PER_REQUEST = 200;
   private static final int MAX_RESULT_BYTES = 64 << 20;
@@ -30,6 +33,7 @@ final class SettingsQuery {
   record Resource(String name, byte type, int override) {
     static final Resource TOPIC = new Resource("topic", (byte) 2, 1);
     static final Resource GROUP = new Resource("group", (byte) 32, 8);
+    static final Resource BROKER = new Resource("cluster", (byte) 4, 2);
   }
 
   private final Resource resource;

@@ -89,13 +89,17 @@ public interface Source {
    * @param overridden whether it is set on the topic itself
    */
   record SettingValue(String value, boolean overridden) {
+    static Map<String, String> values(Map<String, SettingValue> settings) {
+      Map<String, String> values = new HashMap<>();
+      settings.forEach((key, it) -> values.put(key, it.value()));
+      return values;
+    }
+
     /** Translates the settings of a topic for this cluster. */
     public static CopiedSettings copied(Map<String, SettingValue> settings) {
-      Map<String, String> effective = new HashMap<>();
-      settings.forEach((key, it) -> effective.put(key, it.value()));
       Set<String> overridden = new HashSet<>(settings.keySet());
       overridden.removeIf(key -> !Objects.requireNonNull(settings.get(key)).overridden());
-      return CopiedSettings.of(effective, overridden);
+      return CopiedSettings.of(values(settings), overridden);
     }
   }
 
@@ -110,6 +114,24 @@ public interface Source {
       Optional<Endpoint> broker,
       Map<String, TopicId> topics,
       Consumer<Map<String, SourceResult<Map<String, SettingValue>>>> done);
+
+  /** Reads the effective settings that the broker with the lowest ID reveals. */
+  void brokerSettings(SourceMetadata metadata, Consumer<SourceResult<Map<String, String>>> done);
+
+  /**
+   * The first open transaction of a partition, if no coordinator is known to have it.
+   *
+   * @param timestampMs the timestamp of the producer's last record
+   * @param isChecked false if the coordinators cannot be queried, as with Kafka 2.8
+   */
+  record OrphanedTransaction(
+      long producerId, long firstOffset, long timestampMs, boolean isChecked) {}
+
+  /** Examines the open transactions of partitions. The result omits those without an orphan. */
+  void orphanedTransactions(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Consumer<Map<SourcePartition, SourceResult<OrphanedTransaction>>> done);
 
   /**
    * A group of the source.

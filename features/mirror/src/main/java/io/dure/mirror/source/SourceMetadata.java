@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The brokers and topics of a source cluster, as known to one of its brokers.
@@ -34,7 +36,11 @@ public record SourceMetadata(
    * @param id {@link TopicId#ZERO} if the source has no topic IDs
    * @param leaders by partition index; empty for a partition without a leader
    */
-  public record Topic(String name, TopicId id, boolean internal, List<Optional<Leader>> leaders) {}
+  public record Topic(String name, TopicId id, boolean internal, List<Optional<Leader>> leaders) {
+    public Stream<SourcePartition> partitions() {
+      return IntStream.range(0, leaders.size()).mapToObj(it -> new SourcePartition(name, it));
+    }
+  }
 
   /** The leader of a partition. */
   public record Leader(Endpoint endpoint, int epoch) {}

@@ -100,6 +100,7 @@ class MirrorAdminRequestsTest {
             new FakePartitions(),
             new Sources(links, cluster.loop, MirrorTiming.DEFAULTS),
             settings,
+            Map.of(),
             Optional.empty(),
             MemoryBudgets.ofHeap(1L << 30),
             MirrorTiming.DEFAULTS,

@@ -2,10 +2,12 @@ package io.dure.mirror.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.FakePartitions;
 import io.dure.broker.FakeRng;
 import io.dure.broker.request.BrokerSettings;
+import io.dure.controller.TestCluster;
 import io.dure.memory.MemoryBudgets;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceResult;
@@ -53,6 +55,9 @@ abstract class SourceCheckFixture {
 
   final FakeCluster cluster = new FakeCluster();
   final ScriptedLink link = new ScriptedLink(cluster.loop);
+  final TestCluster controller = TestCluster.of(1);
+  final Map<String, String> nodeSettings = new HashMap<>();
+  long lastStable = END;
   Optional<Authorizer> authorizer = Optional.empty();
   final Map<String, String> overrides = new HashMap<>();
   final Set<String> denied = new HashSet<>();
@@ -61,6 +66,10 @@ abstract class SourceCheckFixture {
   long firstNewOffset = START;
 
   SourceCheckFixture() {
+    cluster.controllerRequests =
+        new ControllerRequestHandler(
+            (command, done) -> done.accept(Optional.of(controller.execute(command))),
+            new FakeRng());
     link.topic("orders", 2);
     link.topic("__consumer_offsets", 1).setIsInternal(true);
     versions(11);
@@ -79,6 +88,7 @@ abstract class SourceCheckFixture {
         new FakePartitions(),
         new Sources((_, _) -> link, cluster.loop, MirrorTiming.DEFAULTS),
         BrokerSettings.DEFAULT,
+        nodeSettings,
         authorizer,
         MemoryBudgets.ofHeap(1L << 30),
         MirrorTiming.DEFAULTS,
@@ -100,7 +110,8 @@ abstract class SourceCheckFixture {
     return response;
   }
 
-  private static ApiMessage offsets(ListOffsetsRequestData request) {
+  private ApiMessage offsets(ListOffsetsRequestData request) {
+    long end = request.isolationLevel() == 1 ? lastStable : END;
     var response = new ListOffsetsResponseData();
     for (var topic : request.topics()) {
       response
@@ -113,7 +124,7 @@ abstract class SourceCheckFixture {
                           .map(it ->
                               new ListOffsetsResponseData.ListOffsetsPartitionResponse()
                                   .setPartitionIndex(it.partitionIndex())
-                                  .setOffset(it.timestamp() == -2 ? START : END))
+                                  .setOffset(it.timestamp() == -2 ? START : end))
                           .toList()));
     }
     return response;

@@ -89,11 +89,11 @@ class SourceCheckTest extends SourceCheckFixture {
   @Test
   void conflictsAndMissingIdsAreReported() {
     cluster.topic("orders", 1);
-    cluster.topic("a_b", 1);
+    controller.create("a_b", 1, 1);
     link.topic("a.b", 1).setTopicId(Uuid.ZERO_UUID);
     assertThat(findings())
-        .containsPattern("!Topics with the same names .* orders")
-        .containsPattern("!Topics collide .* a.b")
+        .containsPattern("!Topic 'orders' is not copied, because this cluster has another")
+        .containsPattern("!Topic 'a.b' .* collides")
         .containsPattern(" Topics have no ID .* a.b");
   }
 
@@ -113,7 +113,8 @@ class SourceCheckTest extends SourceCheckFixture {
             "brotli"));
     assertThat(findings())
         .contains(
-            "!This cluster rejects a setting: Invalid value brotli",
+            "!Topic 'orders' could not be copied completely",
+            "Invalid value brotli",
             " The setting min.insync.replicas is not copied",
             " Compacted topics",
             " The max.message.bytes")
@@ -137,11 +138,12 @@ class SourceCheckTest extends SourceCheckFixture {
         .register(
             MirrorRequest.DescribeGroup.class,
             (_, done) -> done.accept(use.get().map(MirrorRequest.DescribeGroup.Response::new)));
-    assertThat(findings()).contains("!A group is not copied yet");
+    assertThat(findings()).contains("!Group 'jobs' is not copied yet");
     use.set(Optional.of(GroupUse.LOCAL));
-    assertThat(findings()).contains("!A group is not copied, because this cluster has its own");
+    assertThat(findings())
+        .contains("!Group 'jobs' is not copied, because this cluster has its own");
     use.set(Optional.of(GroupUse.MIRRORED));
-    assertThat(findings()).doesNotContain("A group is not copied");
+    assertThat(findings()).doesNotContain("is not copied");
   }
 
   @Test
@@ -149,7 +151,9 @@ class SourceCheckTest extends SourceCheckFixture {
     link.shareGroup("jobs\n", "orders", new DescribeShareGroupOffsetsResponsePartition());
     denied.add("jobs\n");
     assertThat(findings())
-        .contains("!Share groups cannot be copied", "DESCRIBE_CONFIGS on the group", "jobs\\n");
+        .contains("!The settings of group 'jobs\\n'", "DESCRIBE_CONFIGS on the group");
+    denied.clear();
+    assertThat(findings()).containsPattern("!The settings of group .* It is a share group");
     var disabled =
         new DescribeShareGroupOffsetsResponseGroup()
             .setGroupId("jobs\n")
@@ -157,7 +161,7 @@ class SourceCheckTest extends SourceCheckFixture {
     link.on(
         ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
         _ -> new DescribeShareGroupOffsetsResponseData().setGroups(List.of(disabled)));
-    assertThat(findings()).contains("!The offsets of groups cannot be read");
+    assertThat(findings()).contains("!The offsets of group 'jobs\\n' cannot be read");
   }
 
   @Test
@@ -191,6 +195,7 @@ class SourceCheckTest extends SourceCheckFixture {
             services().partitions(),
             new Sources((_, _) -> link, cluster.loop, new MirrorTiming(1, 1, 1, 1, 60_000, 1)),
             services().settings(),
+            Map.of(),
             Optional.empty(),
             services().memory(),
             services().timing(),

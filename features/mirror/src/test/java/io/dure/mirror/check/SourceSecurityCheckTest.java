@@ -189,7 +189,7 @@ class SourceSecurityCheckTest extends SourceCheckFixture {
     link.topic("pay", 1);
     grant(ResourcePattern.literal(TOPIC, "pay"), ResourcePattern.prefixed(TRANSACTIONAL_ID, "pay"));
     assertThat(findings())
-        .containsPattern("!This cluster would deny the applications of topics .* Affected: orders.")
+        .containsPattern("!No ACL allows the use of topic 'orders'")
         .containsPattern("!User:ann would be denied .* PREFIXED TRANSACTIONAL_ID pay")
         .contains(
             "false in this cluster, and possibly true on the source", "not reveal its super.users");
@@ -205,7 +205,7 @@ class SourceSecurityCheckTest extends SourceCheckFixture {
   @Test
   void sourceWithoutAnAuthorizerIsComparedToo() {
     authorizer = Optional.of(new Authorizer(Set.of(), false));
-    assertThat(findings()).containsPattern("!This cluster would deny .* Affected: orders.");
+    assertThat(findings()).containsPattern("!No ACL allows the use of topic 'orders'");
 
     authorizer = Optional.of(new Authorizer(Set.of(), true));
     assertThat(findings()).isEmpty();

@@ -78,7 +78,7 @@ class AclCopyTest {
   private void loseAdditions(Predicate<Acl> lost) {
     node.loses =
         request ->
-            request instanceof MirrorRequest.Change(MirrorChange.FollowAcls change)
+            request instanceof MirrorRequest.Change(MirrorChange.FollowAcls change, _)
                 && change.added().stream().anyMatch(lost);
   }
 

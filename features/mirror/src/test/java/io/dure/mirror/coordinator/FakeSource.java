@@ -56,6 +56,9 @@ final class FakeSource implements Source {
   /** Runs when group offsets are about to be read. */
   Runnable beforeRead = () -> {};
 
+  final Map<String, String> brokerSettings = new HashMap<>();
+  final Map<SourcePartition, OrphanedTransaction> orphans = new HashMap<>();
+
   int queries;
   private final Loop loop;
   private int topicIds;
@@ -158,6 +161,10 @@ final class FakeSource implements Source {
     Map<SourcePartition, SourceResult<Long>> offsets = new HashMap<>();
     for (SourcePartition partition : partitions) {
       SourceRange range = ranges.get(partition);
+      if (range == null) {
+        offsets.put(partition, new SourceResult.Failed<>("no leader"));
+        continue;
+      }
       long offset =
           switch (boundary) {
             case LOG_START -> range.start();
@@ -177,6 +184,24 @@ final class FakeSource implements Source {
     Map<String, SourceResult<Map<String, SettingValue>>> results = new HashMap<>();
     ids.keySet()
         .forEach(name -> results.put(name, result("settings", Map.copyOf(settings.get(name)))));
+    reply(done, results);
+  }
+
+  @Override
+  public void brokerSettings(
+      SourceMetadata metadata, Consumer<SourceResult<Map<String, String>>> done) {
+    reply(done, result("brokerSettings", Map.copyOf(brokerSettings)));
+  }
+
+  @Override
+  public void orphanedTransactions(
+      SourceMetadata metadata,
+      Collection<SourcePartition> partitions,
+      Consumer<Map<SourcePartition, SourceResult<OrphanedTransaction>>> done) {
+    Map<SourcePartition, SourceResult<OrphanedTransaction>> results = new HashMap<>();
+    partitions.stream()
+        .filter(orphans::containsKey)
+        .forEach(it -> results.put(it, result("transactions", orphans.get(it))));
     reply(done, results);
   }
 

@@ -107,6 +107,7 @@ final class MirrorFixture implements Cluster, BrokerRequests {
                 null,
                 null,
                 BrokerSettings.DEFAULT,
+                Map.of(),
                 authorizer,
                 MemoryBudgets.ofHeap(128 << 20),
                 TIMING,
@@ -145,6 +146,26 @@ final class MirrorFixture implements Cluster, BrokerRequests {
         (it, done) ->
             done.accept(
                 CopyOffsetsHandler.command(it, image()).map(each -> call(each).response())));
+    handlers.register(
+        MirrorRequest.ListLocalOffsets.class,
+        (it, done) ->
+            done.accept(
+                CopyOffsetsHandler.command(it, image())
+                    .map(each ->
+                        new MirrorRequest.ListLocalOffsets.Response(
+                            it.shard() == 0 ? call(each).groups() : List.of()))));
+    handlers.register(
+        MirrorRequest.DeleteCopies.class,
+        (it, done) -> {
+          if (it.isShare()) {
+            CopyOffsetsHandler.stateDeletion(it, image()).ifPresent(this::call);
+          } else {
+            CopyOffsetsHandler.command(it.copy(), image())
+                .map(GroupCommand.DeleteCopies::new)
+                .ifPresent(this::call);
+          }
+          done.accept(Optional.empty());
+        });
     handlers.register(
         MirrorRequest.DescribeGroup.class,
         (it, done) -> {

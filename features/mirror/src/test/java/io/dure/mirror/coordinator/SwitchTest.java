@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -324,7 +325,7 @@ class SwitchTest {
     node.isController = true;
     node.loses =
         request -> {
-          if (request instanceof MirrorRequest.Change(MirrorChange.Advance it)
+          if (request instanceof MirrorRequest.Change(MirrorChange.Advance it, _)
               && it.phase() == MirrorPhase.PROMOTED) {
             node.deliver(late);
           }
@@ -345,10 +346,13 @@ class SwitchTest {
       run.source.commit("app", "orders", 7);
       run.loop.advance(100);
       run.source.commit("app", "orders", 3);
-      int lost = run.sent.size() + failing + 1;
+      var remaining = new AtomicInteger(failing);
       run.loses =
-          _ -> {
-            run.isController &= run.sent.size() != lost;
+          request -> {
+            // The listings of all shards count as one request.
+            if (!(request instanceof MirrorRequest.ListLocalOffsets it && it.shard() > 0)) {
+              run.isController &= remaining.getAndDecrement() != 0;
+            }
             return !run.isController;
           };
       run.promote();

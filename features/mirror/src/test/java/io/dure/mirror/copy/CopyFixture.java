@@ -237,6 +237,7 @@ final class CopyFixture implements CopiedLogs {
                 this::leaderLog)),
         new Sources((_, _) -> link, loop, MirrorTiming.DEFAULTS),
         BrokerSettings.DEFAULT,
+        Map.of(),
         Optional.empty(),
         MemoryBudgets.ofHeap(128 << 20),
         MirrorTiming.DEFAULTS,

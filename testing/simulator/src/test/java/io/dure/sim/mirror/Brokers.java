@@ -89,6 +89,7 @@ final class Brokers implements FaultyCluster.Listener {
                   partitions,
                   new Sources(factory, sim.loop(), MirrorProfile.TIMING),
                   BrokerSettings.DEFAULT,
+                  Map.of(),
                   Optional.of(new Authorizer(Set.of(), true)).filter(_ -> source.profile.hasAcls()),
                   memory,
                   MirrorProfile.TIMING,

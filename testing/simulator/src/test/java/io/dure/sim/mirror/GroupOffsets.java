@@ -28,6 +28,8 @@ final class GroupOffsets {
 
   private record LocalCommit(PartitionId partition, long offset) {}
 
+  private record Position(String group, PartitionId partition) {}
+
   private final FaultyCluster cluster;
   private final Brokers brokers;
   private final Copies copies;
@@ -39,6 +41,9 @@ final class GroupOffsets {
 
   /** The time at which a commit was last acknowledged, or the maximum while one is unanswered. */
   private final Map<LocalCommit, Long> answeredUs = new HashMap<>();
+
+  /** The time at which a copied offset was first read. */
+  private final Map<Position, Long> seenUs = new HashMap<>();
 
   GroupOffsets(
       FaultyCluster cluster, Brokers brokers, Copies copies, SourceCluster source, SimRng rng) {
@@ -114,6 +119,7 @@ final class GroupOffsets {
 
   private void read(SourceGroup group, Consumer<Map<PartitionId, StoredOffset>> done) {
     var command = new GroupCommand.FetchAllOffsets(group.id, OffsetReader.NON_MEMBER);
+    long sentUs = source.scheduler.nowUs();
     brokers
         .coordinatorOf(group.id)
         .ifPresent(broker ->
@@ -135,9 +141,28 @@ final class GroupOffsets {
                                         stored)));
                     offsets.forEach(
                         (id, stored) -> copies.log(id).ifPresent(log -> check(group, log, stored)));
+                    copies
+                        .logs()
+                        .forEach(
+                            log -> checkDeletion(group, log, offsets.containsKey(log.id), sentUs));
                     done.accept(offsets);
                   }
                 }));
+  }
+
+  private void checkDeletion(SourceGroup group, CopiedLog log, boolean isStored, long sentUs) {
+    var position = new Position(group.id, log.id);
+    if (isStored) {
+      seenUs.putIfAbsent(position, source.scheduler.nowUs());
+    } else if (seenUs.getOrDefault(position, Long.MAX_VALUE) < sentUs
+        && !log.topic.original.deleted) {
+      List<Optional<SourceGroup.Commit>> history = group.of(log.original).since(0);
+      log.require(
+          history.stream().dropWhile(Optional::isEmpty).anyMatch(Optional::isEmpty),
+          "an offset is deleted only after the source has deleted it",
+          () -> "%s has %s on the source".formatted(group.id, history.getLast()));
+      source.coverage.count(Coverage.Case.DELETED_OFFSETS);
+    }
   }
 
   private void check(SourceGroup group, CopiedLog log, StoredOffset stored) {

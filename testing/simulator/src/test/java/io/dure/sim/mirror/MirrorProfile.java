@@ -58,6 +58,7 @@ record MirrorProfile(
         case OFFSET_FOR_LEADER_EPOCH, DESCRIBE_CONFIGS, LIST_GROUPS -> 4;
         case FIND_COORDINATOR -> 3;
         case DESCRIBE_ACLS -> 2;
+        case DESCRIBE_PRODUCERS -> 0;
         default -> -1;
       };
     }

@@ -77,6 +77,7 @@ final class MirrorWorld {
     runFaults();
     catchUp();
     if (!isFinished()) {
+      checkHangingTransaction();
       switchAll();
     }
     checkGrowth();
@@ -206,6 +207,15 @@ final class MirrorWorld {
         "a complete copy has the source's records",
         () -> Contents.difference(expected, found));
     reports.awaitEqual(log);
+  }
+
+  private void checkHangingTransaction() {
+    if (rng.below(3) == 0 && !copies.readOnly().isEmpty()) {
+      CopiedLog log = rng.pick(rng.pick(copies.readOnly()).logs);
+      applications.hang(log.original);
+      reports.awaitHanging(log);
+      applications.endHanging(log.original);
+    }
   }
 
   private void switchAll() {

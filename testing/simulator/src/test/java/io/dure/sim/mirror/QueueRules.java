@@ -95,7 +95,18 @@ final class QueueRules {
   private void checkPromoted(
       Queue queue, CopiedLog log, Optional<Long> stored, SwitchRules.Period period) {
     List<Optional<State>> states = queue.of(log.original).between(period.fromUs(), period.toUs());
-    if (states.getFirst().isEmpty()) {
+    boolean hasNoState =
+        log.topic.original.logs.stream()
+            .flatMap(it -> queue.of(it).between(period.fromUs(), period.toUs()).stream())
+            .allMatch(Optional::isEmpty);
+    if (hasNoState && queue.of(log.original).since(0).stream().anyMatch(Optional::isPresent)) {
+      log.require(
+          stored.isEmpty(),
+          "a promotion keeps no state that the source has deleted",
+          stored::toString);
+      source.coverage.count(Coverage.Case.DELETED_QUEUES);
+    }
+    if (states.contains(Optional.<State>empty())) {
       return;
     }
     long end = log.seal().orElseThrow().end();

@@ -2,6 +2,7 @@ package io.dure.sim.mirror;
 
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.MirrorImage;
+import io.dure.model.MirrorFinding;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.SyncStatus;
@@ -27,6 +28,7 @@ final class ReportRules {
   private final Copies copies;
   private final Coverage coverage;
   private final SimRng rng;
+  private boolean hasHung;
 
   ReportRules(
       FaultyCluster cluster, Brokers brokers, Copies copies, Coverage coverage, SimRng rng) {
@@ -43,6 +45,7 @@ final class ReportRules {
         .mirror()
         .ifPresent(mirror ->
             brokers.running().forEach(it -> it.sim.loop().execute(() -> checkLag(it, mirror))));
+    checkNoneHangs();
     if (rng.below(8) == 0 && !copies.readOnly().isEmpty()) {
       CopiedLog log = rng.pick(rng.pick(copies.readOnly()).logs);
       verify(
@@ -55,6 +58,44 @@ final class ReportRules {
                   "a correct copy is not reported as different",
                   result::toString));
     }
+  }
+
+  /** A truncation can remove a marker, and so leave a transaction that no coordinator had. */
+  private void checkNoneHangs() {
+    for (MirrorFinding found : hanging()) {
+      boolean isIntact =
+          copies.logs().stream()
+              .anyMatch(it ->
+                  concerns(found, it)
+                      && it.original.truncatedUs <= 0
+                      && !it.topic.original.deleted);
+      Rules.require(
+          hasHung || !found.blocking() || !isIntact,
+          "a transaction that its coordinator has does not hang",
+          found::message);
+    }
+  }
+
+  private static boolean concerns(MirrorFinding finding, CopiedLog log) {
+    return finding.name().equals(log.topic.state.name() + "-" + log.id.index());
+  }
+
+  private List<MirrorFinding> hanging() {
+    return brokers.status().stream()
+        .flatMap(it -> it.problemCodes().stream())
+        .filter(it -> it.message().contains("a hanging transaction"))
+        .toList();
+  }
+
+  /** Waits until the status names the hanging transaction of a log, without any promotion. */
+  void awaitHanging(CopiedLog log) {
+    hasHung = true;
+    long offset = log.original.lastStable();
+    cluster.await(
+        () -> "the hanging transaction of %s is reported: %s".formatted(log, brokers.status()),
+        MirrorWorld.TIMEOUT_MS,
+        () -> hanging().stream().anyMatch(it -> concerns(it, log) && it.amount() == offset));
+    coverage.count(Coverage.Case.HANGING_TRANSACTIONS);
   }
 
   static boolean mayDiffer(CopiedLog log) {

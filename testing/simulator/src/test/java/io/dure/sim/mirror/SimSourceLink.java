@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 
@@ -46,7 +47,10 @@ final class SimSourceLink implements SourceLink {
       restarts = connected.computeIfAbsent(connection, _ -> broker.restarts);
       short version =
           (short) Math.min(call.maxVersion(), source.profile.release().maxVersion(call.api()));
-      if (version < call.minVersion()) {
+      if (version < call.minVersion() && call.api() == ApiKeys.LIST_TRANSACTIONS) {
+        source.scheduler.afterUs(1, () -> finish(new SourceResult.Failed<>("not supported")));
+        return;
+      } else if (version < call.minVersion()) {
         throw new Violation("%s does not support %s".formatted(source.profile.release(), call));
       }
       ApiMessage request = ApiMessageType.fromApiKey(call.api().id).newRequest();

@@ -57,6 +57,9 @@ final class SourceAdminApis {
         cluster.queues.describeSettings(result);
         continue;
       }
+      if (resource.resourceType() == ConfigResource.Type.BROKER.id()) {
+        continue; // Its limits are the defaults.
+      }
       if (cluster.permissions.denies(Permission.DESCRIBE_CONFIGS, resource.resourceName())) {
         result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         continue;

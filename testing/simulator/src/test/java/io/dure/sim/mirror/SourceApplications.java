@@ -20,6 +20,9 @@ final class SourceApplications {
   /** A group whose consumer assigns its own partitions, and commits offsets in transactions. */
   static final String MEMBERLESS_GROUP = "memberless";
 
+  /** A producer that no coordinator knows. */
+  static final long HANGING_ID = 6;
+
   private static final List<Long> TRANSACTIONAL_IDS = List.of(1L, 2L, 3L);
   private static final List<Long> OTHER_IDS = List.of(-1L, -1L, 4L, 5L);
   private static final int COORDINATOR_EPOCH = 7;
@@ -90,6 +93,24 @@ final class SourceApplications {
     } else {
       append(log, id, 1 + rng.below(4), isTransactional ? Content.TRANSACTIONAL : Content.PLAIN, 0);
     }
+  }
+
+  /** Leaves a transaction as the only open one of a log, which only an operator ends. */
+  void hang(SourceLog log) {
+    List.copyOf(log.transactions().open().keySet()).forEach(id -> endTransaction(log, id));
+    append(log, HANGING_ID, 1, Content.TRANSACTIONAL, 0);
+  }
+
+  void endHanging(SourceLog log) {
+    endTransaction(log, HANGING_ID);
+  }
+
+  /** Deletes a group's offsets for a topic, so that its application starts again. */
+  void deleteOffsets(SourceTopic topic) {
+    SourceGroup group = source.group(rng.below(3) == 0 ? SHARED_GROUP : groupOf(topic.name));
+    source.log(() -> "deletes the offsets of %s for %s".formatted(group.id, topic.name));
+    group.endTransaction(false);
+    topic.logs.forEach(log -> group.of(log).set(Optional.empty()));
   }
 
   /** Appends a plain batch after a range of offsets that compaction has removed. */

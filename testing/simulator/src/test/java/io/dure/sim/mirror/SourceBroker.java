@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -116,8 +119,15 @@ final class SourceBroker {
           respond.accept(cluster.queues.describeOffsets(it, admin.listGroups()));
       case FindCoordinatorRequestData it -> respond.accept(admin.findCoordinator(it, version));
       case OffsetFetchRequestData it -> respond.accept(admin.fetchOffsets(it, version));
+      case DescribeProducersRequestData it -> respond.accept(transactions().describeProducers(it));
+      case ListTransactionsRequestData it -> respond.accept(transactions().list(it));
+      case DescribeTransactionsRequestData it -> respond.accept(transactions().describe(it));
       default -> throw new Violation("a mirror only reads its source, but it sent " + request);
     }
+  }
+
+  private SourceTransactionApis transactions() {
+    return new SourceTransactionApis(cluster, this);
   }
 
   Lookup find(String topic, int index, int clientEpoch, Permission required) {

@@ -34,6 +34,7 @@ final class SourceFaults {
         (_, log) -> changes.deleteRecords(log, profile.outruns() ? log.end() : log.servedEnd - 20));
     every(2_500, (topic, _) -> changes.addPartition(topic));
     every(2_500, (_, _) -> changes.addTopic());
+    every(2_000, (topic, _) -> applications.deleteOffsets(topic));
     every(1_500, (_, _) -> rng.pick(source.brokers).evictSessions());
     every(
         1_500, (topic, _) -> moveCoordinator(source.group(SourceApplications.groupOf(topic.name))));
@@ -67,6 +68,8 @@ final class SourceFaults {
   void misbehaveOnce() {
     SourceTopic topic = changes.anyTopic();
     SourceLog log = rng.pick(topic.logs);
+    when(rng.below(2) == 0, () -> applications.deleteOffsets(topic));
+    when(rng.below(2) == 0, () -> source.queues.delete(topic));
     when(profile.has(Misbehavior.QUOTAS), () -> throttle(source.brokers.get(log.leader())));
     when(profile.has(Misbehavior.PENDING_OFFSETS), () -> applications.commitSlowly(log));
     when(
@@ -178,6 +181,7 @@ final class SourceFaults {
             case 13 ->
                 when(
                     profile.has(Misbehavior.PENDING_OFFSETS), () -> applications.commitSlowly(log));
+            case 14 -> applications.deleteOffsets(topic);
             default -> {}
           }
         });

@@ -151,6 +151,16 @@ final class SourceQueues {
     }
   }
 
+  /** Stops the workers of a topic's queue, and deletes its state. */
+  void delete(SourceTopic topic) {
+    Queue queue = queues.get(SourceApplications.groupOf(topic.name) + SUFFIX);
+    if (queue != null) {
+      queue.leave();
+      source.log(() -> "deletes the state of " + queue.id);
+      topic.logs.forEach(log -> queue.of(log).set(Optional.empty()));
+    }
+  }
+
   /** Adds the share groups to a broker's list of consumer groups. */
   ListGroupsResponseData addTo(ListGroupsResponseData response) {
     for (Queue queue : queues.values()) {
