@@ -18,6 +18,7 @@ import java.util.OptionalLong;
  */
 final class CombinedWorld {
   private static final int FINAL_REDRIVES = 4;
+  private static final int UNCACHED_RECORDS = 70;
 
   private final Run run;
   private final Profile profile;
@@ -101,7 +102,22 @@ final class CombinedWorld {
     run.pause(500, 1_200);
     run.await(
         "the queue delivers", () -> !profile.has(Feature.QUEUES) || model.queue.hasDeliveredAny());
+    if (profile.has(Feature.QUEUES)) {
+      awaitFailures();
+    }
     new IdleGroup(run, site, model).commit();
+    // Most restore points should have the events so far.
+    arrivedMs = run.rng().chance(800) ? run.wallMs() : arrivedMs;
+  }
+
+  /** Waits for a dead letter, or until the outstanding ones need more than a small cache holds. */
+  private void awaitFailures() {
+    if (acceptsDeadLetters) {
+      run.await("a dead letter is written", () -> !model.queue.letters.all().isEmpty());
+    } else if (profile.hasSmallCache() && profile.tiered().contains(Profile.JOBS)) {
+      var jobs = new Partition(Profile.JOBS, 0);
+      run.await(jobs + " is offloaded", () -> workload.site.localStart(jobs) > UNCACHED_RECORDS);
+    }
   }
 
   private void setAcceptsDeadLetters(boolean accepts) {
@@ -127,7 +143,7 @@ final class CombinedWorld {
       case PROMOTION -> {
         Standby target = standby.orElseThrow();
         arrive(
-            move, target.site, target.promote(workload));
+            move, target.site, target.promote(workload, new IdleGroup(run, workload.site, model)));
       }
       case FAILOVER ->
           arrive(move, standby.orElseThrow().site, standby.orElseThrow().failOver(workload));
@@ -164,15 +180,10 @@ final class CombinedWorld {
     profile.partitions().forEach(new Reader(run, site, model.records)::readAll);
   }
 
-  /** The oldest dead letters have been through the most moves. */
   private void redriveDeadRecords() {
     List<History.RecordId> dead =
         model.queue.checkNoneForgotten().stream().limit(FINAL_REDRIVES).toList();
-    for (History.RecordId id : dead) {
-      run.retry(
-          id + " is redriven",
-          () -> workload.redrives.redrive(model.queue.letters.of(id).getFirst()));
-    }
+    dead.forEach(workload.redrives::redriveDead);
     workload.drain();
     List<History.RecordId> remaining = new ArrayList<>(model.queue.checkNoneForgotten());
     remaining.retainAll(dead);

@@ -1,7 +1,10 @@
 package io.dure.sim.combined;
 
+import io.dure.broker.request.InternalTopics;
 import io.dure.sim.broker.Client;
 import java.util.List;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 
 /** A group without members, whose offset is read only in the next cluster. */
 record IdleGroup(Run run, Site site, Model model) {
@@ -18,6 +21,18 @@ record IdleGroup(Run run, Site site, Model model) {
             new Client(site.brokers)
                 .commitOffset(GROUP, PARTITION.topic(), PARTITION.index(), offset));
     commit.confirm();
+  }
+
+  void delete() {
+    var request = new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP));
+    run.retry(
+        "the idle group is deleted",
+        () ->
+            site.brokers
+                .<DeleteGroupsResponseData>call(
+                    site.brokers.coordinatorOf(InternalTopics.OFFSETS, GROUP), 2, request)
+                .accept(it -> Heartbeats.requireLeft(it.results().iterator().next().errorCode())));
+    model.offsets.onGroupDeleted(GROUP);
   }
 
   void check() {

@@ -6,6 +6,7 @@ import io.dure.controller.api.Command;
 import io.dure.metadata.PartitionImage;
 import io.dure.rpc.AdminRequest;
 import io.dure.runtime.loop.Async;
+import io.dure.sim.queue.History;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.OptionalLong;
 record LocalMoves(Run run, Workload workload, Model model) {
   /** Allows for a restart, an election and the expiry of a lock. */
   private static final long DELIVERY_TIMEOUT_MS = 8_000;
+
+  /** The time in which a record usually leaves the disks. */
+  private static final long OFFLOAD_MS = 1_300;
 
   private Site site() {
     return workload.site;
@@ -69,6 +73,7 @@ record LocalMoves(Run run, Workload workload, Model model) {
                         it -> !it.equals(Profile.RESULTS) || !run.profile().has(Feature.STREAMS))
                     .toList());
     TopicId id = site().idOf(new Partition(name, 0)).topic();
+    model.offsets.onTopicDeleted();
     site()
         .ensure(
             new Command.DeleteTopics(List.of(new Command.TopicRef.ById(id))),
@@ -82,24 +87,40 @@ record LocalMoves(Run run, Workload workload, Model model) {
             site().image().topic(id).isPresent()
                 ? Async.DONE
                 : site().brokers.call(new AdminRequest.RestoreTopic(id, name)).accept(_ -> {}));
-    run.await(name + " exists", () -> site().image().topic(id).isPresent());
+    run.await(
+        "all brokers have " + name,
+        () ->
+            site().brokers.alive().stream()
+                .allMatch(it -> it.view().image().topic(id).isPresent()));
+    model.offsets.onTopicRestored();
     run.coverage().count(Move.UNDELETION);
   }
 
-  /** A new leader must deliver new records, although it cannot read the old pending ones. */
+  /**
+   * A new leader must deliver new records, although it cannot read the old pending ones: reminders,
+   * a record that becomes due, and one that is redriven.
+   */
   void outage() {
     var jobs = new Partition(Profile.JOBS, 0);
     workload.drain();
-    run.await(jobs + " is offloaded", () -> site().localStart(jobs) > 0);
-    NodeId leader = site().awaitLeader(jobs);
+    // With key order, a redriven record could precede any other, because its key is not stored.
+    Optional<History.RecordId> dead =
+        model.queue.checkNoneForgotten().stream()
+            .findFirst()
+            .filter(_ -> !run.profile().queue().keyOrder());
+    long end = model.records.log(jobs).end();
+    long dueMs = run.scheduler().nowMs() + OFFLOAD_MS;
+    run.retry(
+        "a delayed record is written",
+        () -> workload.writer.writeUnrelated(jobs, OptionalLong.of(OFFLOAD_MS)));
+    run.await(jobs + " is offloaded", () -> site().localStart(jobs) > end);
     site().awaitHealthy();
+    NodeId leader = site().awaitLeader(jobs);
     site().log(() -> "loses its store");
     site().store.setFaults(new FaultyStore.Faults(1_000, 0, 0, 0, 2, 0));
     site().restart(leader);
-    // With key order, a record whose key is unknown could precede any other.
-    if (!run.profile().queue().keyOrder()) {
-      run.retry("a record is redriven", () -> workload.redrives.redriveAny(run.rng()));
-    }
+    dead.ifPresent(workload.redrives::redriveDead);
+    run.await("the delayed record is due", () -> run.scheduler().nowMs() > dueMs);
     String value =
         run.retry(
             "a record is written",

@@ -30,6 +30,9 @@ final class OffsetModel {
   private final Run run;
   private final Map<Position, List<Commit>> commits = new LinkedHashMap<>();
 
+  /** The time until which a deleted topic may have been without offsets. */
+  private long hiddenUntilNs;
+
   OffsetModel(Run run) {
     this.run = run;
   }
@@ -42,6 +45,23 @@ final class OffsetModel {
     var commit = new Commit(offset);
     commitsOf(group, partition).add(commit);
     return commit;
+  }
+
+  void onTopicDeleted() {
+    hiddenUntilNs = History.NEVER;
+  }
+
+  void onTopicRestored() {
+    hiddenUntilNs = run.nowNs();
+  }
+
+  /** Returns whether a request at this time may find no offset, because its topic is deleted. */
+  boolean mayBeHidden(long sentNs) {
+    return sentNs < hiddenUntilNs;
+  }
+
+  void onGroupDeleted(String group) {
+    commits.keySet().removeIf(it -> it.group().equals(group));
   }
 
   /** Returns the highest offset whose commit is confirmed, or 0. */

@@ -59,9 +59,13 @@ final class Processor {
   }
 
   private Async<Async.Unit> restart() {
+    long sentNs = run.nowNs();
     return fence()
         .then(_ -> client.fetchOffset(GROUP, jobs.topic(), jobs.index()))
         .accept(offset -> {
+          if (offset == 0 && model.offsets.mayBeHidden(sentNs)) {
+            throw new StepException("the topic may be deleted");
+          }
           model.offsets.check(GROUP, jobs, offset);
           position = OptionalLong.of(offset);
         });

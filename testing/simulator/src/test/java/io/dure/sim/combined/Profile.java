@@ -68,13 +68,14 @@ record Profile(
             new FaultyStore.Faults(
                 rng.pick(List.of(0, 0, 5)), 0, 0, 0, rng.pick(List.of(2L, 10L)), 0));
     boolean hasRemoteJobs = features.contains(TIERING) && !compacted.contains(JOBS);
+    QueueProfile queue = pickQueue(rng, features.contains(TRANSACTIONS), compacted.contains(JOBS));
     return new Profile(
         features,
         pickMoves(rng, features, hasRemoteJobs),
         compacted,
-        pickQueue(rng, features.contains(TRANSACTIONS), compacted.contains(JOBS)),
+        queue,
         backup,
-        rng.chance(250));
+        rng.chance(queue.breaksDeadLetters() ? 500 : 100));
   }
 
   private static List<Move> pickMoves(SimRng rng, Set<Feature> features, boolean hasRemoteJobs) {

@@ -18,7 +18,12 @@ record Redrives(Run run, Site site, QueueModel model) {
     return letters.isEmpty() ? Async.DONE : redrive(rng.pick(letters));
   }
 
-  Async<Async.Unit> redrive(DeadLetterModel.Letter letter) {
+  /** Redrives a record by its oldest dead letter, which has been through the most moves. */
+  void redriveDead(History.RecordId id) {
+    run.retry(id + " is redriven", () -> redrive(model.letters.of(id).getFirst()));
+  }
+
+  private Async<Async.Unit> redrive(DeadLetterModel.Letter letter) {
     History.RecordId id = letter.record();
     SimNode node = site.brokers.any().orElseThrow(() -> new StepException("no broker")).sim();
     History.Call call = run.history().begin(node, "the operator");

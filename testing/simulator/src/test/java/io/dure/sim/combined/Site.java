@@ -26,6 +26,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceLink;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.settings.NodeSettings;
@@ -41,15 +42,14 @@ import io.dure.sim.broker.ObservedLogs;
 import io.dure.sim.broker.RecordLog;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -73,7 +73,8 @@ final class Site {
   private final Map<String, TopicId> topicIds = new HashMap<>();
 
   private final Set<TopicId> internalIds = new HashSet<>();
-  private final NavigableMap<Long, Long> pointsStoredNs = new TreeMap<>();
+  private final Set<SourceLink.Channel> blockedChannels = EnumSet.noneOf(SourceLink.Channel.class);
+  private final Map<Long, Long> pointsStoredNs = new HashMap<>();
   private ClusterImage image = ClusterImage.EMPTY;
   private boolean isDestroyed;
 
@@ -131,7 +132,10 @@ final class Site {
     return List.of(
         new ShareFeature(services, handlers),
         new MirrorFeature(
-            services, handlers, (_, _) -> new SiteLink(run, source.orElseThrow()), TIMING),
+            services,
+            handlers,
+            (_, _) -> new SiteLink(run, source.orElseThrow(), blockedChannels),
+            TIMING),
         new BackupFeature(
             services,
             handlers,
@@ -248,6 +252,12 @@ final class Site {
     if (rng.below(3) == 0) {
       run.scheduler().afterMs(rng.between(0, ms), () -> crash(rng.pick(nodes())));
     }
+  }
+
+  /** Makes the further requests of a mirror on this channel fail. */
+  void block(SourceLink.Channel channel) {
+    log(() -> "loses the connections for " + channel);
+    blockedChannels.add(channel);
   }
 
   void awaitHealthy() {

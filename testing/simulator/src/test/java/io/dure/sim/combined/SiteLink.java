@@ -3,13 +3,18 @@ package io.dure.sim.combined;
 import io.dure.base.Endpoint;
 import io.dure.mirror.link.SourceLink;
 import io.dure.mirror.link.SourceResult;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The link from a broker of a standby to the request handlers of its source. */
-record SiteLink(Run run, Site source) implements SourceLink {
-  static final String CLIENT_ID = "dure-mirror";
+/**
+ * The link from a broker of a standby to the request handlers of its source.
+ *
+ * @param blocked the channels whose requests currently fail
+ */
+record SiteLink(Run run, Site source, Set<Channel> blocked) implements SourceLink {
+  private static final String CLIENT_ID = "dure-mirror";
 
   @Override
   public void send(
@@ -23,7 +28,7 @@ record SiteLink(Run run, Site source) implements SourceLink {
     source
         .brokers
         .<ApiMessage>call(
-            source.brokerAt(broker),
+            source.brokerAt(broker).filter(_ -> !blocked.contains(channel)),
             new Connections(run, CLIENT_ID),
             call.timeoutMs(),
             version,

@@ -1,6 +1,7 @@
 package io.dure.sim.combined;
 
 import io.dure.metadata.MirrorImage;
+import io.dure.mirror.link.SourceLink;
 import io.dure.model.MirrorOptions;
 import io.dure.model.MirrorSource;
 import io.dure.rpc.MirrorAdminRequest;
@@ -51,8 +52,13 @@ final class Standby {
   }
 
   /** Stops the applications and promotes the copy, which must lose nothing. */
-  Cut promote(Workload workload) {
+  Cut promote(Workload workload, IdleGroup idle) {
     awaitOffloading();
+    if (run.rng().chance(400)) {
+      awaitCopy();
+      idle.delete();
+      run.coverage().count(Coverage.Case.GROUPS_DELETED_ON_THE_SOURCE);
+    }
     workload.close();
     source.mayCrashWithin(300);
     Map<Partition, Long> ends = switchOver(false);
@@ -65,7 +71,12 @@ final class Standby {
     awaitOffloading();
     long sinceNs = awaitCopy();
     site.mayCrashWithin(100);
-    run.pause(0, 400);
+    run.pause(0, 300);
+    if (run.rng().chance(700)) {
+      // The records fall behind the positions of the groups, or the reverse.
+      site.block(run.rng().chance(750) ? SourceLink.Channel.COPY : SourceLink.Channel.METADATA);
+      run.pause(100, 700);
+    }
     workload.destroy();
     return new Cut(switchOver(true), sinceNs, run.nowNs(), false);
   }

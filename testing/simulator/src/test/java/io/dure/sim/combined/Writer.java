@@ -38,7 +38,7 @@ final class Writer {
   void start(Tasks tasks) {
     tasks.repeat("the writer", 160, this::writeBatch);
     if (run.profile().has(Feature.TRANSACTIONS)) {
-      tasks.repeat("the transactional writer", 240, this::writeTransaction);
+      tasks.repeat("the transactional writer", 140, this::writeTransaction);
     }
   }
 
@@ -84,8 +84,15 @@ final class Writer {
                     it ->
                         client.produce(
                             it.topic(), site.idOf(it), randomBatch(values), Optional.of(current)))
+                .then(_ -> work())
                 .then(_ -> end(current, values)))
         .accept(it -> producer = Optional.of(it));
+  }
+
+  /** Keeps a transaction open for a while, so that a move may divide it. */
+  private Async<Async.Unit> work() {
+    return (done, _) ->
+        run.scheduler().afterMs(rng.between(0, 150), () -> done.accept(Async.Unit.UNIT));
   }
 
   private Async<Client.Producer> end(Client.Producer current, List<String> values) {
