@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
  * The features, moves and settings of one run.
  *
  * @param compacted the topics that are compacted. With tiering, all others are tiered
- * @param hasSmallCache whether a broker can keep only a few chunks that it has read from the store
+ * @param hasSmallCache whether a broker can keep only a few chunks that it has read from the store.
+ *     It then serves them too slowly for a standby to catch up
  */
 record Profile(
     Set<Feature> features,
@@ -75,7 +76,7 @@ record Profile(
         compacted,
         queue,
         backup,
-        rng.chance(queue.breaksDeadLetters() ? 500 : 100));
+        rng.chance(queue.breaksDeadLetters() ? 900 : 100) && !features.contains(MIRRORS));
   }
 
   private static List<Move> pickMoves(SimRng rng, Set<Feature> features, boolean hasRemoteJobs) {
