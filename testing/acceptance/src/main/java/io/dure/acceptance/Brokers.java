@@ -24,7 +24,9 @@ import org.apache.kafka.clients.admin.TopicDescription;
  */
 public final class Brokers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final List<String> WRAPPER =
+
+  /** Starts a broker in its own session, with the keys of the S3 server. */
+  public static final List<String> WRAPPER =
       Stream.concat(Stream.of("setsid", "env"), S3Server.ENVIRONMENT.stream()).toList();
 
   private final int count;

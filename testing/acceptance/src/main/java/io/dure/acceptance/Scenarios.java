@@ -1,6 +1,7 @@
 package io.dure.acceptance;
 
 import io.dure.acceptance.chain.ChainScenario;
+import io.dure.acceptance.combined.CombinedScenario;
 import io.dure.acceptance.connect.ConnectScenario;
 import io.dure.acceptance.damage.DamageScenario;
 import io.dure.acceptance.hundred.LargeGroupScenario;
@@ -41,7 +42,8 @@ final class Scenarios {
           new VersionsScenario(),
           new AclsScenario(),
           new DamageScenario(),
-          new UpgradeScenario());
+          new UpgradeScenario(),
+          new CombinedScenario());
 
   private Scenarios() {}
 

@@ -14,8 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -46,20 +49,39 @@ final class Application {
 
   private final ScenarioContext context;
   private final Checks checks;
-  private final Brokers brokers;
+  private final String bootstrap;
+  private final int replicas;
+  private final Map<String, Object> security;
   private final Progress progress;
   private final List<String> output = new CopyOnWriteArrayList<>();
 
   /** Creates the input and output topics. */
   Application(ScenarioContext context, Brokers brokers) throws Exception {
+    this(context, createTopics(brokers), brokers.count(), Map.of());
+  }
+
+  /**
+   * Uses topics that exist.
+   *
+   * @param security the settings with which clients authenticate
+   */
+  Application(
+      ScenarioContext context, String bootstrap, int replicas, Map<String, Object> security) {
     this.context = context;
     this.checks = context.checks();
-    this.brokers = brokers;
+    this.bootstrap = bootstrap;
+    this.replicas = replicas;
+    this.security = security;
+    this.progress = context.register(new Progress(bootstrap, security));
+  }
+
+  /** Returns the address of the brokers. */
+  private static String createTopics(Brokers brokers) throws Exception {
     try (Admin admin = Clients.admin(brokers.bootstrap())) {
       Clients.create(admin, Topology.PARTITIONS, brokers.count(), Topology.INPUTS);
       Clients.create(admin, Topology.PARTITIONS, brokers.count(), Topology.OUTPUTS);
     }
-    this.progress = context.register(new Progress(brokers.bootstrap()));
+    return brokers.bootstrap();
   }
 
   Progress progress() {
@@ -80,9 +102,10 @@ final class Application {
   Child start(String name, String state, Release release, List<String> settings)
       throws IOException {
     var args = new ArrayList<String>();
-    args.add(brokers.bootstrap());
+    args.add(bootstrap);
     args.add(state(state).toString());
-    args.add("replication.factor=" + brokers.count());
+    args.add("replication.factor=" + replicas);
+    security.forEach((key, value) -> args.add(key + "=" + value));
     args.addAll(settings);
     return context.register(
         Child.start(
@@ -132,6 +155,18 @@ final class Application {
     return output.stream().filter(line -> !line.contains(": " + Queries.ANSWER)).toList();
   }
 
+  /** Returns those of the inputs that the cluster does not have. */
+  List<Inputs.Input> missing(Inputs inputs) throws Exception {
+    Set<Inputs.Input> present = new HashSet<>();
+    for (String topic : Topology.INPUTS) {
+      var partitions = Clients.partitions(topic, Topology.PARTITIONS);
+      for (var it : Clients.readAll(bootstrap, security, partitions, TIMEOUT)) {
+        present.add(new Inputs.Input(topic, it.key(), it.value(), it.timestamp()));
+      }
+    }
+    return inputs.all().stream().filter(it -> !present.contains(it)).toList();
+  }
+
   /** Waits until there are as many results as the inputs cause in that number of rounds. */
   void awaitResults(Inputs inputs, int rounds) throws Exception {
     int counts = inputs.words() * rounds;
@@ -147,7 +182,7 @@ final class Application {
 
   /** Checks that the output is exactly that of the inputs, repeated once per round. */
   void compare(Inputs inputs, int rounds) throws Exception {
-    Outputs outputs = Outputs.read(brokers.bootstrap());
+    Outputs outputs = Outputs.read(bootstrap, security);
     String times = rounds == 1 ? "" : ", " + rounds + " times";
     checkEmpty(
         outputs.wrongCounts(inputs.counts(), rounds),

@@ -20,6 +20,7 @@ final class Feed implements AutoCloseable {
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final Thread thread = new Thread(this::run, "feed");
+  private volatile boolean isStopped;
 
   Feed(String bootstrap, List<Inputs.Input> inputs, int perSecond, Map<String, Object> settings) {
     this.inputs = inputs;
@@ -32,7 +33,7 @@ final class Feed implements AutoCloseable {
   private void run() {
     long startNs = System.nanoTime();
     int sent = 0;
-    while (sent < inputs.size() && !Thread.currentThread().isInterrupted()) {
+    while (sent < inputs.size() && !isStopped && !Thread.currentThread().isInterrupted()) {
       long due = (System.nanoTime() - startNs) * perSecond / 1_000_000_000L;
       for (; sent < Math.min(due, inputs.size()); sent++) {
         Inputs.Input in = inputs.get(sent);
@@ -71,6 +72,13 @@ final class Feed implements AutoCloseable {
   /** Returns the first send error, or an empty string if there was none. */
   String firstError() {
     return firstError.get();
+  }
+
+  /** Sends no further inputs, and waits for the responses to the others. */
+  void stop() throws InterruptedException {
+    isStopped = true;
+    thread.join();
+    producer.close();
   }
 
   @Override

@@ -16,10 +16,14 @@ final class Outputs {
 
   /** Reads the output topics from the beginning to their current end. */
   static Outputs read(String bootstrap) throws Exception {
+    return read(bootstrap, Map.of());
+  }
+
+  static Outputs read(String bootstrap, Map<String, Object> security) throws Exception {
     var partitions = new ArrayList<TopicPartition>();
     Topology.OUTPUTS.forEach(t -> partitions.addAll(Clients.partitions(t, Topology.PARTITIONS)));
     var outputs = new Outputs();
-    Clients.readAll(bootstrap, partitions, Duration.ofSeconds(60)).forEach(outputs::take);
+    Clients.readAll(bootstrap, security, partitions, Duration.ofSeconds(60)).forEach(outputs::take);
     return outputs;
   }
 

@@ -18,7 +18,11 @@ final class Progress implements AutoCloseable {
   private volatile boolean closed;
 
   Progress(String bootstrap) {
-    consumer = Clients.consumer(bootstrap, Map.of());
+    this(bootstrap, Map.of());
+  }
+
+  Progress(String bootstrap, Map<String, Object> security) {
+    consumer = Clients.consumer(bootstrap, security);
     var partitions = new ArrayList<TopicPartition>();
     Topology.OUTPUTS.forEach(t -> partitions.addAll(Clients.partitions(t, Topology.PARTITIONS)));
     consumer.assign(partitions);

@@ -6,7 +6,6 @@ import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
 import io.dure.acceptance.Checks;
 import io.dure.acceptance.Child;
-import io.dure.acceptance.Clients;
 import io.dure.acceptance.Scenario;
 import io.dure.acceptance.ScenarioContext;
 import io.dure.s3.S3Server;
@@ -15,10 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Runs a Kafka Streams application with exactly_once_v2 while its cluster is backed up to S3 and
@@ -69,7 +66,7 @@ public final class RestoredStreamsScenario implements Scenario {
 
       var application = new Application(context, brokers);
       int restored = Outputs.read(brokers.bootstrap()).counts();
-      List<Inputs.Input> missing = missingInputs(brokers);
+      List<Inputs.Input> missing = application.missing(inputs);
       checks.check(
           restored > 0 && restored < inputs.words() && !missing.isEmpty(),
           "the point is from the middle of the work",
@@ -142,18 +139,6 @@ public final class RestoredStreamsScenario implements Scenario {
           Application.TIMEOUT,
           () -> progress.counts() >= counts,
           progress::toString);
-    }
-
-    /** Returns the inputs that were sent after the point or never, as their source would. */
-    private List<Inputs.Input> missingInputs(Brokers brokers) throws Exception {
-      Set<Inputs.Input> present = new HashSet<>();
-      for (String topic : Topology.INPUTS) {
-        var partitions = Clients.partitions(topic, Topology.PARTITIONS);
-        for (var it : Clients.readAll(brokers.bootstrap(), partitions, Application.TIMEOUT)) {
-          present.add(new Inputs.Input(topic, it.key(), it.value(), it.timestamp()));
-        }
-      }
-      return inputs.all().stream().filter(it -> !present.contains(it)).toList();
     }
 
     /** Runs {@code dure backup}, and returns its result. */
