@@ -37,7 +37,9 @@ class MirrorRulesIT {
       pair.source.write("a", "b");
       pair.source.ok("group reset shop --create --topic orders --to 2");
       pair.mirror(2);
-      assertThat(pair.target.read("shop")).isEmpty();
+      ShareQueue.until(
+          "the offset to be copied",
+          () -> pair.target.run("group export shop").out().contains("orders,0,2"));
 
       // A topic with this name is never copied, however soon the mirror notices it.
       pair.target.ok("topic create invoices");
@@ -46,7 +48,7 @@ class MirrorRulesIT {
       assertThat(verification.status()).isEqualTo(1);
       assertThat(verification.out()).contains("not compared: Topic 'invoices'");
 
-      pair.source.ok("group delete shop --yes");
+      pair.source.ok("group delete shop");
       pair.target.ok("mirror promote old --yes --topics orders");
       assertThat(pair.target.read("shop")).containsExactly("0=a", "1=b");
     }

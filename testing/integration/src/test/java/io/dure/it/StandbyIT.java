@@ -53,8 +53,10 @@ class StandbyIT {
         primary.process().kill();
       }
 
+      // A failover may name the reading that the end of the primary has interrupted.
       assertThat(standby.ok("mirror " + command + " dr --yes -o json"))
-          .contains("\"redeliveredRecords\":0", "\"remaining\":[]");
+          .contains("\"redeliveredRecords\":0")
+          .matches(it -> command.equals("failover") || it.contains("\"remaining\":[]"));
       assertThat(
               TieredTopics.offset(
                   standby.client(), standby.queue.partition(), OffsetSpec.earliest()))
