@@ -23,7 +23,6 @@ record Run(
     StoreContents store,
     History history,
     Coverage coverage) {
-  static final long TIMEOUT_MS = 15_000;
   private static final long POLL_MS = 10;
   private static final long RETRY_MS = 50;
 
@@ -40,6 +39,11 @@ record Run(
         new Coverage());
   }
 
+  /** Returns the time in which any step must succeed. Readers evict each other in a small cache. */
+  long timeoutMs() {
+    return profile.hasSmallCache() ? 60_000 : 15_000;
+  }
+
   long wallMs() {
     return History.WALL_ORIGIN_MS + scheduler.nowMs();
   }
@@ -54,7 +58,7 @@ record Run(
   }
 
   void await(String what, BooleanSupplier condition) {
-    await(() -> what, TIMEOUT_MS, condition);
+    await(() -> what, timeoutMs(), condition);
   }
 
   void await(Supplier<String> what, long limitMs, BooleanSupplier condition) {
@@ -72,7 +76,7 @@ record Run(
 
   /** Repeats a step until its result satisfies a condition. */
   <T> T poll(String what, Supplier<Async<T>> step, Predicate<T> condition) {
-    long untilMs = scheduler.nowMs() + TIMEOUT_MS;
+    long untilMs = scheduler.nowMs() + timeoutMs();
     while (true) {
       List<T> results = new ArrayList<>();
       List<String> failures = new ArrayList<>();

@@ -276,7 +276,7 @@ final class Site {
     long[] dueMs = {0};
     run.await(
         () -> command + ": " + results.stream().distinct().toList(),
-        Run.TIMEOUT_MS,
+        run.timeoutMs(),
         () -> {
           boolean isDone = condition.test(image.forClients());
           if (!isDone && run.scheduler().nowMs() >= dueMs[0] && send(command, results::add)) {
