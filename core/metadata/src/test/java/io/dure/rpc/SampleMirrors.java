@@ -112,7 +112,8 @@ public final class SampleMirrors {
             Optional.empty(),
             900,
             50,
-            List.of());
+            List.of(),
+            Optional.of(0L));
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 
@@ -128,7 +129,8 @@ public final class SampleMirrors {
             Optional.of(problem),
             900,
             0,
-            List.of());
+            List.of(),
+            Optional.of(0L));
     return partition(index, Optional.of(progress), Optional.empty(), Optional.empty());
   }
 

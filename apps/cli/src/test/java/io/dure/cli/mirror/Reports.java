@@ -105,6 +105,7 @@ final class Reports {
             problem,
             0,
             1_024,
-            List.of()));
+            List.of(),
+            Optional.empty()));
   }
 }

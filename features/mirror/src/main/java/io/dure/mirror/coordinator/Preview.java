@@ -108,7 +108,9 @@ public final class Preview {
     for (SourcePartition partition : group.lags().keySet()) {
       SourceRange range = ranges.get(partition);
       if (range != null) {
-        var copy = new CopyRange(range.start(), range.highWatermark(), range.highWatermark());
+        var copy =
+            new CopyRange(
+                range.start(), range.highWatermark(), range.highWatermark(), range.highWatermark());
         transfers.put(partition, QueueTransfer.of(group, partition, copy, true, Optional.empty()));
       }
     }

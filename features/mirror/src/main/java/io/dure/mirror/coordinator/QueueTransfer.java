@@ -1,6 +1,9 @@
 package io.dure.mirror.coordinator;
 
 import io.dure.base.TopicId;
+import io.dure.config.ShareGroupKeys;
+import io.dure.mirror.link.SourceResult;
+import io.dure.mirror.source.CopiedGroupSettings;
 import io.dure.mirror.source.SourcePartition;
 import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
@@ -37,17 +40,19 @@ record QueueTransfer(DeliveryState state, long repeated) {
         isSwitching && group.hasDrained(partition)
             ? copy.end()
             : Objects.requireNonNull(group.committed().get(partition)).offset();
+    // A failover aborts the open transactions, whose records such a group must then never receive.
+    long end = offered.isPresent() && mayReadCommitted(group) ? copy.lastStable() : copy.end();
     DeliveryState bare = DeliveryState.at(Math.min(start, copy.end()));
     DeliveryState state =
         offered
             .map(OfferedState::state)
             .or(() -> origin.map(bare::leaving))
-            .map(it -> StateTransfer.cut(it, copy.end(), DeliveryState.MAX_BYTES))
+            .map(it -> StateTransfer.cut(it, end, DeliveryState.MAX_BYTES))
             .orElse(bare);
     Long lag = group.lags().get(partition);
     boolean isWhole =
         offered
-            .filter(it -> it.isWhole() && endOf(state) == Math.min(endOf(it.state()), copy.end()))
+            .filter(it -> it.isWhole() && endOf(state) == Math.min(endOf(it.state()), end))
             .isPresent();
     if (isWhole || lag == null) {
       return new QueueTransfer(state, 0);
@@ -55,6 +60,12 @@ record QueueTransfer(DeliveryState state, long repeated) {
     long lost = copy.sourceEnd() - Math.max(0, lag) - state.completedOffsets();
     long uncovered = copy.end() - Math.max(copy.start(), endOf(state));
     return new QueueTransfer(state, Math.max(0, Math.min(lost, uncovered)));
+  }
+
+  private static boolean mayReadCommitted(SourceGroups.Positions group) {
+    return !(group.settings() instanceof SourceResult.Ok<CopiedGroupSettings>(var settings))
+        || ShareGroupKeys.READ_COMMITTED.equals(
+            settings.values().get(ShareGroupKeys.ISOLATION_LEVEL.key()));
   }
 
   private static long endOf(DeliveryState state) {

@@ -246,7 +246,8 @@ final class Route {
         Stream.concat(
                 copy.state().skipped().map(this::finding).stream(),
                 copier.formerlyCompactedEnd().map(this::compacted).stream())
-            .toList());
+            .toList(),
+        Optional.of(copy.lastStable()));
   }
 
   private MirrorFinding compacted(long end) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** The transactions that are open at the end of a copy. */
 final class CopiedTransactions {
@@ -43,6 +44,11 @@ final class CopiedTransactions {
     return BatchFormat.isControl(batches, at)
         && BatchFormat.count(batches, at) == 0
         && byProducer.containsKey(BatchFormat.producerId(batches, at));
+  }
+
+  /** Returns the offset at which the oldest transaction begins. */
+  OptionalLong firstOffset() {
+    return byProducer.values().stream().mapToLong(OpenTransaction::firstOffset).min();
   }
 
   int count() {

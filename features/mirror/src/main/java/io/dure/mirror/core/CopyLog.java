@@ -12,6 +12,12 @@ final class CopyLog {
   private long durableStart;
   private long committed;
   private long end;
+  private long lastStable;
+
+  /** The last stable offset once the log is committed up to {@link #stableOnceEnd}. */
+  private long nextStable;
+
+  private long stableOnceEnd;
   private Optional<LastBatch> last = Optional.empty();
 
   void reset(
@@ -23,10 +29,27 @@ final class CopyLog {
     start = logStart;
     end = logEnd;
     transactions = new CopiedTransactions(open);
+    lastStable = stableAtEnd();
+    nextStable = lastStable;
+    stableOnceEnd = end;
   }
 
   void onCommitted(long committedEnd) {
     committed = Math.max(committed, committedEnd);
+    if (committed >= stableOnceEnd) {
+      lastStable = nextStable;
+      nextStable = stableAtEnd();
+      stableOnceEnd = end;
+    }
+  }
+
+  /** Returns the last stable offset, for which a marker counts only once it is committed. */
+  long lastStable() {
+    return Math.min(committed, isCommitted() ? stableAtEnd() : lastStable);
+  }
+
+  private long stableAtEnd() {
+    return transactions.firstOffset().orElse(end);
   }
 
   void onTrimmed(long offset) {

@@ -273,6 +273,11 @@ public final class PartitionCopy {
     return log.committed();
   }
 
+  /** Returns an offset below which a failover aborts no record. */
+  public long lastStable() {
+    return log.lastStable();
+  }
+
   public long end() {
     return log.end();
   }

@@ -79,6 +79,9 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   /** The ends of the copies that are behind the source. */
   final Map<SourcePartition, Long> behind = new HashMap<>();
 
+  /** The first offsets of the transactions that are open in the copies. */
+  final Map<SourcePartition, Long> openSince = new HashMap<>();
+
   /** Is called for each request before its delivery, and returns whether it is lost. */
   Predicate<TypedRequest<?>> loses = _ -> false;
 
@@ -240,7 +243,17 @@ final class MirrorFixture implements Cluster, BrokerRequests {
       progress.put(
           it.id(),
           new CopyProgress(
-              0, end(it), sourceEnd, none, none, none, Optional.empty(), 0, 0, List.of()));
+              0,
+              end(it),
+              sourceEnd,
+              none,
+              none,
+              none,
+              Optional.empty(),
+              0,
+              0,
+              List.of(),
+              Optional.of(openSince.getOrDefault(it.source(), end(it)))));
     }
     return new MirrorRequest.DescribeCopies.Response(progress);
   }

@@ -129,6 +129,18 @@ class QueueStateCopyTest {
   }
 
   @Test
+  void stateOfAReadCommittedQueueEndsBeforeATransactionThatAFailoverWouldAbort() {
+    offer(state(100, 1, 45));
+    node.behind.put(JOBS, 50L);
+    node.openSince.put(JOBS, 40L);
+    assertThat(copied()).as("read_uncommitted").isEqualTo(state(50, 1, 45));
+    source.groupSettings.put(
+        GROUP, Map.of("share.isolation.level", new Source.SettingValue("read_committed", true)));
+    assertThat(copied()).isEqualTo(state(40, 1));
+    assertThat(node.status().problems()).isEmpty();
+  }
+
+  @Test
   void queueWithAReminderIsPromotedWithoutAFinding() {
     offer(state(100, 1));
     node.loop.advance(100);

@@ -84,7 +84,8 @@ class PromotionTest {
           MirroredPartition.INITIAL.with(
               new CopySeal(sealStep, start, end, none, -1, List.of(), 0, closed));
       var progress =
-          new CopyProgress(start, end, none, none, none, none, Optional.empty(), 0, 0, ofLeader);
+          new CopyProgress(
+              start, end, none, none, none, none, Optional.empty(), 0, 0, ofLeader, none);
       var partition =
           new SwitchReadings.Partition(
               "orders",
