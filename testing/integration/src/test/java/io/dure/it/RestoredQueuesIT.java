@@ -86,10 +86,11 @@ class RestoredQueuesIT {
   private static void restore(QueueBroker broker, String point, boolean selectsTopics)
       throws Exception {
     if (selectsTopics) {
-      broker.ok("backup restore --topic billing --topic dlq.billing " + point);
-      broker.ok(CREATE); // selected topics come without the settings of their groups
+      assertThat(broker.ok("backup restore --topic billing --topic dlq.billing " + point))
+          .contains("Queue 'billing' is restored without its settings");
+      broker.ok(CREATE);
     } else {
-      broker.ok("backup restore " + point);
+      assertThat(broker.ok("backup restore " + point)).doesNotContain("Queue");
     }
   }
 

@@ -86,6 +86,7 @@ final class BackupRestoreCommand extends BackupClient {
   boolean cancel;
 
   private final RestoreGaps gaps = new RestoreGaps(this);
+  private List<String> plannedNotices = List.of();
 
   @Override
   public Integer call() throws Exception {
@@ -154,7 +155,8 @@ final class BackupRestoreCommand extends BackupClient {
     if (!applied.equals(options)) {
       show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
     }
-    plan.notices().forEach(it -> show("notice", it));
+    plannedNotices = plan.notices();
+    plannedNotices.forEach(it -> show("notice", it));
     gaps.search(point, applied);
     gaps.show();
     Optional<String> obstacle = gaps.obstacle(acceptGaps);
@@ -214,6 +216,10 @@ final class BackupRestoreCommand extends BackupClient {
           gaps.acceptBorrowed(ended, admin);
         }
       }
+      // Some become known only when the groups are read.
+      ended.notices().stream()
+          .filter(it -> !plannedNotices.contains(it) && !gaps.notices().contains(it))
+          .forEach(it -> show("notice", it));
       String omitted =
           ended.gaps().isEmpty() ? "" : " with " + Plural.count(ended.gaps().size(), "gap");
       cluster.print(ended, "restored point " + ended.from().name() + omitted);

@@ -62,6 +62,7 @@ public final class GroupRestore {
   private final Downloads downloads;
   private final UUID restore;
   private final List<SourcePartition> shards;
+  private final Set<String> withoutSettings;
   private final Map<TopicId, TopicCopy> bySourceId = new HashMap<>();
   private final Map<String, TopicCopy> byStorageName = new HashMap<>();
   private final Set<String> notices = new LinkedHashSet<>();
@@ -74,6 +75,7 @@ public final class GroupRestore {
     this.services = services;
     this.restore = restore;
     this.shards = plan.offsetPartitions();
+    this.withoutSettings = plan.groupsWithoutSettings(services.image());
     plan.topics().forEach(it -> bySourceId.put(it.sourceId(), it));
     for (RestorePoint.Topic topic : plan.opened().point().topics()) {
       Optional.ofNullable(bySourceId.get(topic.id()))
@@ -93,7 +95,7 @@ public final class GroupRestore {
   private Async<Unit> announce() {
     List<String> listed = new ArrayList<>(notices.stream().limit(MAX_NOTICES).toList());
     if (notices.size() > MAX_NOTICES) {
-      listed.add("Further queues deliver completed records again.");
+      listed.add("Further queues lack their settings, or deliver completed records again.");
     }
     return listed.isEmpty()
         ? Async.DONE
@@ -215,7 +217,7 @@ public final class GroupRestore {
     });
     List<RestoreGroup> requests = new ArrayList<>();
     groups.forEach((group, offsets) -> add(requests, group, offsets));
-    List<String> repetitions = new ArrayList<>();
+    List<String> losses = new ArrayList<>();
     positions
         .deliveryStates(
             id -> Optional.ofNullable(bySourceId.get(id)).map(TopicCopy::partitions).orElse(0))
@@ -224,9 +226,9 @@ public final class GroupRestore {
           states.forEach((id, state) ->
               queue.add(Objects.requireNonNull(bySourceId.get(id.topic())), id.index(), state));
           requests.addAll(queue.requests(restore));
-          queue.notice().ifPresent(repetitions::add);
+          losses.addAll(queue.notices(withoutSettings.contains(group)));
         });
-    return new Prepared(requests, repetitions);
+    return new Prepared(requests, losses);
   }
 
   private void add(

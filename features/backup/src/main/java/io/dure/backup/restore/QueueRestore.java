@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -68,16 +67,25 @@ final class QueueRestore {
     return requests;
   }
 
-  /** Says how many completed records the queue delivers again, unless there are none. */
-  Optional<String> notice() {
-    String cause =
-        isUpgraded
-            ? "a partition's state is too large or invalid"
-            : "the upgrade from release 0.2.0 is not finalized";
-    return Optional.of(repeatedOffsets)
-        .filter(it -> it > 0)
-        .map(it ->
-            "Queue '%.200s' delivers up to %d of its completed records again, because %s."
-                .formatted(PrintableText.escape(group), it, cause));
+  /** Says what the restored queue does differently from the original. */
+  List<String> notices(boolean lacksSettings) {
+    String name = "Queue '%.200s'".formatted(PrintableText.escape(group));
+    List<String> notices = new ArrayList<>();
+    if (repeatedOffsets > 0) {
+      String cause =
+          isUpgraded
+              ? "a partition's state is too large or invalid"
+              : "the upgrade from release 0.2.0 is not finalized";
+      notices.add(
+          "%s delivers up to %d of its completed records again, because %s."
+              .formatted(name, repeatedOffsets, cause));
+    }
+    if (lacksSettings && !parts.isEmpty()) {
+      notices.add(
+          name
+              + " is restored without its settings, such as key order and the dead-letter topic."
+              + " Repeat its queue create before you start the workers.");
+    }
+    return notices;
   }
 }

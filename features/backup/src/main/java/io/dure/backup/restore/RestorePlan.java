@@ -17,6 +17,7 @@ import io.dure.config.Setting;
 import io.dure.config.Settings;
 import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
@@ -33,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +131,23 @@ public record RestorePlan(
     return offsets.stream()
         .flatMap(it -> Objects.requireNonNull(partitions.get(it.id())).stream())
         .toList();
+  }
+
+  /** Returns the groups that have a setting in the point which they will lack in this cluster. */
+  Set<String> groupsWithoutSettings(ClusterImage image) {
+    Set<String> groups = new HashSet<>();
+    for (ByteBuffer each : metadata.isEmpty() ? opened.point().records() : List.<ByteBuffer>of()) {
+      try {
+        if (decode(each.duplicate()) instanceof MetadataRecord.ConfigChanged change
+            && change.resource().kind() == ConfigResource.Kind.GROUP
+            && !image.configs().of(change.resource()).containsKey(change.key())) {
+          groups.add(change.resource().name());
+        }
+      } catch (MetadataFormatException _) {
+        // Metadata that is not restored must not prevent the restore.
+      }
+    }
+    return groups;
   }
 
   /** Returns the topic with the tiered records that need not be copied. */
