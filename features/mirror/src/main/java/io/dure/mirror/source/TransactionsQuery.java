@@ -90,7 +90,7 @@ final class TransactionsQuery {
           .add(partition.index());
     }
     var request = new DescribeProducersRequestData();
-    topics.values().forEach(request.topics()::add);
+    request.topics().addAll(topics.values());
     return request;
   }
 

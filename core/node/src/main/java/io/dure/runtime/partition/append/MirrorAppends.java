@@ -5,10 +5,10 @@ import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchFormat;
+import io.dure.metadata.backup.RemoteRange;
 import io.dure.model.CopySeal;
 import io.dure.runtime.partition.api.CopiedLogs;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
-import io.dure.runtime.partition.read.TieredLog;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,6 +30,7 @@ public final class MirrorAppends {
 
   public CopiedLogs.Tail tail() {
     PartitionLog log = host.log();
+    RemoteRange remote = host.services().metadata().image().backup().remoteOf(host.id());
     List<CopySeal.OpenTransaction> open =
         log.producers().states().stream()
             .filter(it -> it.txnFirstOffset() >= 0)
@@ -37,7 +38,7 @@ public final class MirrorAppends {
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
     return new CopiedLogs.Tail(
-        TieredLog.of(host).start(),
+        remote.logStart(log.startOffset()),
         host.partition().highWatermark(),
         log.endOffset(),
         log.purgeGuard().compactedEnd(),
