@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.rpc.SharePage;
 import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.rpc.ShareSummary;
-import io.dure.share.core.Acknowledgement.Type;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +33,16 @@ class StateTransferTest {
     queue.produce("-".repeat(records));
     Set<Long> released = new TreeSet<>();
     for (long offset : queue.acquire("m", records)) {
-      Type type =
-          List.of(Type.ACCEPT, Type.ACCEPT, Type.REJECT, Type.RELEASE).get(random.nextInt(4));
+      Acknowledgement.Type type =
+          List.of(
+                  Acknowledgement.Type.ACCEPT,
+                  Acknowledgement.Type.ACCEPT,
+                  Acknowledgement.Type.REJECT,
+                  Acknowledgement.Type.RELEASE)
+              .get(random.nextInt(4));
       queue.advance(random.nextInt(3));
       assertThat(queue.acknowledge("m", type, List.of(offset))).isEmpty();
-      if (type == Type.RELEASE) {
+      if (type == Acknowledgement.Type.RELEASE) {
         released.add(offset);
       }
     }
@@ -71,7 +75,7 @@ class StateTransferTest {
           .returns(retries.size(), ShareSummary::pending);
       List<Long> atOnce = copy.acquire("m", 9_000);
       assertThat(atOnce).isEqualTo(LongStream.range(Math.min(end, 3_000), 3_000).boxed().toList());
-      copy.acknowledge("m", Type.ACCEPT, atOnce);
+      copy.acknowledge("m", Acknowledgement.Type.ACCEPT, atOnce);
       copy.advance(700_000);
       assertThat(copy.acquire("m", 9_000)).isEqualTo(retries);
       assertThat(StateTransfer.completesMore(cut, stored())).isFalse();
@@ -107,9 +111,9 @@ class StateTransferTest {
   void comparisonSeesSingleRecordsInBothDirections() {
     queue.produce("-----");
     queue.acquire("m", 5);
-    queue.acknowledge("m", Type.ACCEPT, List.of(0L, 3L));
+    queue.acknowledge("m", Acknowledgement.Type.ACCEPT, List.of(0L, 3L));
     DeliveryState before = stored();
-    queue.acknowledge("m", Type.REJECT, List.of(2L));
+    queue.acknowledge("m", Acknowledgement.Type.REJECT, List.of(2L));
     DeliveryState after = stored();
 
     assertThat(StateTransfer.completesMore(after, before)).isTrue();
