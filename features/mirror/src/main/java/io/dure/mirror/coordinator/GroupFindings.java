@@ -69,8 +69,9 @@ final class GroupFindings {
             found.add(committing(id));
           } else if (before == null || !matches.test(id, group)) {
             String text =
-                "The offsets of group %s differ between the clusters, and are copied again.";
-            found.add(Code.OFFSETS_PENDING.of(id, text.formatted(Messages.quoted(id))));
+                "The offsets of group %s differ between the clusters, and are copied again."
+                    .formatted(Messages.quoted(id));
+            found.add(Code.OFFSETS_PENDING.of(id, text));
           }
         });
     return found;

@@ -5,7 +5,7 @@ import io.dure.broker.request.Ids;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.LogRecord;
 import io.dure.runtime.loop.Async;
-import io.dure.share.core.Acknowledgement.Type;
+import io.dure.share.core.Acknowledgement;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.broker.Client;
@@ -143,18 +143,18 @@ final class QueueWorker {
   }
 
   /** Some records fail at each delivery, until they are redriven. */
-  private Type outcomeOf(Held held, History.Events events) {
+  private Acknowledgement.Type outcomeOf(Held held, History.Events events) {
     if (held.record().isEmpty()) {
-      return Type.GAP;
+      return Acknowledgement.Type.GAP;
     } else if (isReliable || !events.redrives().isEmpty()) {
-      return Type.ACCEPT;
+      return Acknowledgement.Type.ACCEPT;
     }
     int number = Integer.parseInt(RecordModel.valueOf(held.record().get()));
     if (number % REJECTED_INTERVAL == REJECTED_INTERVAL - 1) {
-      return Type.REJECT;
+      return Acknowledgement.Type.REJECT;
     }
     boolean isPoison = number % POISON_INTERVAL == POISON_INTERVAL - 1;
-    return isPoison || rng.chance(80) ? Type.RELEASE : Type.ACCEPT;
+    return isPoison || rng.chance(80) ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.ACCEPT;
   }
 
   private Async<Async.Unit> acknowledge(SimNode node, List<Held> all) {
@@ -163,7 +163,7 @@ final class QueueWorker {
         new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(partition.index());
     for (Held held : all.stream().sorted(Comparator.comparingLong(Held::offset)).toList()) {
       History.Events events = run.history().of(QueueModel.idOf(partition, held.offset()));
-      Type type = outcomeOf(held, events);
+      Acknowledgement.Type type = outcomeOf(held, events);
       events.acks().add(new History.Ack(call, type, held.count()));
       site.log(
           () -> "%s sends %s for offset %d of %s".formatted(id, type, held.offset(), partition));
@@ -195,7 +195,7 @@ final class QueueWorker {
         });
   }
 
-  private static byte codeOf(Type type) {
+  private static byte codeOf(Acknowledgement.Type type) {
     return switch (type) {
       case GAP -> 0;
       case ACCEPT -> 1;
