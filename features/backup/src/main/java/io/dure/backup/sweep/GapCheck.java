@@ -31,7 +31,7 @@ record GapCheck(BackupServices services, Downloads downloads) {
     PartitionId id = suspected.partition();
     List<Span> spans = services.image().backup().remoteOf(id).spans();
     List<Finding> found = new ArrayList<>();
-    List<Span> affected = spans.stream().filter(suspected::isIn).toList();
+    List<Span> affected = spans.stream().filter(it -> isReadFor(it, suspected)).toList();
     Function<Span, Async<?>> readSpan =
         span ->
             read(Series.of(services::reader, services.ownUrl(), id, span), span.from(), suspected)
@@ -40,11 +40,18 @@ record GapCheck(BackupServices services, Downloads downloads) {
         .then(_ -> {
           found.removeIf(it -> it.gap().from() >= it.gap().end());
           String ownUrl = services.ownUrl().orElseThrow();
-          if (!affected.stream().allMatch(it -> it.isCompleteAt(ownUrl))) {
+          if (!spans.stream().filter(suspected::isIn).allMatch(it -> it.isCompleteAt(ownUrl))) {
             return Async.of(found);
           }
           return ofPoints(suspected).map(gaps -> combined(found, gaps));
         });
+  }
+
+  /** The chunks after the end of a span can hold the outcomes of its transactions. */
+  private static boolean isReadFor(Span span, Gap gap) {
+    return gap.series().equals(span.last().series())
+        && gap.from() < span.last().end()
+        && span.from() < gap.end();
   }
 
   private static Finding within(GapException e, Span span) {
