@@ -155,7 +155,9 @@ final class RestoreWorkload {
 
   private void onErased(TopicImage topic) {
     boolean forSpace = deletionRequested.contains(topic.id()) && fullDisks.hasFilledAnyDisk();
-    boolean isCopy = newest.mirrors().isReadOnly(topic.id());
+    boolean isCopy =
+        newest.mirrors().isReadOnly(topic.id())
+            || newest.backup().restoring(topic.id()).isPresent();
     if (!forSpace && !isCopy && !purgeRequested.contains(topic.id())) {
       throw new Violation("topic " + topic.name() + " was erased within its restore window");
     }
