@@ -45,7 +45,8 @@ final class CopyLog {
 
   /** Returns the last stable offset, for which a marker counts only once it is committed. */
   long lastStable() {
-    return Math.min(committed, isCommitted() ? stableAtEnd() : lastStable);
+    boolean areMarkersCommitted = committed >= transactions.markersEnd();
+    return Math.min(committed, areMarkersCommitted ? stableAtEnd() : lastStable);
   }
 
   private long stableAtEnd() {
