@@ -7,9 +7,14 @@ import java.util.List;
 
 /** Selects the chunks that a reader uses, where those of a series overlap. */
 public final class Chain {
-  /** Reaching further saves requests. Beginning later omits records that have been deleted. */
+  /**
+   * Reaching further saves requests. Beginning later omits records that have been deleted. Of two
+   * uploads of the same offsets, the larger one lists more aborted transactions.
+   */
   private static final Comparator<Chunk> BETTER =
-      Comparator.comparingLong(Chunk::end).thenComparingLong(Chunk::from);
+      Comparator.comparingLong(Chunk::end)
+          .thenComparingLong(Chunk::from)
+          .thenComparingLong(Chunk::sizeBytes);
 
   private Chain() {}
 

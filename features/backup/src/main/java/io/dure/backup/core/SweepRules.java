@@ -176,11 +176,12 @@ public final class SweepRules {
     long from = shared.get().from();
     List<Chunk> rest = new ArrayList<>(chunks);
     rest.removeIf(it -> it.end() > shared.get().end());
-    // Each chunk precedes those that it replaces.
+    // Each chunk precedes those that it replaces, and is the one that Chain would select.
     rest.sort(
         Comparator.<Chunk>comparingLong(it -> Math.max(it.from(), from))
             .thenComparing(Chunk::end, Comparator.reverseOrder())
-            .thenComparing(Chunk::from, Comparator.reverseOrder()));
+            .thenComparing(Chunk::from, Comparator.reverseOrder())
+            .thenComparing(Chunk::sizeBytes, Comparator.reverseOrder()));
     List<Replacement> all = new ArrayList<>();
     for (int first = 0, next = 1; first < rest.size(); first = next++) {
       Chunk kept = rest.get(first);

@@ -98,6 +98,17 @@ class SweepRulesTest {
     assertThat(SweepRules.replacements(needs(point(5, 30, range)), ALL)).isEmpty();
   }
 
+  /** The first upload has failed late, and the second lists a transaction that has ended since. */
+  @Test
+  void largerUploadOfTheSameOffsetsIsReadAndKept() {
+    var repeated = new Chunk(SERIES, 0, 30, 0, 0, MERGED.sizeBytes() + 33);
+    List<Chunk> both = List.of(MERGED, repeated);
+
+    assertThat(Chain.from(both, 0)).containsExactly(repeated);
+    assertThat(SweepRules.replacements(needs(point(0, 30, range())), both).getFirst().replaced())
+        .containsExactly(MERGED);
+  }
+
   @Test
   void lentChunksAreNotReplaced() {
     Optional<BackupFloor> loan = Optional.of(new BackupFloor(SERIES, 0));
