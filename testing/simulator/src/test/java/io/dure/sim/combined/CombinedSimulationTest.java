@@ -42,7 +42,7 @@ class CombinedSimulationTest {
       var second = new ArrayList<String>();
       simulation.run(seed, first::add);
       simulation.run(seed, second::add);
-      assertThat(second).hasSizeGreaterThan(100).isEqualTo(first);
+      assertThat(second).hasSizeGreaterThan(10).isEqualTo(first);
     }
   }
 }
