@@ -11,7 +11,7 @@ public final class Chain {
    * Reaching further saves requests. Beginning later omits records that have been deleted. Of two
    * uploads of the same offsets, the larger one lists more aborted transactions.
    */
-  private static final Comparator<Chunk> BETTER =
+  static final Comparator<Chunk> BETTER =
       Comparator.comparingLong(Chunk::end)
           .thenComparingLong(Chunk::from)
           .thenComparingLong(Chunk::sizeBytes);

@@ -179,9 +179,7 @@ public final class SweepRules {
     // Each chunk precedes those that it replaces, and is the one that Chain would select.
     rest.sort(
         Comparator.<Chunk>comparingLong(it -> Math.max(it.from(), from))
-            .thenComparing(Chunk::end, Comparator.reverseOrder())
-            .thenComparing(Chunk::from, Comparator.reverseOrder())
-            .thenComparing(Chunk::sizeBytes, Comparator.reverseOrder()));
+            .thenComparing(Chain.BETTER.reversed()));
     List<Replacement> all = new ArrayList<>();
     for (int first = 0, next = 1; first < rest.size(); first = next++) {
       Chunk kept = rest.get(first);
