@@ -14,7 +14,6 @@ import io.dure.backup.store.Bucket;
 import io.dure.base.PartitionId;
 import io.dure.model.Chunk;
 import io.dure.runtime.loop.Async;
-import io.dure.runtime.loop.Async.Unit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +72,11 @@ final class Rewrites {
       return Async.DONE;
     }
     return store(id, straddler.from(), chunk, chunk.sizeBytes())
-        .accept(_ -> straddlers.put(key, new Waiting(waiting.sinceMs(), straddler.from())));
+        .accept(isWhole -> {
+          if (isWhole) {
+            straddlers.put(key, new Waiting(waiting.sinceMs(), straddler.from()));
+          }
+        });
   }
 
   /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */
@@ -92,25 +95,28 @@ final class Rewrites {
                     chunk.end())
                 .then(gaps ->
                     gaps.isEmpty()
-                        ? deletions.all(keys).map(_ -> Unit.UNIT)
+                        ? deletions.all(keys)
                         : store(id, replacement.from(), chunk, chunk.sizeBytes())));
   }
 
   /** A deposed leader may have stored a chunk of another history in the series. */
-  private Async<Unit> ifAccepted(
-      PartitionId id, Chunk chunk, Chunk named, Supplier<Async<Unit>> step) {
+  private Async<Boolean> ifAccepted(
+      PartitionId id, Chunk chunk, Chunk named, Supplier<Async<Boolean>> step) {
     Series series = Series.of(services.own(), id, named, false);
-    return downloads.run(() -> series.accepts(chunk)).then(it -> it ? step.get() : Async.DONE);
+    return downloads.run(() -> series.accepts(chunk)).then(it -> it ? step.get() : Async.of(false));
   }
 
-  /** Reads no chunk that ends later, in which compaction may have removed further records. */
-  private Async<Unit> store(PartitionId id, long from, Chunk last, long maxBytes) {
+  /**
+   * Reads no chunk that ends later, in which compaction may have removed further records. Returns
+   * false if it has found a gap.
+   */
+  private Async<Boolean> store(PartitionId id, long from, Chunk last, long maxBytes) {
     Bucket bucket = services.own();
     Series series = Series.of(bucket, id, last, false);
     return Rewrite.run(downloads, series, from, last.end(), maxBytes, bucket, id)
         .map(Rewrite.Result::gap)
         .recover(
             e -> e instanceof GapException it ? Async.of(Optional.of(it.gap())) : Async.failure(e))
-        .then(gap -> gap.map(it -> onGap.apply(it).map(_ -> Unit.UNIT)).orElse(Async.DONE));
+        .then(gap -> gap.map(it -> onGap.apply(it).map(_ -> false)).orElse(Async.of(true)));
   }
 }
