@@ -19,6 +19,7 @@ import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.format.MetadataCodec;
 import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.PartitionBackup;
+import io.dure.text.ProgramName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -139,8 +140,7 @@ public record RestorePoint(
     var page =
         bucket.list(Keys.POINTS, Keys.POINTS + Keys.pointName(timeMs - 1), BucketReader.PAGE);
     var found = page.stream().filter(it -> it.key().equals(key)).findFirst();
-    long sizeBytes =
-        found.orElseThrow(() -> BackupException.missing(bucket.urlOf(key))).sizeBytes();
+    long sizeBytes = found.orElseThrow(() -> missing(bucket.urlOf(key))).sizeBytes();
     RestorePoint point =
         Trailer.read(
             bucket.urlOf(key),
@@ -154,6 +154,13 @@ public record RestorePoint(
       throw BackupException.damaged(bucket.urlOf(key), "it is inconsistent, or another point");
     }
     return point;
+  }
+
+  private static BackupException missing(String url) {
+    return new BackupException(
+        BackupException.Kind.DAMAGE,
+        "The restore point %s is missing. It may have expired; see: %s backup list"
+            .formatted(url, ProgramName.DURE));
   }
 
   private static RestorePoint decode(ByteBuffer payload) {

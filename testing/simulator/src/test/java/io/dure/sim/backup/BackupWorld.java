@@ -97,8 +97,7 @@ final class BackupWorld {
     StoredPoint first = rules.awaitNewPoint();
     finish(source, applications, (_, _) -> 0L);
     if (topicRestore.isPresent() && source.image().backup().restore().isPresent()) {
-      source.await("the topic is restored", topicRestore.get()::isFinished);
-      topicRestore.get().checkLeaders();
+      topicRestore.get().awaitOrCancel();
     }
     StoredPoint point = chosen.orElseThrow();
     if (profile.retentionMs() < STABLE_MS) {

@@ -10,6 +10,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.RestoredTopic;
+import io.dure.model.BackupStatus;
 import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
@@ -36,6 +37,8 @@ final class RestoreRun {
   private final StoredPoint from;
   private final RestoreOptions options;
   private final Map<PartitionId, Original> originals = new LinkedHashMap<>();
+  private Optional<Boolean> wasExpiredAtStart = Optional.empty();
+  private boolean isCanceled;
   private boolean isFinished;
 
   private record Original(RestorePoint.Topic topic, PartitionBackup range, RecordLog records) {}
@@ -69,6 +72,39 @@ final class RestoreRun {
 
   boolean isFinished() {
     return isFinished;
+  }
+
+  /**
+   * Waits for a restore from the cluster's own backup. The deletion of an expired point may already
+   * be in flight when its restore begins. The status must then report it, and the operator cancels.
+   */
+  void awaitOrCancel() {
+    site.await("the topic is restored", () -> isFinished || isReportedAsExpired());
+    if (isFinished) {
+      checkLeaders();
+      return;
+    }
+    isCanceled = true;
+    var cancel =
+        new BackupAdminRequest.CancelRestore(site.image().backup().restore().orElseThrow().id());
+    site.await(
+        "the restore is canceled",
+        () -> {
+          site.brokers.call(cancel).run(_ -> {}, _ -> {});
+          site.scheduler.runForMs(100);
+          return site.image().backup().runningRestore().isEmpty();
+        });
+    site.count("restores of an expired point");
+  }
+
+  private boolean isReportedAsExpired() {
+    return wasExpiredAtStart.orElse(false)
+        && site.health
+            .status()
+            .flatMap(BackupStatus::restore)
+            .flatMap(BackupStatus.Restore::problem)
+            .filter(it -> it.isPermanent() && it.text().contains("may have expired"))
+            .isPresent();
   }
 
   /** Tries to use a topic early. */
@@ -114,7 +150,13 @@ final class RestoreRun {
   }
 
   private void afterTurn() {
-    if (isFinished || site.image().backup().restore().filter(it -> !it.isRunning()).isEmpty()) {
+    if (wasExpiredAtStart.isEmpty() && site.image().backup().restore().isPresent()) {
+      wasExpiredAtStart =
+          Optional.of(from.point().timeMs() < site.wallMs() - site.profile.retentionMs());
+    }
+    if (isFinished
+        || isCanceled
+        || site.image().backup().restore().filter(it -> !it.isRunning()).isEmpty()) {
       return;
     }
     isFinished = true;
