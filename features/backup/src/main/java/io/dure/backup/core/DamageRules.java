@@ -4,7 +4,9 @@ import io.dure.base.Check;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.BackupFloor;
+import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +21,18 @@ public final class DamageRules {
   public static boolean isNeededSince(PointNeeds oldest, Gap gap) {
     return oldest.rangeOf(gap.partition()).spans().stream().anyMatch(gap::isIn)
         || reachesLocalRecords(oldest, gap);
+  }
+
+  /**
+   * Returns the earliest chunk that a restore point names in the gap's series, unless that ends
+   * within the gap or before it. Later points can use every chunk that its reader can.
+   */
+  public static Optional<Chunk> namedAfter(PointNeeds oldest, Gap gap) {
+    return oldest.spansOf(gap.partition()).stream()
+        .map(Span::last)
+        .filter(it -> it.series().equals(gap.series()))
+        .min(Comparator.comparingLong(Chunk::end))
+        .filter(it -> it.end() >= gap.end());
   }
 
   /**

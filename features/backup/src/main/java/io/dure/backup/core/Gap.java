@@ -59,4 +59,12 @@ public record Gap(PartitionId partition, ChunkSeries series, long from, long end
   public boolean isIn(RemoteRange.Span span) {
     return span.last().series().equals(series) && overlaps(span.from(), span.end());
   }
+
+  /**
+   * Returns whether a reader of a span may need these offsets. The chunks after its end, up to the
+   * named one, can hold the outcomes of its transactions.
+   */
+  public boolean mayAffect(RemoteRange.Span span) {
+    return span.last().series().equals(series) && overlaps(span.from(), span.last().end());
+  }
 }

@@ -2,6 +2,7 @@ package io.dure.backup.sweep;
 
 import io.dure.backup.core.DamageRules;
 import io.dure.backup.core.Gap;
+import io.dure.backup.core.PointNeeds;
 import io.dure.backup.core.RangeRules;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.Keys.DamageKey;
@@ -13,10 +14,12 @@ import io.dure.backup.store.Content;
 import io.dure.backup.store.Workers;
 import io.dure.backup.sweep.GapCheck.Finding;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RemoteRange;
+import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
 import java.util.HashSet;
@@ -30,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +53,8 @@ final class DamageLog {
 
   private final BackupServices services;
   private final GapCheck check;
-  private final Predicate<Gap> isNeeded;
+  private final Supplier<Optional<PointNeeds>> oldest;
+  private final Predicate<TopicId> isPurged;
   private final Consumer<Gap> onFound;
   private final Map<Gap, Finding> findings = new LinkedHashMap<>();
 
@@ -60,17 +65,19 @@ final class DamageLog {
   private final Set<Gap> accepted = new LinkedHashSet<>();
 
   /**
-   * @param isNeeded whether a restore point may need the offsets
+   * @param oldest the oldest restore point that has not expired, if it is known
    * @param onFound is called whenever a finding is confirmed
    */
   DamageLog(
       BackupServices services,
       Downloads downloads,
-      Predicate<Gap> isNeeded,
+      Supplier<Optional<PointNeeds>> oldest,
+      Predicate<TopicId> isPurged,
       Consumer<Gap> onFound) {
     this.services = services;
-    this.check = new GapCheck(services, downloads);
-    this.isNeeded = isNeeded;
+    this.check = new GapCheck(services, downloads, oldest);
+    this.oldest = oldest;
+    this.isPurged = isPurged;
     this.onFound = onFound;
   }
 
@@ -87,22 +94,31 @@ final class DamageLog {
   }
 
   private boolean isInRange(Gap gap) {
-    return services.image().backup().remoteOf(gap.partition()).spans().stream().anyMatch(gap::isIn);
+    return spansOf(gap).anyMatch(gap::isIn);
+  }
+
+  private Stream<Span> spansOf(Gap gap) {
+    return services.image().backup().remoteOf(gap.partition()).spans().stream();
+  }
+
+  private boolean isNeededByPoints(Gap gap) {
+    return !isPurged.test(gap.partition().topic())
+        && oldest.get().map(it -> DamageRules.isNeededSince(it, gap)).orElse(true);
   }
 
   private boolean affectsPoints(Gap gap) {
-    return isNeeded.test(gap) && !gap.without(accepted).isEmpty();
+    return isNeededByPoints(gap) && !gap.without(accepted).isEmpty();
   }
 
   /** Checks offsets that a listing or a reader has not found, unless they are known. */
   Async<Unit> suspect(Gap gap) {
-    boolean isInRange = isInRange(gap);
+    boolean isRead = spansOf(gap).anyMatch(gap::mayAffect);
     List<Gap> known =
         findings.values().stream()
             .filter(it -> it.gap().partition().equals(gap.partition()))
             .map(Finding::gap)
             .toList();
-    boolean isNew = !gap.without(known).isEmpty() && (isInRange || affectsPoints(gap));
+    boolean isNew = !gap.without(known).isEmpty() && (isRead || affectsPoints(gap));
     return isNew && findings.size() < MAX_FINDINGS ? confirm(gap).map(_ -> Unit.UNIT) : Async.DONE;
   }
 
@@ -169,7 +185,7 @@ final class DamageLog {
               open.add(marker.gap());
             }
           }
-          accepted.removeIf(isNeeded.negate());
+          accepted.removeIf(it -> !isNeededByPoints(it));
           List<Gap> relevant =
               open.stream().filter(it -> isInRange(it) || affectsPoints(it)).toList();
           findings.keySet().retainAll(new HashSet<>(relevant));

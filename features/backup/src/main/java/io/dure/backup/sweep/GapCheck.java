@@ -1,6 +1,8 @@
 package io.dure.backup.sweep;
 
+import io.dure.backup.core.DamageRules;
 import io.dure.backup.core.Gap;
+import io.dure.backup.core.PointNeeds;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.read.Directory;
 import io.dure.backup.read.Downloads;
@@ -14,10 +16,17 @@ import io.dure.model.Chunk;
 import io.dure.runtime.loop.Async;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Confirms a suspected gap by reading its offsets. Confined to the home event loop. */
-record GapCheck(BackupServices services, Downloads downloads) {
+/**
+ * Confirms a suspected gap by reading its offsets. Confined to the home event loop.
+ *
+ * @param oldest the oldest restore point that has not expired, if it is known
+ */
+record GapCheck(
+    BackupServices services, Downloads downloads, Supplier<Optional<PointNeeds>> oldest) {
   /**
    * Offsets that cannot be read.
    *
@@ -31,7 +40,7 @@ record GapCheck(BackupServices services, Downloads downloads) {
     PartitionId id = suspected.partition();
     List<Span> spans = services.image().backup().remoteOf(id).spans();
     List<Finding> found = new ArrayList<>();
-    List<Span> affected = spans.stream().filter(it -> isReadFor(it, suspected)).toList();
+    List<Span> affected = spans.stream().filter(suspected::mayAffect).toList();
     Function<Span, Async<?>> readSpan =
         span ->
             read(Series.of(services::reader, services.ownUrl(), id, span), span.from(), suspected)
@@ -45,13 +54,6 @@ record GapCheck(BackupServices services, Downloads downloads) {
           }
           return ofPoints(suspected).map(gaps -> combined(found, gaps));
         });
-  }
-
-  /** The chunks after the end of a span can hold the outcomes of its transactions. */
-  private static boolean isReadFor(Span span, Gap gap) {
-    return gap.series().equals(span.last().series())
-        && gap.from() < span.last().end()
-        && span.from() < gap.end();
   }
 
   private static Finding within(GapException e, Span span) {
@@ -74,8 +76,10 @@ record GapCheck(BackupServices services, Downloads downloads) {
   private Async<List<Finding>> ofPoints(Gap suspected) {
     Bucket bucket = services.own();
     var directory = new Directory(bucket, suspected.partition(), suspected.series());
+    Optional<Chunk> named = oldest.get().flatMap(it -> DamageRules.namedAfter(it, suspected));
     return downloads
-        .run(() -> directory.listFrom(suspected.end() - 1).chunks().stream().findFirst())
+        .run(() ->
+            named.or(() -> directory.listFrom(suspected.end() - 1).chunks().stream().findFirst()))
         .then(first -> {
           // The lost chunk may have been the last of its series.
           Chunk last =

@@ -91,17 +91,12 @@ public final class Maintenance {
       BiConsumer<PartitionId, ChunkSeries> replaceSeries) {
     this.services = services;
     this.replaceSeries = replaceSeries;
-    this.damage = new DamageLog(services, downloads, this::isNeeded, this::onDamage);
+    this.damage = new DamageLog(services, downloads, () -> oldest, this::isPurged, this::onDamage);
     this.rewrites = new Rewrites(services, downloads, damage::suspect);
   }
 
   private boolean isPurged(TopicId topic) {
     return purged.contains(Keys.ofPurged(topic));
-  }
-
-  private boolean isNeeded(Gap gap) {
-    return !isPurged(gap.partition().topic())
-        && oldest.map(it -> DamageRules.isNeededSince(it, gap)).orElse(true);
   }
 
   private void onDamage(Gap gap) {

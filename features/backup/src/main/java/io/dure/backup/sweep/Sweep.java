@@ -179,12 +179,16 @@ final class Sweep {
                 : Async.DONE);
   }
 
-  /** Omits the spans that are being copied, which their leaders check. */
+  /**
+   * Omits the spans that are being copied, which their leaders check. A current span is extended to
+   * its named chunk; see {@link Gap#mayAffect}.
+   */
   private Stream<Span> spansOf(PartitionId id, List<PointNeeds> checked) {
     String ownUrl = services.ownUrl().orElseThrow();
     return Stream.concat(
         image.backup().remoteOf(id).spans().stream()
-            .filter(it -> it.isCompleteAt(ownUrl) && it.from() < it.end()),
+            .filter(it -> it.isCompleteAt(ownUrl) && it.from() < it.end())
+            .map(it -> it.plus(it.last().end(), 0, -1)),
         checked.stream()
             .filter(_ -> !isPurged.test(id.topic()))
             .flatMap(it -> it.ownSpansOf(id).stream()));

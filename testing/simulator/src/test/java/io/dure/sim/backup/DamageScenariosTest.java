@@ -3,9 +3,12 @@ package io.dure.sim.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.backup.format.Keys;
+import io.dure.broker.request.InternalTopics;
 import io.dure.config.BackupKeys;
+import io.dure.model.Chunk;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
+import io.dure.sim.broker.Client;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +141,29 @@ class DamageScenariosTest extends SweepScenario {
     expirePoints();
 
     assertThat(damage()).isEmpty();
+  }
+
+  @Test
+  void lossOfTheChunkWithATransactionsOutcomeIsFoundAfterTheRemoteRecords() {
+    site.create(InternalTopics.TRANSACTIONS, leader);
+    create("k=0");
+    Client.Producer producer = site.call(() -> site.client.init("txn"));
+    site.produce(Optional.of(producer), "t", "k=aborted");
+    site.point();
+    site.call(() -> site.client.end(producer, false));
+    site.cluster.runForMs(100);
+    offload(2);
+    // No point needs the marker's chunk once the local records are in another series.
+    long requestedMs = site.requestPoint(true, false);
+    site.awaitPoint(requestedMs);
+    expirePoints();
+    Chunk named = range().spans().getLast().last();
+    assertThat(named.from()).isEqualTo(range().end());
+
+    objects().remove(site.url() + "/" + Keys.ofChunk(id(), named));
+    site.point();
+
+    assertThat(damage()).containsExactly("t:1-2!");
   }
 
   @Test

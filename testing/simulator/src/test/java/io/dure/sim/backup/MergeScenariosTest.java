@@ -64,6 +64,46 @@ class MergeScenariosTest extends SweepScenario {
   }
 
   @Test
+  void lossOfAMergedChunksPartLeavesTheStatusWithThePointsThatNeedIt() {
+    create("k=0");
+    site.restartWith(BackupKeys.RETENTION_MS, 60_000, site.cluster.voters());
+    for (int offset = 1; offset < MergeRules.MIN_CHUNKS; offset++) {
+      site.point();
+      site.produce("t", "k=" + offset);
+    }
+    offload(15);
+    site.await("the merged chunk", () -> offsetsOf("t").contains("0-16"));
+    objects().remove(urlOf("t", "0-1"));
+    site.point();
+    assertThat(damage()).containsExactly("t:0-1");
+
+    expire();
+    site.point();
+
+    assertThat(offsetsOf("t")).as("the range ends within the merged chunk").contains("1-2");
+    assertThat(damage()).isEmpty();
+  }
+
+  @Test
+  void deletedRecordsLeaveAChunkThatWasUnreadableAtTheFirstAttempt() {
+    create("k=secret", "k=1", "k=2", "k=3");
+    offload(3);
+    byte[] chunk = objects().get(urlOf("t", "0-4"));
+    int position = new String(chunk, ISO_8859_1).indexOf("secret") + 40;
+    chunk[position] ^= 1;
+    site.deleteRecords("t", 1);
+    expirePoints();
+    expirePoints();
+    assertThat(damage()).isNotEmpty();
+
+    chunk[position] ^= 1;
+    expirePoints();
+
+    assertThat(objects().values()).noneMatch(it -> new String(it, ISO_8859_1).contains("secret"));
+    assertThat(values("t", 1)).containsExactly("1", "2", "3");
+  }
+
+  @Test
   void deletedRecordsLeaveAChunkThatIsStillNeeded() {
     site.create("quiet", leader);
     site.produce("quiet", "k=secret", "k=1", "k=2");
