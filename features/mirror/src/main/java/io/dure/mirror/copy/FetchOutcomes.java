@@ -31,6 +31,10 @@ record FetchOutcomes(
       route.onOutOfRange(offset);
       return false;
     }
+    if (data.errorCode() == WireError.KAFKA_STORAGE_ERROR.code()) {
+      route.onStorageError(errorText(data.errorCode()), contact.receivedMs());
+      return false;
+    }
     if (data.errorCode() != 0) {
       route.fail(errorText(data.errorCode()));
       return false;

@@ -55,6 +55,7 @@ final class PartitionCopier implements StateSaver.Requester {
   private final int epoch;
   private final PartitionCopy copy = new PartitionCopy();
   private final Consumer<PartitionCopier> onChange;
+  private final UnreadableBatch unreadable = new UnreadableBatch();
   private Orders orders;
 
   private State state = new Unloaded();
@@ -232,10 +233,15 @@ final class PartitionCopier implements StateSaver.Requester {
     CopyPart.batchAt(context.services(), id, tail.end() - 1)
         .run(
             batch -> {
+              unreadable.clear();
               adopt(tail, batch);
               finish(Optional.empty());
             },
-            e -> finish(Optional.of("The last batch of the copy cannot be read. " + e.text())));
+            e ->
+                finish(
+                    unreadable.onFailure(onSource(), tail.end(), context.nowMs())
+                        ? Optional.empty()
+                        : Optional.of("The last batch of the copy cannot be read. " + e.text())));
   }
 
   private void adopt(CopiedLogs.Tail tail, Optional<ByteBuffer> lastBatch) {

@@ -46,6 +46,7 @@ final class Route {
   private Optional<Fetcher> fetcher = Optional.empty();
 
   private int leaderEpoch = -1;
+  private final UnreadableBatch unreadable = new UnreadableBatch();
   private State state = new Unconfirmed(Optional.empty());
   private Optional<Long> contactMs = Optional.empty();
   private long windowStartMs;
@@ -133,7 +134,22 @@ final class Route {
   /** Records that the source may have restarted with another log since its last response. */
   void interrupt() {
     unconfirm();
+    unreadable.clear();
     copier.copy().onInterrupted();
+  }
+
+  /** Records that the source cannot read the fetch offset from its disk or its store. */
+  void onStorageError(String reason, long nowMs) {
+    PartitionCopy copy = copier.copy();
+    if (!copy.isComparing()) {
+      fail(reason);
+      return;
+    }
+    unconfirm();
+    state = new Failed(reason);
+    if (unreadable.onFailure(copier.onSource(), copy.end(), nowMs)) {
+      copy.onLastBatchUnavailable();
+    }
   }
 
   void fail(String reason) {
@@ -208,7 +224,7 @@ final class Route {
     }
     // Only compaction removes a batch. A tiered source may still be loading it.
     if (copier.copy().isComparing() && copier.isCompacted() && isAtGap()) {
-      copier.update(PartitionCopy::onLastBatchRemoved);
+      copier.update(PartitionCopy::onLastBatchUnavailable);
     }
     if (nowMs - windowStartMs >= RATE_WINDOW_MS) {
       bytesPerSecond = (copier.copiedBytes() - windowStartBytes) * 1000 / (nowMs - windowStartMs);

@@ -116,8 +116,10 @@ public final class PartitionCopy {
     interrupted = true;
   }
 
-  /** Records that the source has removed the last batch, which therefore cannot be compared. */
-  public void onLastBatchRemoved() {
+  /**
+   * Records that the source has removed the last batch or cannot read it, so it is not compared.
+   */
+  public void onLastBatchUnavailable() {
     interrupted = false;
   }
 
@@ -173,7 +175,7 @@ public final class PartitionCopy {
   public void onOutOfRange(long logStart, long highWatermark) {
     long offset = Math.max(log.end(), origin());
     if (logStart >= offset) {
-      onLastBatchRemoved();
+      onLastBatchUnavailable();
     }
     if (lacksRecordsBefore(logStart)) {
       onDeleted(logStart, "");

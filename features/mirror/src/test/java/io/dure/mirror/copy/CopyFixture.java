@@ -88,6 +88,9 @@ final class CopyFixture implements CopiedLogs {
     /** Whether the remote records cannot be read yet. */
     boolean isLoading;
 
+    /** Whether a source responds to a fetch of its remote records with an error. */
+    boolean hasFailedStore;
+
     void add(ByteBuffer... more) {
       for (ByteBuffer batch : more) {
         batches.add(batch);
@@ -428,6 +431,8 @@ final class CopyFixture implements CopiedLogs {
       boolean unchanged = range.equals(known.put(name, range));
       if (at.fetchOffset() < log.start || at.fetchOffset() > log.end) {
         data.setErrorCode(WireError.OFFSET_OUT_OF_RANGE.code());
+      } else if (log.hasFailedStore && at.fetchOffset() < log.localStart) {
+        data.setErrorCode(WireError.KAFKA_STORAGE_ERROR.code());
       } else if (batches.isEmpty() && unchanged) {
         return;
       } else {

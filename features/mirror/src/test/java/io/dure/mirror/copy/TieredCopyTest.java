@@ -73,6 +73,41 @@ class TieredCopyTest {
   }
 
   @Test
+  void failedStoreOfTheSourceDelaysItsLocalRecordsOnlyForSomeTime() {
+    source.localStart = 3;
+    source.hasFailedStore = true;
+    node.whilePaused(() -> source.write("k=3"));
+    assertThat(copy.end).isEqualTo(3);
+
+    node.loop.advance(30_000);
+
+    assertThat(copy.end).isEqualTo(4);
+    assertThat(node.progress("a").lag()).contains(0L);
+  }
+
+  @Test
+  void lastBatchIsComparedAfterAShortFailureOfTheSourcesStore() {
+    source.localStart = 3;
+    source.hasFailedStore = true;
+    node.whilePaused(this::restoreSource);
+    source.hasFailedStore = false;
+    node.settle();
+    assertTruncated();
+  }
+
+  @Test
+  void failedStoreOfTheCopyDelaysANewLeaderOnlyForSomeTime() {
+    node.offload("a");
+    copy.isLoading = true;
+    node.whileDown(() -> source.write("k=3"));
+    assertThat(copy.end).isEqualTo(3);
+
+    node.loop.advance(60_000);
+
+    assertThat(copy.end).isEqualTo(4);
+  }
+
+  @Test
   void verificationWaitsForALoadingSource() {
     source.isLoading = true;
     long loadedMs = node.loop.nowMs() + 3_000;
