@@ -8,6 +8,7 @@ import io.dure.rpc.ShareRequest.DeliveryState;
 import io.dure.share.core.StateTransfer;
 import io.dure.wire.WireError;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,7 +21,8 @@ import java.util.Optional;
  *   <li>The final copy of a promotion completes no further record, because it may be from an
  *       earlier attempt in the same step. The promotion continues in a new step instead.
  *   <li>Records that were completed in this cluster remain completed.
- *   <li>Only an unused copy is deleted, and not in the final copy.
+ *   <li>Only an unused copy is deleted, and not in the final copy. The group goes with its last
+ *       state.
  *   <li>Nothing is written while the group has members.
  * </ul>
  */
@@ -91,13 +93,18 @@ final class StateCopies {
 
   ShareResponse.Noted delete(ShareCommand.CopyOffsets copy, ShareContext context) {
     if (isCurrent(copy, context) && !offsets.hasMembers(copy.groupId())) {
-      copy.states().keySet().stream()
-          .filter(it -> !copy.sealed().contains(it.topic()))
-          .sorted(ShareGroup.PARTITION_ORDER)
-          .map(it -> new ShareKey(copy.groupId(), it))
-          .filter(key -> table.find(key).filter(StoredPartition::isCopy).isPresent())
-          .toList()
-          .forEach(key -> store.delete(key, context));
+      List<ShareKey> unused =
+          copy.states().keySet().stream()
+              .filter(it -> !copy.sealed().contains(it.topic()))
+              .sorted(ShareGroup.PARTITION_ORDER)
+              .map(it -> new ShareKey(copy.groupId(), it))
+              .filter(key -> table.find(key).filter(StoredPartition::isCopy).isPresent())
+              .toList();
+      unused.forEach(key -> store.delete(key, context));
+      if (!unused.isEmpty()
+          && table.find(copy.groupId()).filter(it -> it.storedPartitions().isEmpty()).isPresent()) {
+        offsets.deleteGroup(copy.groupId(), context);
+      }
     }
     return new ShareResponse.Noted();
   }

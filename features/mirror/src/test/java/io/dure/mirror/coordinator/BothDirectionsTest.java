@@ -15,6 +15,7 @@ import io.dure.model.MirrorFinding;
 import io.dure.model.MirrorFinding.Code;
 import io.dure.model.MirrorPhase;
 import io.dure.rpc.MirrorRequest;
+import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -175,11 +176,12 @@ class BothDirectionsTest {
   }
 
   @Test
-  void stateOfADeletedQueueIsDeleted() {
+  void deletedQueueIsDeleted() {
     copyAndDeleteQueue(2);
     assertPromoted();
     var listing = new GroupCommand.OfShare<>(new ShareCommand.ListSummaries("jobs"), node.image());
-    assertThat(node.call(listing).response().partitions()).isEmpty();
+    assertThat(node.call(listing).response().errorCode())
+        .isEqualTo(WireError.GROUP_ID_NOT_FOUND.code());
   }
 
   @Test
