@@ -362,7 +362,7 @@ final class AdminExamples {
         new MetadataRecord.TopicCreated(copy, "copy", false),
         new MetadataRecord.PartitionCreated(new PartitionId(copy, 0), List.of(SELF)),
         new MetadataRecord.TopicRestoredFromBackup(
-            new RestoredTopic(copy, SavedPoint.TOPIC_ID, id, 0)));
+            new RestoredTopic(copy, SavedPoint.TOPIC_ID, id, 0, List.of())));
     return id;
   }
 

@@ -78,7 +78,8 @@ class DeleteRecordsHandlerTest {
     cluster.write(
         new MetadataRecord.RestoreChanged(
             new RestoreImage(id, point, RestoreOptions.CLUSTER, 0, phase, List.of(), List.of())),
-        new MetadataRecord.TopicRestoredFromBackup(new RestoredTopic(topic, TopicId.ZERO, id, 0)));
+        new MetadataRecord.TopicRestoredFromBackup(
+            new RestoredTopic(topic, TopicId.ZERO, id, 0, List.of())));
 
     assertThat(delete(Map.of())).isEqualTo(response.code());
   }

@@ -81,6 +81,7 @@ public sealed interface MetadataRecord {
           when r.restore().options().needsTags() || !r.restore().gaps().isEmpty() ->
           FeatureLevel.RELEASE_0_3;
       case BackupClaimed r when r.claim().history().isPresent() -> FeatureLevel.RELEASE_0_3;
+      case TopicRestoredFromBackup r when !r.topic().ends().isEmpty() -> FeatureLevel.RELEASE_0_3;
       case OfBackup _ -> FeatureLevel.RELEASE_0_2;
     };
   }

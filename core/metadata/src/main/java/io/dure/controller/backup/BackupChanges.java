@@ -211,7 +211,11 @@ public final class BackupChanges {
     companions.add(
         new MetadataRecord.TopicRestoredFromBackup(
             new RestoredTopic(
-                topic.id(), topic.sourceId(), restore.id(), restore.minProducerId())));
+                topic.id(),
+                topic.sourceId(),
+                restore.id(),
+                restore.minProducerId(),
+                topic.ends())));
     new TreeMap<>(topic.borrowed())
         .forEach((index, spans) ->
             companions.add(

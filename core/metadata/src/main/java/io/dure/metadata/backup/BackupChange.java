@@ -71,6 +71,7 @@ public sealed interface BackupChange {
    * @param replicationFactor -1 for the default
    * @param borrowed the tiered records that are not copied, by partition. They become the remote
    *     ranges, in new series
+   * @param ends see {@link RestoredTopic#ends}
    */
   record TopicCopy(
       TopicId id,
@@ -79,7 +80,8 @@ public sealed interface BackupChange {
       int partitions,
       int replicationFactor,
       Map<String, String> settings,
-      @Tag(0) Map<Integer, List<RemoteRange.Span>> borrowed) {}
+      @Tag(0) Map<Integer, List<RemoteRange.Span>> borrowed,
+      @Tag(1) List<Long> ends) {}
 
   /** Makes all topics of the restore available at once, or erases them. */
   @Id(6)

@@ -1,8 +1,11 @@
 package io.dure.metadata.backup;
 
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ProducerIdRange;
+import io.dure.model.CopySeal;
+import java.util.List;
 import java.util.Optional;
 
 /** The restrictions of topics whose records a mirror or a restore has copied. */
@@ -17,6 +20,18 @@ public final class CopiedTopics {
   /** Returns the message for a client that attempts to change a read-only topic, if it is one. */
   public static Optional<String> readOnlyReason(ClusterImage image, TopicId id) {
     return image.mirrors().readOnlyReason(id).or(() -> image.backup().readOnlyReason(id));
+  }
+
+  /**
+   * Returns the offset from which a partition has records of its own, where the topic that it was
+   * copied from had others or none. Returns {@link Long#MAX_VALUE} if no such offset is known.
+   */
+  public static long copiedEnd(ClusterImage image, PartitionId id) {
+    List<Long> restored =
+        image.backup().restored().get(id.topic()).map(RestoredTopic::ends).orElse(List.of());
+    return id.index() < restored.size()
+        ? restored.get(id.index())
+        : image.mirrors().finalSeal(id).map(CopySeal::end).orElse(Long.MAX_VALUE);
   }
 
   /** Returns whether the topic may contain copied batches of another producer with this ID. */

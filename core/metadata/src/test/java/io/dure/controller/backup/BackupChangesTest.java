@@ -98,7 +98,7 @@ class BackupChangesTest {
   private BackupChange topic(UUID restore, String name) {
     var copy =
         new BackupChange.TopicCopy(
-            cluster.freshId(), cluster.freshId(), name, 2, 3, Map.of(), Map.of());
+            cluster.freshId(), cluster.freshId(), name, 2, 3, Map.of(), Map.of(), List.of());
     return new BackupChange.RestoreTopics(restore, List.of(copy));
   }
 

@@ -196,7 +196,7 @@ class MetadataCodecTest {
                           6)),
                   List.of(new RemoteRange.Epoch(4, 0)))),
           new MetadataRecord.TopicRestoredFromBackup(
-              new RestoredTopic(TOPIC, TopicId.METADATA, MIRROR, 1_000)),
+              new RestoredTopic(TOPIC, TopicId.METADATA, MIRROR, 1_000, List.of())),
           new MetadataRecord.MirroredTopicChanged(
               new MirroredTopic(TOPIC, "orders", MIRROR, TopicId.ZERO, MirrorPhase.FAILED_OVER)),
           new MetadataRecord.MirroredTopicRemoved(TOPIC),

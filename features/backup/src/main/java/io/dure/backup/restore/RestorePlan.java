@@ -28,6 +28,7 @@ import io.dure.metadata.backup.BackupChange.TopicCopy;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.metadata.backup.TieredTopics;
 import io.dure.metadata.format.MetadataFormatException;
+import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -186,7 +187,8 @@ public record RestorePlan(
         topic.partitions(),
         topic.replicationFactor(),
         topic.settings(),
-        borrowed);
+        borrowed,
+        topic.ends());
   }
 
   private static MetadataRecord decoded(ByteBuffer record) {
@@ -277,8 +279,12 @@ public record RestorePlan(
           "Retention will delete %s records as soon as the restore is complete, unless it has --config retention.ms=-1"
               .formatted(ageMs > retentionMs ? "all" : "the oldest"));
     }
+    List<Long> ends =
+        FeatureLevel.RELEASE_0_3.isReached(image)
+            ? topic.partitions().stream().map(PartitionBackup::end).toList()
+            : List.of();
     return new TopicCopy(
-        id, topic.id(), name, topic.partitions().size(), replicas, settings, Map.of());
+        id, topic.id(), name, topic.partitions().size(), replicas, settings, Map.of(), ends);
   }
 
   /** The ID is new, so that a running client discards the leader epochs that it knows. */

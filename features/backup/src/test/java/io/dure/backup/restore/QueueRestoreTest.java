@@ -20,7 +20,8 @@ class QueueRestoreTest {
   private static final UUID RESTORE = new UUID(0, 1);
   private static final TopicId SOURCE = new TopicId(new UUID(0, 2));
   private static final TopicCopy TOPIC =
-      new TopicCopy(new TopicId(new UUID(0, 3)), SOURCE, "jobs", 1, 1, Map.of(), Map.of());
+      new TopicCopy(
+          new TopicId(new UUID(0, 3)), SOURCE, "jobs", 1, 1, Map.of(), Map.of(), List.of());
   private static final PartitionId PARTITION = new PartitionId(TOPIC.id(), 0);
 
   /** Offset 1 is pending, and the others below 5,002 are completed. */

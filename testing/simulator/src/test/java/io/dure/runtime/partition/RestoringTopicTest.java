@@ -41,7 +41,8 @@ class RestoringTopicTest {
             new BackupChange.Source("source", 1_000, false),
             List.of()));
     var topic =
-        new BackupChange.TopicCopy(PARTITION.topic(), TopicId.ZERO, "t", 1, 1, Map.of(), Map.of());
+        new BackupChange.TopicCopy(
+            PARTITION.topic(), TopicId.ZERO, "t", 1, 1, Map.of(), Map.of(), List.of());
     change(new BackupChange.RestoreTopics(RESTORE, List.of(topic)));
     leader = cluster.alive().iterator().next().id();
   }
