@@ -148,8 +148,8 @@ async function search(topic, header, group) {
       const letter = parse(await headersOf(topic, record));
       if (letter.group !== group || !letter.topic || !/^\d+:\d+$/.test(`${letter.partition}:${letter.offset}`))
         continue;
-      const state = await stateOf(letter);
-      if (state !== 'pending' && state !== 'completed') letters.push({...letter, state, record});
+      const found = await stateOf(letter);
+      if (found.state !== 'pending' && found.state !== 'completed') letters.push({...letter, ...found, record});
     }
   }
   letters.sort((a, b) => b.record.time - a.record.time);
@@ -163,12 +163,15 @@ async function headersOf(topic, record) {
   return (isWhole ? record : await get('record', {topic, partition: record.partition, offset: record.offset})).headers;
 }
 
-/** A dead letter remains visible while its source is unavailable, or hidden from the user. */
+/**
+ * Returns the record's state, and the topic that has it now. A dead letter remains visible while its source is
+ * unavailable, or hidden from the user.
+ */
 async function stateOf({group, topic, topicId, partition, offset}) {
   try {
-    return (await get('group/dead', {group, topic, topicId, partition, offset})).state;
+    return await get('group/dead', {group, topic, topicId, partition, offset});
   } catch {
-    return 'unknown';
+    return {state: 'unknown'};
   }
 }
 

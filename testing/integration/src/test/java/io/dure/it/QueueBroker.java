@@ -1,6 +1,7 @@
 package io.dure.it;
 
 import static io.dure.it.SecureFork.assertSuccess;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,13 @@ final class QueueBroker implements AutoCloseable {
   /** Runs a command that must succeed, and returns its standard output. */
   String ok(String line) throws Exception {
     return assertSuccess(DureProcess.run(cluster.bootstrap(), "", line.split(" ", -1))).out();
+  }
+
+  /** Runs a command that must fail, and returns its standard error. */
+  String fails(String line) throws Exception {
+    var result = DureProcess.run(cluster.bootstrap(), "", line.split(" ", -1));
+    assertThat(result.status()).as(result.out()).isEqualTo(1);
+    return result.errors();
   }
 
   /** Returns a record of 1 KB that is due at once. */

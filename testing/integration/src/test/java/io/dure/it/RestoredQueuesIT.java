@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +62,44 @@ class RestoredQueuesIT {
       assertThat(ShareQueue.accept(third.queue.consumer(), 1)).hasToString("[retried#2]");
       assertThat(third.queue.awaitStatus(it -> it.summary().pending() == 1).summary().start())
           .isEqualTo(REMINDER);
+    }
+  }
+
+  @Test
+  void deadLettersFollowATopicThatIsRestoredUnderAnotherName(@TempDir Path root) throws Exception {
+    try (var broker = new QueueBroker(new BackupDirectory(root), "only")) {
+      fill(broker);
+      broker.ok("topic delete billing --yes");
+      broker.ok("topic create billing");
+      broker.ok("topic restore billing --as earlier");
+
+      assertThat(broker.ok("queue dead billing").lines().skip(1))
+          .singleElement()
+          .matches(it -> it.startsWith("dead ") && it.contains(" earlier "));
+      assertThat(broker.ok("queue redrive billing --all --yes")).contains("redrove 1 record");
+    }
+  }
+
+  @Test
+  void deadLetterOfARecordAfterThePointIsNotTakenForALaterRecord(@TempDir Path root)
+      throws Exception {
+    try (var broker = new QueueBroker(new BackupDirectory(root), "only")) {
+      fill(broker);
+      String point = backUp(broker);
+      broker.write(1);
+      assertThat(broker.process(1, _ -> REJECT)).containsExactly(END);
+      broker.queue.awaitStatus(it -> it.summary().dead() == 2 && it.summary().archiving() == 0);
+      broker.ok("topic delete billing --yes");
+      broker.ok("backup restore --topic billing " + point);
+      broker.write(1);
+      assertThat(broker.accept(1)).containsExactly(END);
+
+      assertThat(broker.ok("queue dead billing").lines().skip(1))
+          .extracting(it -> it.substring(0, it.indexOf(' ')))
+          .containsExactly("dead", "replaced");
+      assertThat(broker.fails("queue redrive billing --all --yes"))
+          .contains("1 record not redriven");
+      assertThat(broker.accept(1)).containsExactly(REJECTED);
     }
   }
 

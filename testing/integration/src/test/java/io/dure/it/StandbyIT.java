@@ -5,6 +5,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -43,6 +44,7 @@ class StandbyIT {
 
       // Monitoring loads the standby's queue, which must continue to follow.
       assertThat(standby.ok("queue pending billing")).contains("billing");
+      assertThat(standby.fails("queue redrive billing --all --yes")).contains("read-only copy");
       primary.write(10);
       primary.accept(10);
       standby.queue.awaitStatus(it -> it.summary().lag(END + 10) == 2);
@@ -93,6 +95,42 @@ class StandbyIT {
       assertThat(standby.ok("mirror verify dr --topics billing"))
           .contains("1 of 1 partition equal");
     }
+  }
+
+  @Test
+  void newRecordsAreCopiedWhileThePrimarysStoreLacksTheLastBatch(@TempDir Path root)
+      throws Exception {
+    var store = new BackupDirectory(root.resolve("a"));
+    try (var primary = new QueueBroker(store, "primary");
+        var standby = new QueueBroker(new BackupDirectory(root.resolve("b")), "standby")) {
+      primary.createTiered("--retry-delay 1s");
+      primary.write(PAYMENTS);
+      standby.client().takePoint();
+      standby.ok("mirror create dr --groups none --from " + primary.address());
+      primary.ok("config set topic billing local.retention.ms=1 segment.ms=1000");
+      primary.awaitRemote(PAYMENTS);
+      awaitEnd(standby, PAYMENTS);
+      standby.ok("mirror pause dr");
+      primary.process().kill();
+      Files.move(store.store(), root.resolve("moved"));
+      Files.createFile(store.store());
+      primary.process().restart();
+      primary.process().awaitReady();
+      primary.write(10);
+
+      standby.ok("mirror resume dr");
+
+      awaitEnd(standby, PAYMENTS + 10);
+    }
+  }
+
+  private static void awaitEnd(QueueBroker broker, long end) {
+    TopicPartition partition = broker.queue.partition();
+    ShareQueue.until(
+        "the copy to end at " + end,
+        () ->
+            broker.ok("topic list").contains(partition.topic())
+                && TieredTopics.offset(broker.client(), partition, OffsetSpec.latest()) == end);
   }
 
   private static void fill(QueueBroker broker) throws Exception {

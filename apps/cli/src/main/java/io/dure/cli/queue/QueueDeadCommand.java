@@ -60,10 +60,14 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
 
   /** What is shown of a dead letter. It does not keep the record, which may be large. */
   private record Row(Map<String, Object> json, List<Cell> cells) {
-    Row with(State state) {
+    private static final int TOPIC_CELL = 1;
+
+    Row with(Source source, State state) {
       String name = state.name().toLowerCase(Locale.ROOT);
       json.put("state", name);
+      json.put("topic", source.partition().topic());
       var all = new ArrayList<>(cells);
+      all.set(TOPIC_CELL, new Cell(source.partition().topic(), Style.NAME));
       all.addFirst(Cell.of(name));
       return new Row(json, all);
     }
@@ -93,13 +97,12 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
         var states = new RecordStates(cluster.dureAdmin(), group, _ -> true);
         letters.forEach(letter -> {
           Row row = row(letter);
-          Source source = letter.source();
           long timeMs = letter.record().timestamp();
           states.find(
-              source,
-              state -> {
+              letter.source(),
+              (source, state) -> {
                 if (all || (state != State.PENDING && state != State.COMPLETED)) {
-                  rows.add(timeMs, source, row.with(state));
+                  rows.add(timeMs, source, row.with(source, state));
                 }
               });
         });

@@ -155,7 +155,9 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     List<String> refusals =
         Stream.of(
                 refusal(Row::deleted, "of deletion from the log" + resend),
-                refusal(Row::replaced, "the topic was deleted and created again" + resend),
+                refusal(
+                    Row::replaced,
+                    "the topic was deleted and created again, or was copied without them" + resend),
                 refusal(Row::unread, "the queue does not read the partition"),
                 refusal(Row::completed, "of an earlier completion; only dead records are redriven"))
             .flatMap(Optional::stream)
@@ -200,7 +202,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
               .formatted(log.partition(), wanted, log.end()));
     }
     var source = new Source(log.partition(), Optional.empty(), wanted);
-    states.find(source, state -> redrive.add(source, state));
+    states.find(source, redrive::add);
     states.flush();
   }
 
@@ -229,11 +231,10 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
       letters.forEach(letter -> {
         OffsetAndMetadata end = done.get(new TopicPartition(name, letter.record().partition()));
         boolean isCovered = !again && end != null && letter.record().offset() < end.offset();
-        Source source = letter.source();
         long timeMs = letter.record().timestamp();
         states.find(
-            source,
-            state -> {
+            letter.source(),
+            (source, state) -> {
               if (state == State.COMPLETED
                   || (isCovered && state != State.DEAD)
                   || (last.isPresent() && state == State.PENDING)) {

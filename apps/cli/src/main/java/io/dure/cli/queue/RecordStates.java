@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -22,7 +23,7 @@ final class RecordStates {
 
   private record Log(TopicPartition partition, Optional<String> topicId) {}
 
-  private record Query(long offset, Consumer<State> done) {}
+  private record Query(Source source, BiConsumer<Source, State> done) {}
 
   private final DureAdmin dure;
   private final String group;
@@ -39,11 +40,15 @@ final class RecordStates {
     this.isTolerated = isTolerated;
   }
 
-  /** Passes the record's state to {@code done}, at the latest in {@link #flush}. */
-  void find(Source source, Consumer<State> done) throws ExecutionException, InterruptedException {
+  /**
+   * Passes the record's current position and its state to {@code done}, at the latest in {@link
+   * #flush}.
+   */
+  void find(Source source, BiConsumer<Source, State> done)
+      throws ExecutionException, InterruptedException {
     queued
         .computeIfAbsent(new Log(source.partition(), source.topicId()), _ -> new ArrayList<>())
-        .add(new Query(source.offset(), done));
+        .add(new Query(source, done));
     if (++size == MAX_QUEUED) {
       flush();
     }
@@ -52,10 +57,14 @@ final class RecordStates {
   void flush() throws ExecutionException, InterruptedException {
     for (Map.Entry<Log, List<Query>> each : queued.entrySet()) {
       for (List<Query> batch : Redrive.batches(each.getValue())) {
-        List<Long> offsets = batch.stream().map(Query::offset).toList();
-        List<State> states = call(each.getKey(), offsets, Optional.empty()).states();
+        List<Long> offsets = batch.stream().map(it -> it.source().offset()).toList();
+        DeadRecords found = call(each.getKey(), offsets, Optional.empty());
         for (int i = 0; i < batch.size(); i++) {
-          batch.get(i).done().accept(states.get(i));
+          Source named = batch.get(i).source();
+          batch
+              .get(i)
+              .done()
+              .accept(found.topic().map(named::in).orElse(named), found.states().get(i));
         }
       }
     }

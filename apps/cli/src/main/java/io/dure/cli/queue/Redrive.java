@@ -43,7 +43,10 @@ final class Redrive {
     final NavigableSet<Long> offsets = new TreeSet<>();
 
     final Map<State, Set<Long>> refused = new EnumMap<>(State.class);
+
+    /** The ID that the last record's dead letter states. It is valid for all earlier offsets. */
     Optional<String> topicId = Optional.empty();
+
     long redriven;
 
     Set<Long> with(State state) {
@@ -67,8 +70,8 @@ final class Redrive {
 
   void add(Source source, State state) {
     Part part = parts.computeIfAbsent(source.partition(), _ -> new Part());
-    if (state.isRedrivable()) {
-      part.topicId = part.topicId.or(source::topicId);
+    if (state.isRedrivable() && part.offsets.higher(source.offset()) == null) {
+      part.topicId = source.topicId();
     }
     if (part.with(state).add(source.offset()) && ++size > MAX_RECORDS) {
       throw new CommandException(

@@ -8,4 +8,9 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param topicId empty unless a dead letter states it
  */
-record Source(TopicPartition partition, Optional<String> topicId, long offset) {}
+record Source(TopicPartition partition, Optional<String> topicId, long offset) {
+  /** Returns this position in a topic that has been restored from its own. */
+  Source in(String topic) {
+    return new Source(new TopicPartition(topic, partition.partition()), topicId, offset);
+  }
+}

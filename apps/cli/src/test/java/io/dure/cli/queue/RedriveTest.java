@@ -71,6 +71,21 @@ class RedriveTest {
   }
 
   @Test
+  void topicIdIsThatOfTheLastRecord() throws Exception {
+    redrive.add(new Source(ORDERS, Optional.of("source"), 3), State.DEAD);
+    redrive.add(new Source(ORDERS, Optional.of("copy"), 9), State.DEAD);
+    redrive.add(new Source(ORDERS, Optional.of("source"), 5), State.DEAD);
+    List<Optional<String>> ids = new ArrayList<>();
+
+    redrive.run((_, id, offsets) -> {
+      ids.add(id);
+      return new Response(offsets.size(), List.of());
+    });
+
+    assertThat(ids).containsExactly(Optional.of("copy"));
+  }
+
+  @Test
   void onlyWellFormedDeadLettersOfTheGroupAreSelected() {
     assertThat(DeadLetter.of(letter("billing", "7"), "billing"))
         .map(it -> it.source().partition() + "@" + it.source().offset())

@@ -255,6 +255,10 @@ record QueueApi(
             query.given("topicId"),
             Optional.empty());
     DeadRecords found = lag.reader().deadRecords(request);
-    return Response.of(Map.of("state", found.states().getFirst().name().toLowerCase(Locale.ROOT)));
+    record Result(String state, String topic) {}
+    return Response.of(
+        new Result(
+            found.states().getFirst().name().toLowerCase(Locale.ROOT),
+            found.topic().orElse(request.topic())));
   }
 }

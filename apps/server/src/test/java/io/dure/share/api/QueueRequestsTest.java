@@ -6,28 +6,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.operation.Operations;
 import io.dure.broker.request.FakeAccess;
+import io.dure.broker.request.ResourcePermission;
+import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.FeatureLevelSet;
+import io.dure.metadata.MirroredPartition;
+import io.dure.metadata.MirroredTopic;
+import io.dure.metadata.backup.RestoredTopic;
+import io.dure.model.CopySeal;
+import io.dure.model.MirrorPhase;
 import io.dure.model.QueueProblem;
+import io.dure.rpc.AdminRequest.DescribeDeadRecords;
 import io.dure.rpc.AdminRequest.DescribeQueue;
 import io.dure.rpc.AdminRequest.RedriveRecords;
+import io.dure.rpc.DeadRecords;
+import io.dure.rpc.DeadRecords.State;
 import io.dure.rpc.QueueReport;
+import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareStatus;
 import io.dure.rpc.ShareSummary;
 import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import io.dure.share.host.LocalSummaries;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the reports on a share group, its problems, and the redrive of its records. */
 class QueueRequestsTest {
+  private static final TopicId EARLIER = new TopicId(new UUID(9, 9));
+
   private final QueueFixture fixture = new QueueFixture();
   private final FakeCluster cluster = fixture.cluster;
   private final List<String> audited = cluster.audited;
@@ -180,6 +199,95 @@ class QueueRequestsTest {
 
     assertThat(errors).containsExactly(WireError.UNKNOWN_TOPIC_ID);
     assertThat(forwarded).hasSize(1);
+  }
+
+  private DeadRecords lookUp(String topic, TopicId id) {
+    cluster.write(new MetadataRecord.FeatureLevelSet("dure.version", 2));
+    cluster
+        .handlersOf(NodeId.of(2))
+        .register(
+            FindDead.class,
+            (request, respond) ->
+                respond.accept(
+                    Optional.of(
+                        new FindDead.Response(
+                            WireError.NONE.code(),
+                            Optional.empty(),
+                            DeadRecords.all(request.offsets(), State.COMPLETED)))));
+    List<DeadRecords> found = new ArrayList<>();
+    table.handle(
+        new DescribeDeadRecords(
+            "workers", topic, 1, List.of(4L, 7L), Optional.of(id.toString()), Optional.empty()),
+        cluster.request(0),
+        found::add,
+        it -> errors.add(it.error()));
+    cluster.loop.turn();
+    return found.getFirst();
+  }
+
+  private void mirror(MirrorPhase phase) {
+    TopicId id = fixture.partition(1).topic();
+    cluster.write(
+        new MetadataRecord.MirroredTopicChanged(
+            new MirroredTopic(id, "jobs", new UUID(1, 1), EARLIER, phase)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadLetterOfARecordThatWasNotCopiedIsReplaced(boolean isRestored) {
+    PartitionId id = fixture.partition(1);
+    fixture.earlierTopics.put(id, List.of(EARLIER));
+    if (isRestored) {
+      var topic = new RestoredTopic(id.topic(), EARLIER, new UUID(1, 1), 0, List.of(0L, 7L, 0L));
+      cluster.write(new MetadataRecord.TopicRestoredFromBackup(topic));
+    } else {
+      mirror(MirrorPhase.FAILED_OVER);
+      var seal = new CopySeal(1, 0, 7, Optional.empty(), -1, List.of(), 0, true);
+      cluster.write(
+          new MetadataRecord.MirroredPartitionChanged(id, MirroredPartition.INITIAL.with(seal)));
+    }
+    leaderResponds(WireError.NONE);
+    topicId = Optional.of(EARLIER.toString());
+
+    redrive(1);
+
+    assertThat(errors).containsExactly(WireError.UNKNOWN_TOPIC_ID);
+    assertThat(lookUp("jobs", EARLIER).states()).containsExactly(State.COMPLETED, State.REPLACED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadLetterFollowsATopicThatWasRestoredUnderAnotherName(boolean hasNewId) {
+    cluster.topic("old", 3);
+    fixture.earlierTopics.put(fixture.partition(1), List.of(EARLIER));
+
+    DeadRecords found = lookUp("old", hasNewId ? EARLIER : fixture.partition(1).topic());
+
+    assertThat(found.topic()).contains("jobs");
+    assertThat(found.states()).containsOnly(State.COMPLETED);
+  }
+
+  @Test
+  void deadLetterDoesNotRevealATopicThatTheUserMayNotDescribe() {
+    cluster.topic("old", 3);
+    cluster.access =
+        FakeAccess.of(
+            onGroup(AclOperation.DESCRIBE),
+            new ResourcePermission(AclOperation.DESCRIBE, ResourceType.TOPIC, "old"));
+
+    assertThat(lookUp("old", fixture.partition(1).topic()))
+        .isEqualTo(DeadRecords.all(List.of(4L, 7L), State.REPLACED));
+  }
+
+  @Test
+  void redriveInAReadOnlyCopyIsRejected() {
+    leaderResponds(WireError.NONE);
+    mirror(MirrorPhase.FOLLOWING);
+
+    redrive(1);
+
+    assertThat(errors).containsExactly(WireError.POLICY_VIOLATION);
+    assertThat(forwarded).isEmpty();
   }
 
   @Test

@@ -155,7 +155,8 @@ public record QueueRecordRequests(Cluster cluster, QueueReports reports) {
             .or(() ->
                 FeatureLevel.RELEASE_0_2
                     .rejection(cluster.image())
-                    .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text))));
+                    .map(text -> new Denial(WireError.UNSUPPORTED_VERSION, text)))
+            .or(() -> QueueReports.mirrored(cluster.image(), request.topic())));
     Function<ShareKey, ShareRequest<Outcome>> apply =
         key ->
             new ShareRequest.ApplyRemedy(key, request.offset(), request.remedy(), request.force());

@@ -38,6 +38,7 @@ final class QueueFixture {
   final FakeCluster cluster = new FakeCluster();
   final QueueReports reports = new QueueReports(cluster, ShareDefaults.DEFAULTS);
   final Map<PartitionId, Optional<ShareSummary>> stored = new HashMap<>();
+  final Map<PartitionId, List<TopicId>> earlierTopics = new HashMap<>();
   final Map<PartitionId, ShareStatus> loaded = new HashMap<>();
   final Set<Integer> silent = new HashSet<>();
   final List<ShareKey> resumed = new ArrayList<>();
@@ -58,7 +59,8 @@ final class QueueFixture {
                   request.groupId().equals("workers")
                       ? coordinatorError
                       : WireError.GROUP_ID_NOT_FOUND;
-              respond.accept(Optional.of(new ListSummaries.Response(error.code(), stored)));
+              respond.accept(
+                  Optional.of(new ListSummaries.Response(error.code(), stored, earlierTopics)));
             });
     for (int index = 0; index < 3; index++) {
       stored.put(partition(index), Optional.of(STORED));
