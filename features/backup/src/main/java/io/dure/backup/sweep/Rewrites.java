@@ -72,11 +72,12 @@ final class Rewrites {
       return Async.DONE;
     }
     return store(id, straddler.from(), chunk, chunk.sizeBytes())
-        .accept(isWhole -> {
-          if (isWhole) {
-            straddlers.put(key, new Waiting(waiting.sinceMs(), straddler.from()));
-          }
-        });
+        .accept(isWhole ->
+            straddlers.put(
+                key,
+                isWhole
+                    ? new Waiting(waiting.sinceMs(), straddler.from())
+                    : new Waiting(services.nowMs(), -1)));
   }
 
   /** Deletes the replaced chunks if their replacement is intact, and otherwise stores it again. */

@@ -107,7 +107,9 @@ final class Erasure {
   private Optional<String> firstRemoved() {
     BucketReader bucket = site.store.contents().open(site.url());
     for (BucketReader.Entry entry : bucket.listAll(Keys.LOGS)) {
-      if (!cleanKeys.contains(entry.key())) {
+      // A damaged object cannot be stored again without its first records.
+      boolean isDamaged = site.store.contents().isFlawed(site.url() + "/" + entry.key());
+      if (!isDamaged && !cleanKeys.contains(entry.key())) {
         Optional<Long> offset = removedIn(Keys.chunk(entry.key()).orElseThrow());
         if (offset.isPresent()) {
           return Optional.of(entry.key() + " has offset " + offset.get());

@@ -120,6 +120,10 @@ public final class StoreContents implements Bucket.Factory {
     flaws.remove(url);
   }
 
+  public boolean isFlawed(String url) {
+    return flaws.containsKey(url);
+  }
+
   /** Sets the function that selects a flaw for each new object, given its URL. */
   public void damageUploads(Function<String, Optional<Flaw>> next) {
     uploadFlaws = next;
