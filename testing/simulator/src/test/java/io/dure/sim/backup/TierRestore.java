@@ -58,7 +58,9 @@ final class TierRestore implements Incident {
     Optional<TopicImage> topic = site.image().topic(COPY);
     if (created.isEmpty() && topic.isPresent()) {
       created = Optional.of(new PartitionId(topic.get().id(), 0));
-      site.committed(created.get()).borrowFrom(original.log);
+      site.committed(created.get())
+          .borrowFrom(
+              original.log, startOf(pointOf(site.image().backup().restore().orElseThrow())));
       RemoteRange range = site.image().backup().remoteOf(created.get());
       if (range.sizeBytes() > 0) {
         site.committed(created.get()).skipTo(range.end());
@@ -107,10 +109,14 @@ final class TierRestore implements Incident {
     }
   }
 
+  private long startOf(StoredPoint point) {
+    RemoteRange range = point.point().ranges().getOrDefault(original.id, RemoteRange.NONE);
+    return range.logStart(point.range(original.topic, 0).start());
+  }
+
   private void onFinished(StoredPoint point) {
     PartitionBackup local = point.range(original.topic, 0);
-    long start =
-        point.point().ranges().getOrDefault(original.id, RemoteRange.NONE).logStart(local.start());
+    long start = startOf(point);
     var copy = new TieredPartition(site, COPY, 0, Long.MAX_VALUE);
     requireEqual(
         original.log.all(start, local.end()),

@@ -41,6 +41,7 @@ public final class RecordLog {
   private final Map<Long, List<Entry>> open = new HashMap<>();
   private final BitSet skipped = new BitSet();
   private Optional<RecordLog> origin = Optional.empty();
+  private long originStart;
   private long end;
 
   public void append(ByteBuffer batches) {
@@ -73,9 +74,14 @@ public final class RecordLog {
     append(records, end);
   }
 
-  /** Makes the skipped offsets those of another log, from which this one is restored. */
-  public void borrowFrom(RecordLog source) {
+  /**
+   * Makes the skipped offsets those of another log, from which this one is restored.
+   *
+   * @param start the log start offset of the restore point
+   */
+  public void borrowFrom(RecordLog source, long start) {
     origin = Optional.of(source);
+    originStart = start;
   }
 
   /** Omits the records that were committed and deleted before they could be observed. */
@@ -109,7 +115,8 @@ public final class RecordLog {
   public void skipTo(long offset) {
     if (offset > end) {
       skipped.set((int) end, (int) offset);
-      origin.ifPresent(it -> entries.putAll(it.entries.subMap(end, offset)));
+      origin.ifPresent(
+          it -> entries.putAll(it.entries.subMap(Math.clamp(originStart, end, offset), offset)));
     }
     end = Math.max(end, offset);
   }
