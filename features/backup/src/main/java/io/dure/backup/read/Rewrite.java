@@ -108,11 +108,11 @@ public final class Rewrite {
 
   /** Verifies the batches again, because the chunk may become their only copy. Blocks. */
   private Chunk store(DiskFile file, Bucket target, PartitionId partition) {
-    SeriesState last = new SeriesCursor(source).open(end - 1).footer().series();
+    SeriesState last = stateAt(end - 1);
     EpochHistory history = last.history().truncateTo(end);
-    if (history.start() > from) {
-      throw BackupException.retriable(
-          "The leader epoch of offset %d is no longer known.".formatted(from));
+    // A footer lacks the epochs of deleted records, with which the first batch may begin.
+    while (history.start() > from) {
+      history = join(stateAt(history.start() - 1).history(), history);
     }
     var extent = new LogView.Extent(file, 0, sizeBytes, end);
     return new ChunkScan(List.of(extent), from, history, Integer.MAX_VALUE)
@@ -123,5 +123,24 @@ public final class Rewrite {
             new SeriesState(history, last.purgedEnd(), last.bytes(), last.records()),
             lastStable,
             List.copyOf(aborted));
+  }
+
+  private SeriesState stateAt(long offset) {
+    return new SeriesCursor(source).open(offset).footer().series();
+  }
+
+  private static EpochHistory join(EpochHistory earlier, EpochHistory later) {
+    long start = later.start();
+    int epoch = earlier.epochAt(start - 1);
+    if (epoch < 0 || epoch > later.epochAt(start)) {
+      throw BackupException.retriable(
+          "The leader epoch of offset %d is no longer known.".formatted(start - 1));
+    }
+    EpochHistory joined = earlier.truncateTo(start);
+    for (EpochHistory.Entry entry : later.entries()) {
+      long entryEnd = later.endOf(entry.epoch()).end();
+      joined = entryEnd > joined.end() ? joined.append(entry.epoch(), entryEnd) : joined;
+    }
+    return joined;
   }
 }
