@@ -139,25 +139,28 @@ public final class SweepRules {
   }
 
   /**
-   * Returns the chunks that make others redundant.
+   * Returns the chunks that make others redundant. A chunk with deleted records is replaced by its
+   * own rest if that exists, so that its erasure depends on no other object.
    *
    * @param chunks the needed and complete chunks of one series
    */
   public static List<Replacement> replacements(Needs needs, List<Chunk> chunks) {
-    List<Replacement> all = new ArrayList<>(sharedReplacements(needs, chunks));
+    List<Replacement> all = new ArrayList<>();
+    List<Chunk> others = new ArrayList<>(chunks);
     long start = startIn(needs, chunks);
-    for (Chunk chunk : straddling(chunks, start, all)) {
+    for (Chunk chunk : straddling(chunks, start)) {
       trimmed(chunk, chunks, start)
-          .ifPresent(it -> all.add(new Replacement(it, start, it, List.of(chunk))));
+          .ifPresent(it -> {
+            all.add(new Replacement(it, start, it, List.of(chunk)));
+            others.remove(chunk);
+          });
     }
+    all.addAll(sharedReplacements(needs, others));
     return all;
   }
 
-  private static List<Chunk> straddling(List<Chunk> chunks, long start, List<Replacement> known) {
-    return chunks.stream()
-        .filter(it -> it.from() < start && start < it.end())
-        .filter(it -> known.stream().noneMatch(its -> its.replaced().contains(it)))
-        .toList();
+  private static List<Chunk> straddling(List<Chunk> chunks, long start) {
+    return chunks.stream().filter(it -> it.from() < start && start < it.end()).toList();
   }
 
   /** A chunk with the same end and epoch serves every reader of the one that it was made from. */
@@ -215,7 +218,8 @@ public final class SweepRules {
    */
   public static List<Straddler> straddlers(Needs needs, List<Chunk> chunks) {
     long start = startIn(needs, chunks);
-    return straddling(chunks, start, replacements(needs, chunks)).stream()
+    return straddling(chunks, start).stream()
+        .filter(it -> trimmed(it, chunks, start).isEmpty())
         .map(it -> new Straddler(it, start))
         .toList();
   }

@@ -118,6 +118,20 @@ class SweepRulesTest {
     assertThat(SweepRules.replacements(needs, ALL)).isEmpty();
   }
 
+  /** The larger chunk may be damaged, and so may the named one that shows its history. */
+  @Test
+  void erasureDoesNotDependOnALargerChunk() {
+    Needs needs = needs(point(5, 30, range()));
+    Chunk first = SMALL.getFirst();
+
+    assertThat(SweepRules.straddlers(needs, List.of(first, chunk(3, 30))))
+        .extracting(SweepRules.Straddler::chunk)
+        .contains(first);
+    assertThat(SweepRules.replacements(needs, List.of(first, chunk(5, 10), chunk(3, 30))))
+        .first()
+        .isEqualTo(new SweepRules.Replacement(chunk(5, 10), 5, chunk(5, 10), List.of(first)));
+  }
+
   @Test
   void chunkWithDeletedRecordsIsReplacedByItsRest() {
     Needs needs = needs(point(5, 30, range()));
