@@ -22,6 +22,9 @@ final class LostObject implements Incident {
    */
   private static final long LIMIT_MS = BackupServices.PEER_TIMEOUT_MS + 10_000;
 
+  private static final int READS_PER_PAUSE = 20;
+  private static final long PAUSE_MS = 11_000;
+
   private final Deployment site;
   private final PointRules rules;
   private final SimRng rng;
@@ -31,6 +34,8 @@ final class LostObject implements Incident {
   private boolean isFlipped;
   private boolean isOver;
   private long harmlessMs;
+  private long nextReadMs;
+  private int reads;
 
   LostObject(Deployment site, PointRules rules) {
     this.site = site;
@@ -136,8 +141,10 @@ final class LostObject implements Incident {
         Stream.concat(Need.ofRanges(site).stream(), inPoint)
             .filter(need -> key.filter(need::mayUse).isPresent())
             .allMatch(it -> it.isReadable(site.store.contents()::open));
-    if (!isHarmless && isFlipped) {
+    if (!isHarmless && isFlipped && site.scheduler.nowMs() >= nextReadMs) {
       consume.run();
+      // A leader serves records from its cache for as long as they are read again and again.
+      nextReadMs = ++reads % READS_PER_PAUSE == 0 ? site.scheduler.nowMs() + PAUSE_MS : 0;
     }
     return isHarmless;
   }
