@@ -37,9 +37,12 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
   /**
    * Begins a cut, and ends any earlier one. The broker notes the log start offsets of these
    * partitions, which it must lead, and keeps their records readable until they are uploaded.
+   *
+   * @param token the claim that the broker must have found; empty from release 0.2.0
    */
   @Id(82)
-  record Pin(UUID cut, List<PartitionId> partitions) implements BackupRequest<Step> {}
+  record Pin(UUID cut, List<PartitionId> partitions, @Tag(0) Optional<UUID> token)
+      implements BackupRequest<Step> {}
 
   /** Defers new commits. The response follows the last marker of the earlier ones. */
   @Id(83)

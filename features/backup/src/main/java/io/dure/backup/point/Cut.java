@@ -86,7 +86,7 @@ final class Cut {
   }
 
   /** Fixes the offsets of the partitions in the image. */
-  Async<Unit> take(ClusterImage image) {
+  Async<Unit> take(ClusterImage image, UUID token) {
     for (PartitionImage partition : partitionsOf(image)) {
       if (partition.leader().isEmpty()) {
         String name = services.nameOf(partition.id());
@@ -96,7 +96,8 @@ final class Cut {
           .computeIfAbsent(partition.leader().get(), _ -> new ArrayList<>())
           .add(partition.id());
     }
-    return toAll(node -> new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of())))
+    return toAll(node ->
+            new BackupRequest.Pin(id, byLeader.getOrDefault(node, List.of()), Optional.of(token)))
         .then(_ -> toAll(_ -> new BackupRequest.Hold(id)))
         .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, true)))
         .then(_ -> toAll(_ -> new BackupRequest.ReadEnds(id, false)))

@@ -227,7 +227,7 @@ public final class PointSchedule {
     long timeMs = listing.points().stream().map(ms -> ms + 1).reduce(attemptMs, Math::max);
     long oldestMs = listing.points().stream().findFirst().orElse(timeMs);
     return current
-        .take(before)
+        .take(before, claim.token())
         .then(_ -> claims.confirm(claim))
         .map(_ -> services.image())
         .then(after ->

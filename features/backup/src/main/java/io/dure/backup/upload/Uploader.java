@@ -130,6 +130,11 @@ public final class Uploader {
 
   private Async<Unit> pin(BackupRequest.Pin request) {
     endCut();
+    // The broker may have restarted with another backup.url since the controller's check.
+    if (claim.filter(it -> request.token().orElse(it).equals(it)).isEmpty()) {
+      throw retriable(
+          "Broker " + services.self().value() + " has started after the restore point began.");
+    }
     claimOfCut = claim;
     cut = Optional.of(new LocalCut(services, transactions, request));
     return cutOf(request.cut()).pin();

@@ -8,6 +8,7 @@ import io.dure.backup.format.Keys;
 import io.dure.backup.store.BucketReader;
 import io.dure.base.NodeId;
 import io.dure.config.BackupKeys;
+import io.dure.rpc.BackupRequest;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,25 @@ class ClaimScenariosTest {
     long requestedMs = site.requestPoint();
     site.await("a point", () -> Keys.points(bucket).stream().anyMatch(ms -> ms >= requestedMs));
     return StoredPoint.read(site.store.objects(), url, Keys.points(bucket).getLast());
+  }
+
+  @Test
+  void brokerThatRestartsWithAnotherUrlDuringAPointUploadsNothing() {
+    ScriptedCluster site = ScriptedCluster.of(3);
+    NodeId leader = site.node(1);
+    site.create("t", leader);
+    site.produce("t", "k=1");
+    site.pause((node, it) -> !node.equals(leader) && it instanceof BackupRequest.Authorize);
+    long requestedMs = site.requestPoint();
+    site.awaitPause();
+
+    site.restartWith(BackupKeys.URL, NEW_URL, List.of(leader));
+    site.admin.awaitLeader(site.partition("t"));
+    site.resume();
+    site.cluster.runForMs(2_000);
+
+    assertThat(site.store.objects().objects.keySet()).noneMatch(it -> it.startsWith(NEW_URL));
+    assertThat(site.hasPoint(requestedMs)).isFalse();
   }
 
   @Test
