@@ -24,7 +24,8 @@ public interface CopiedLogs {
    *
    * @param start the log start offset, including remote records
    * @param end the log end offset, including uncommitted records
-   * @param compactedEnd the offset (exclusive) up to which this replica has been compacted
+   * @param compactedEnd the offset (exclusive) up to which this replica has been compacted, or 0 if
+   *     no such offset is on the disk
    * @param open the transactions that have no marker below {@code end}
    * @param lastBatch empty if the disk has no records, or the batch is damaged
    */

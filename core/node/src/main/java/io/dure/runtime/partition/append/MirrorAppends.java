@@ -37,11 +37,13 @@ public final class MirrorAppends {
             .map(it ->
                 new CopySeal.OpenTransaction(it.producerId(), it.epoch(), it.txnFirstOffset()))
             .toList();
+    // A log that was reset counts as compacted up to its start, which remote records may precede.
+    long compactedEnd = log.purgeGuard().compactedEnd();
     return new CopiedLogs.Tail(
         remote.logStart(log.startOffset()),
         host.partition().highWatermark(),
         log.endOffset(),
-        log.purgeGuard().compactedEnd(),
+        compactedEnd > log.startOffset() ? compactedEnd : 0,
         open,
         lastBatch(log));
   }
