@@ -133,6 +133,8 @@ final class TiersWorld {
     Simulation.Stats ofSecond = Simulation.Stats.NONE;
     if (plot == Plot.LOST_DISK) {
       new LostDisk(site, kept).run();
+      // A deletion that only the lost disk had recorded is gone, and its offsets are used again.
+      erasure = new Erasure(site);
       sinceMs = site.wallMs();
     } else if (plot == Plot.SECOND_CLUSTER) {
       ofSecond = new SecondCluster(site, kept, sink).run(rules);
