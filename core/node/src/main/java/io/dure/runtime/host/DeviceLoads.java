@@ -56,7 +56,7 @@ public final class DeviceLoads {
     }
     if (!isLoading) {
       isLoading = true;
-      Runnable done = endingWork(() -> onLoaded(range.get()));
+      Runnable done = () -> onLoaded(range.get());
       if (isUrgent) {
         context.reads().submitFirst(range.get()::load, context.loop(), done);
       } else {
@@ -81,6 +81,7 @@ public final class DeviceLoads {
     if (!range.isLoaded()) {
       pausedUntilMs = context.clock().nowMs() + PAUSE_MS;
     }
+    owner.endWork(); // may close the file
     isLoading = false;
     waiters.forEach(context.loop()::execute);
     waiters = List.of();
