@@ -1,4 +1,5 @@
 // The HTTP client for this broker. A rejected request throws an Error with the server's message and the response status.
+// URLs are relative, because a proxy may serve the console below a path prefix.
 
 import {t} from './words.js';
 
@@ -22,7 +23,7 @@ export async function get(path, values = {}) {
     Object.entries(values).filter(([, v]) => v !== '' && v !== undefined && v !== null && v !== false),
   );
   return answer(
-    fetch('/api/' + path + (query.size ? '?' + query : ''), {
+    fetch('api/' + path + (query.size ? '?' + query : ''), {
       cache: 'no-store',
       headers: mark(),
       signal: AbortSignal.timeout(8000),
@@ -32,7 +33,7 @@ export async function get(path, values = {}) {
 
 export async function post(path, values) {
   return answer(
-    fetch('/api/' + path, {
+    fetch('api/' + path, {
       method: 'POST',
       headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
       body: new URLSearchParams(values),

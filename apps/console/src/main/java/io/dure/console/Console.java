@@ -119,7 +119,12 @@ public final class Console implements AutoCloseable {
     Optional<HttpLogin> login =
         settings
             .login()
-            .map(it -> new HttpLogin(it.accounts(), Console::nowMs, opened.address().port()));
+            .map(it ->
+                new HttpLogin(
+                    it.accounts(),
+                    Console::nowMs,
+                    opened.address().port(),
+                    !settings.publicUrls().isEmpty()));
     Optional<Accounts> accounts = settings.login().map(ConsoleSettings.Login::accounts);
     var apis =
         new UserApis(user ->
@@ -155,7 +160,7 @@ public final class Console implements AutoCloseable {
     opened.start();
     history.start();
     lag.monitor().start();
-    consoleRpcHandler.announce(ConsoleLinks.report(opened, settings.hosts().stream().findFirst()));
+    consoleRpcHandler.announce(ConsoleLinks.report(opened, settings));
     gateway = Optional.of(opened);
     if (settings.tls().isPresent() && login.isEmpty()) {
       log.info(
@@ -164,6 +169,13 @@ public final class Console implements AutoCloseable {
               : "the console at {} does not use TLS because it listens on loopback only; any"
                   + " local user can access it",
           opened.address());
+    }
+    if (isOpen && !settings.publicUrls().isEmpty()) {
+      log.warn(
+          "the console requires no login: anyone who can open {} can read records{}; authenticate"
+              + " users in the proxy or in the cluster",
+          settings.publicUrls().getFirst(),
+          opened.mayWrite() ? " and make changes" : "");
     }
     if (login.isPresent()) {
       log.info(

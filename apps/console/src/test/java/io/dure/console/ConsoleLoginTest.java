@@ -44,6 +44,7 @@ class ConsoleLoginTest {
               0,
               Write.LOCAL,
               List.of(),
+              List.of(),
               Optional.empty(),
               Optional.of(new ConsoleSettings.Login(accounts, forMetrics))));
     } catch (IOException e) {

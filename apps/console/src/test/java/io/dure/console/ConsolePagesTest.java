@@ -205,11 +205,14 @@ class ConsolePagesTest {
 
     node.otherConsole = Optional.of(console);
     assertThat(get("/api/consoles").body())
-        .isEqualTo("{\"consoles\":[{\"node\":2,\"url\":\"http://" + at + "\",\"loopback\":true}]}");
+        .isEqualTo(
+            "{\"consoles\":[{\"node\":2,\"url\":\"http://"
+                + at
+                + "\",\"loopback\":true}],\"publicUrls\":[]}");
 
     try (var other = new Console(node, node, node)) {
       node.otherConsole = Optional.of(other);
-      assertThat(get("/api/consoles").body()).isEqualTo("{\"consoles\":[]}");
+      assertThat(get("/api/consoles").body()).startsWith("{\"consoles\":[]");
 
       var everywhere = new Endpoint("0.0.0.0", 0);
       int port =

@@ -128,6 +128,9 @@ public final class FakeNode
   /** The time that passes after a node has determined its status. */
   public volatile long statusDelayMs;
 
+  /** The console of this node, or empty if it has no pages. */
+  public volatile Optional<Console> ownConsole = Optional.empty();
+
   /** The console of the other nodes, or empty if they share this node's state. */
   public volatile Optional<Console> otherConsole = Optional.empty();
 
@@ -378,8 +381,7 @@ public final class FakeNode
                   matches ? List.of(mirror) : List.of()));
     }
     var received = (ConsoleRequest<R>) RequestCodec.decode(RequestCodec.encode(request));
-    return otherConsole
-        .filter(_ -> !node.equals(SELF))
+    return (node.equals(SELF) ? ownConsole : otherConsole)
         .map(console -> console.handle(received))
         .orElseGet(() -> consoleRpcHandler.handle(received))
         .map(it -> RequestCodec.decodeResponse(request, RequestCodec.encodeResponse(request, it)));

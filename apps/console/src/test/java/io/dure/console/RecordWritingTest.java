@@ -67,6 +67,7 @@ class RecordWritingTest {
             0,
             write,
             List.of(),
+            List.of(),
             Optional.empty(),
             Optional.of(new ConsoleSettings.Login(accounts, true))));
   }

@@ -132,6 +132,7 @@ final class NodeConsole {
                         default -> ConsoleSettings.Write.LOCAL;
                       },
                       List.of(advertisedHost),
+                      config.getOrDefault(NodeKeys.CONSOLE_PUBLIC_URLS),
                       tls.map(NodeConsole::encryption),
                       login))
               .toString();

@@ -55,6 +55,11 @@ public final class NodeKeys {
           .text(
               "The address of the console, /metrics and /health (--console). If the"
                   + " default port is busy, one of the next 32 is used.");
+  public static final Setting<List<PublicUrl>> CONSOLE_PUBLIC_URLS =
+      KEYS.node("console.public.urls", PublicUrl.LIST)
+          .text(
+              "The URLs by which browsers reach the console through a proxy, such as"
+                  + " https://example.com/kafka/.");
   public static final Setting<String> CONSOLE_WRITE =
       KEYS.node("console.write", choice("false", "local", "true"), "local")
           .text(

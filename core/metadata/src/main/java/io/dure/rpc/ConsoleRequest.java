@@ -136,8 +136,9 @@ public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
   record Link() implements ConsoleRequest<Link.Response> {
     /**
      * @param loopback whether only the node's own machine can reach the URL
+     * @param publicUrls the URLs of the proxies in front of the console, without a trailing slash
      */
-    public record Response(String url, boolean loopback) {}
+    public record Response(String url, boolean loopback, @Tag(1) List<String> publicUrls) {}
   }
 
   /**

@@ -2,6 +2,8 @@ package io.dure.console.api;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.PublicUrl;
+import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.HttpGateway;
 import io.dure.console.http.Query;
 import io.dure.console.http.Response;
@@ -11,6 +13,7 @@ import io.dure.metadata.BrokerImage;
 import io.dure.rpc.ConsoleRequest.Link;
 import io.dure.text.JsonWriter;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,30 +24,48 @@ import java.util.Optional;
 public record ConsoleLinks(NodeView nodeView) {
 
   /** Returns the link to this broker's console. */
-  public static Link.Response report(HttpGateway gateway, Optional<String> advertisedHost) {
+  public static Link.Response report(HttpGateway gateway, ConsoleSettings settings) {
     Endpoint bound = gateway.address();
-    String host = gateway.isWildcard() ? advertisedHost.orElse(bound.host()) : bound.host();
+    String host =
+        gateway.isWildcard()
+            ? settings.hosts().stream().findFirst().orElse(bound.host())
+            : bound.host();
     String scheme = gateway.isEncrypted() ? "https://" : "http://";
-    return new Link.Response(scheme + new Endpoint(host, bound.port()), gateway.isLoopback());
+    return new Link.Response(
+        scheme + new Endpoint(host, bound.port()),
+        gateway.isLoopback(),
+        settings.publicUrls().stream().map(PublicUrl::toString).toList());
   }
 
   /**
-   * Lists the consoles, except those that are disabled, run an earlier release, or listen on
-   * another machine's loopback address.
+   * Lists the consoles, except those that are disabled, run an earlier release, or can be reached
+   * only on another machine's loopback address.
+   *
+   * <p>A console is listed with its first public URL, if it has one. A URL that this console also
+   * has is skipped, because it belongs to a load balancer and does not select a broker.
    */
   Response list(Query query) {
-    var json = new JsonWriter().begin();
     Map<NodeId, Link.Response> links = PeerConsoles.all(nodeView, new Link());
+    List<String> ours =
+        Optional.ofNullable(links.remove(nodeView.self()))
+            .map(Link.Response::publicUrls)
+            .orElse(List.of());
+    var json = new JsonWriter().begin();
     json.array(
         "consoles",
         into ->
             links.forEach((node, link) -> {
-              if (!node.equals(nodeView.self()) && (!link.loopback() || isOnThisHost(node))) {
+              Optional<String> publicUrl =
+                  link.publicUrls().stream().filter(url -> !ours.contains(url)).findFirst();
+              if (publicUrl.isPresent()) {
+                into.begin().put("node", node.value()).put("url", publicUrl.get());
+                into.put("loopback", false).put("public", true).end();
+              } else if (!link.loopback() || isOnThisHost(node)) {
                 into.begin().put("node", node.value()).put("url", link.url());
                 into.put("loopback", link.loopback()).end();
               }
             }));
-    return Response.json(json.end().toString());
+    return Response.json(json.put("publicUrls", ours).end().toString());
   }
 
   private boolean isOnThisHost(NodeId node) {

@@ -1,6 +1,7 @@
 package io.dure.console.http;
 
 import io.dure.base.Endpoint;
+import io.dure.config.PublicUrl;
 import io.dure.console.login.Accounts;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLParameters;
  * @param hosts the host names by which browsers may reach this console, in addition to IP
  *     addresses, {@code localhost} and the host on which it listens; the advertised host comes
  *     first
+ * @param publicUrls the URLs of the proxies in front of this console
  * @param tls the TLS settings for non-loopback addresses; empty if TLS is disabled
  * @param login the login settings; empty if no login is required
  */
@@ -27,6 +29,7 @@ public record ConsoleSettings(
     int fallbackPorts,
     Write write,
     List<String> hosts,
+    List<PublicUrl> publicUrls,
     Optional<Tls> tls,
     Optional<Login> login) {
   /**
@@ -64,10 +67,11 @@ public record ConsoleSettings(
 
   public ConsoleSettings {
     hosts = List.copyOf(hosts);
+    publicUrls = List.copyOf(publicUrls);
   }
 
-  /** Creates settings without TLS or login. */
+  /** Creates settings without a proxy, TLS or login. */
   public ConsoleSettings(Endpoint address, int fallbackPorts, Write write, List<String> hosts) {
-    this(address, fallbackPorts, write, hosts, Optional.empty(), Optional.empty());
+    this(address, fallbackPorts, write, hosts, List.of(), Optional.empty(), Optional.empty());
   }
 }

@@ -4,12 +4,16 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
 import io.dure.base.Endpoint;
+import io.dure.config.PublicUrl;
 import io.dure.console.http.HttpLogin.HttpPage;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -18,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP server of the console. It limits the number and size of requests, and rejects
- * cross-origin requests ({@link OriginCheck}).
+ * cross-origin requests ({@link OriginCheck}). Every page is also served below the path of each
+ * public URL, so a proxy may forward that prefix or remove it.
  */
 public final class HttpGateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpGateway.class);
@@ -58,6 +63,16 @@ public final class HttpGateway implements AutoCloseable {
       new RequestClass(new Semaphore(MAX_CONCURRENT_PROBES), false);
   private final RequestClass probes = new RequestClass(new Semaphore(MAX_CONCURRENT_PROBES), false);
 
+  /** Filled before the server starts. */
+  private final List<Route> routes = new ArrayList<>();
+
+  /** A page that serves all paths that begin with {@code path}, unless a longer route matches. */
+  private record Route(
+      String path,
+      HttpPage page,
+      RequestClass kind,
+      Function<HttpExchange, Optional<Response>> check) {}
+
   /**
    * A class of requests with its own concurrency limit.
    *
@@ -70,7 +85,8 @@ public final class HttpGateway implements AutoCloseable {
     this.server = server;
     this.settings = settings;
     this.loopback = loopback;
-    this.origins = new OriginCheck(settings.address().host(), settings.hosts());
+    this.origins =
+        new OriginCheck(settings.address().host(), settings.hosts(), settings.publicUrls());
   }
 
   /** Binds the port, or one of the following ports if the settings allow it. */
@@ -139,22 +155,22 @@ public final class HttpGateway implements AutoCloseable {
 
   /** Adds a page for browsers, which must use one of this console's host names. */
   public void on(String path, HttpPage page) {
-    serve(path, page, pages, exchange -> browserRejection(exchange, mayWrite()));
+    routes.add(new Route(path, page, pages, exchange -> browserRejection(exchange, mayWrite())));
   }
 
   /** Adds a login or logout page. Such a page is also allowed on a read-only console. */
   public void onLogin(String path, HttpPage page) {
-    serve(path, page, logins, exchange -> browserRejection(exchange, true));
+    routes.add(new Route(path, page, logins, exchange -> browserRejection(exchange, true)));
   }
 
   /** Adds a page for programs, which may use any host name. Such a page must be read-only. */
   public void onAnyName(String path, HttpPage page) {
-    serve(path, page, scrapes, this::certificateRejection);
+    routes.add(new Route(path, page, scrapes, this::certificateRejection));
   }
 
   /** Adds a page like {@link #onAnyName} for health probes, which have no client certificate. */
   public void onProbe(String path, HttpPage page) {
-    serve(path, page, probes, _ -> Optional.empty());
+    routes.add(new Route(path, page, probes, _ -> Optional.empty()));
   }
 
   /** Returns whether all pages except the health probes require a client certificate. */
@@ -174,48 +190,61 @@ public final class HttpGateway implements AutoCloseable {
     return certificateRejection(exchange).or(() -> origins.rejection(exchange, mayWrite));
   }
 
+  /** Starts the server. A page for {@code /} must have been added. */
   public void start() {
+    server.createContext("/", this::serve);
     server.setExecutor(threads);
     server.start();
   }
 
   /**
-   * Registers a page. An IOException is propagated to the server, which closes the connection and
+   * Serves a request. An IOException is propagated to the server, which closes the connection and
    * frees its slot immediately. Closing the exchange instead would hold the slot until a timeout.
    */
-  private void serve(
-      String path,
-      HttpPage page,
-      RequestClass kind,
-      Function<HttpExchange, Optional<Response>> check) {
-    server.createContext(
-        path,
-        exchange -> {
-          threads.endWaiting();
-          Optional<Response> rejection = check.apply(exchange);
-          if (rejection.isPresent()) {
-            HttpReply.send(exchange, rejection.get());
-          } else if (kind.permits().tryAcquire()) {
-            try {
-              HttpReply.send(exchange, handle(exchange, page, kind.readsBody()));
-            } finally {
-              kind.permits().release();
-            }
-          } else {
-            HttpReply.send(
-                exchange,
-                Response.rejected(503, "too many concurrent requests; try again in a moment"));
-          }
-          threads.beginWaiting();
-          HttpReply.discardBody(exchange);
-          exchange.close();
-        });
+  private void serve(HttpExchange exchange) throws IOException {
+    threads.endWaiting();
+    String path = withoutPrefix(exchange.getRequestURI().getPath());
+    Route route =
+        routes.stream()
+            .filter(each -> path.startsWith(each.path()))
+            .max(Comparator.comparingInt(each -> each.path().length()))
+            .orElseThrow();
+    Optional<Response> rejection = route.check().apply(exchange);
+    if (rejection.isPresent()) {
+      HttpReply.send(exchange, rejection.get());
+    } else if (route.kind().permits().tryAcquire()) {
+      try {
+        HttpReply.send(exchange, handle(exchange, path, route));
+      } finally {
+        route.kind().permits().release();
+      }
+    } else {
+      HttpReply.send(
+          exchange, Response.rejected(503, "too many concurrent requests; try again in a moment"));
+    }
+    threads.beginWaiting();
+    HttpReply.discardBody(exchange);
+    exchange.close();
   }
 
-  private static Response handle(HttpExchange exchange, HttpPage page, boolean readsBody)
+  /** Removes the longest prefix of a public URL with which the path begins. */
+  private String withoutPrefix(String path) {
+    int length =
+        settings.publicUrls().stream()
+            .map(PublicUrl::prefix)
+            .filter(prefix -> (path + "/").startsWith(prefix + "/"))
+            .mapToInt(String::length)
+            .max()
+            .orElse(0);
+    return length == path.length() ? "/" : path.substring(length);
+  }
+
+  private static Response handle(HttpExchange exchange, String path, Route route)
       throws IOException {
     byte[] body =
-        readsBody ? exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1) : new byte[0];
+        route.kind().readsBody()
+            ? exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1)
+            : new byte[0];
     if (body.length > MAX_BODY_BYTES) {
       return Response.rejected(
               413, "the request body exceeds the limit of " + MAX_BODY_BYTES + " bytes")
@@ -223,17 +252,19 @@ public final class HttpGateway implements AutoCloseable {
     }
     try {
       String query = exchange.getRequestURI().getRawQuery();
-      return page.handle(
-          exchange,
-          Query.of(
-              exchange.getRequestMethod(),
-              exchange.getRequestURI().getPath(),
-              query == null ? "" : query,
-              new String(body, StandardCharsets.UTF_8)));
+      return route
+          .page()
+          .handle(
+              exchange,
+              Query.of(
+                  exchange.getRequestMethod(),
+                  path,
+                  query == null ? "" : query,
+                  new String(body, StandardCharsets.UTF_8)));
     } catch (Query.InvalidQueryException e) {
       return Response.rejected(400, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      log.error("{} failed", exchange.getRequestURI().getPath(), e);
+      log.error("{} failed", path, e);
       return Response.rejected(500, "internal error; see the broker log for details");
     }
   }

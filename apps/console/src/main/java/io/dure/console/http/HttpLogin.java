@@ -31,6 +31,7 @@ public final class HttpLogin {
   private final PasswordLogin passwords;
   private final Sessions sessions;
   private final String cookie;
+  private final String cookiePath;
 
   /** The authenticated user of a request, or the error response if authentication failed. */
   private sealed interface Admission {
@@ -43,12 +44,16 @@ public final class HttpLogin {
    * @param nowMs monotonic time
    * @param port the port of the console. It is part of the cookie name, because cookies apply to
    *     all ports of a host, where other brokers may run their consoles.
+   * @param hasPublicUrls whether the console may be below a path prefix. The cookie then has no
+   *     Path attribute, so that the browser limits it to {@code PREFIX/api}, where it was set. The
+   *     console cannot name that path, because a proxy may have removed the prefix.
    */
-  public HttpLogin(Accounts accounts, LongSupplier nowMs, int port) {
+  public HttpLogin(Accounts accounts, LongSupplier nowMs, int port, boolean hasPublicUrls) {
     this.accounts = accounts;
     this.passwords = new PasswordLogin(accounts, nowMs);
     this.sessions = new Sessions(accounts, nowMs);
     this.cookie = "dure-" + port;
+    this.cookiePath = hasPublicUrls ? "" : "; Path=/";
   }
 
   /** Wraps a page so that it requires authentication. */
@@ -161,12 +166,13 @@ public final class HttpLogin {
   }
 
   private String cookie(HttpExchange exchange, String key, String more) {
-    // A proxy in front of the console may terminate HTTPS, which shows in the Origin header.
+    // Behind a proxy, only the Origin header shows the protocol that the browser uses.
     boolean isEncrypted =
-        exchange instanceof HttpsExchange
-            || header(exchange, "Origin").filter(from -> from.startsWith("https://")).isPresent();
-    return "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s"
-        .formatted(cookie, key, isEncrypted ? "; Secure" : "", more);
+        header(exchange, "Origin")
+            .map(origin -> origin.startsWith("https://"))
+            .orElse(exchange instanceof HttpsExchange);
+    return "%s=%s%s; HttpOnly; SameSite=Strict%s%s"
+        .formatted(cookie, key, cookiePath, isEncrypted ? "; Secure" : "", more);
   }
 
   /** Returns the session key from the request's cookie. */

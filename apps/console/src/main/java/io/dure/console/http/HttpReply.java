@@ -10,6 +10,10 @@ final class HttpReply {
   /** A client that sends more than this after a rejection is disconnected. */
   static final long MAX_DISCARDED_BYTES = 64L << 20;
 
+  /** The hash of the only inline script, which is in index.html. */
+  private static final String INLINE_SCRIPT =
+      "'sha256-HyTtXIpl7I8p6Ge2xC9RkOenTVSFOt1ccUI5ww1SS6Q='";
+
   private HttpReply() {}
 
   /** Sends the response. The exchange stays open for {@link #discardBody}, except after HEAD. */
@@ -23,7 +27,9 @@ final class HttpReply {
     headers.set("X-Frame-Options", "DENY"); // for browsers that do not know frame-ancestors
     headers.set(
         "Content-Security-Policy",
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+        "default-src 'none'; script-src 'self' "
+            + INLINE_SCRIPT
+            + "; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
     response.headers().forEach(headers::set);
     if (isHead(exchange)) {

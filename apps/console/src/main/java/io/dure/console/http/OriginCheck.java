@@ -2,23 +2,24 @@ package io.dure.console.http;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import io.dure.config.PublicUrl;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Rejects cross-site requests.
  *
- * <p>A request is served only if its Host header contains one of this console's names, which
- * prevents DNS rebinding. It may make changes only if it originates from one of the console's own
- * pages.
+ * <p>A request is served only if it is addressed to one of this console's names, which prevents DNS
+ * rebinding. It may make changes only if it originates from one of the console's own pages.
  *
  * @param host the host on which the console listens
- * @param others additional host names of this console
+ * @param others additional host names of this console's own port
+ * @param publicUrls the URLs of the proxies in front of this console
  */
-public record OriginCheck(String host, List<String> others) {
+public record OriginCheck(String host, List<String> others, List<PublicUrl> publicUrls) {
   /**
    * The console's pages send this header. A page from another site can send it only after a
    * preflight request, which is rejected.
@@ -27,28 +28,54 @@ public record OriginCheck(String host, List<String> others) {
 
   public OriginCheck {
     others = List.copyOf(others);
+    publicUrls = List.copyOf(publicUrls);
   }
 
   Optional<Response> rejection(HttpExchange exchange, boolean mayWrite) {
     Headers headers = exchange.getRequestHeaders();
     String host = Optional.ofNullable(headers.getFirst("Host")).orElse("");
-    if (!isOurs(nameOf(host))) {
-      return Optional.of(
-          Response.rejected(
-              421,
-              ("this console does not accept the host name '%s'; open it by its IP address, or"
-                      + " by the host given in --advertise or --console")
-                  .formatted(nameOf(host))));
+    return nameRejection("Host", host)
+        .or(() ->
+            forwardedHosts(headers)
+                .flatMap(each -> nameRejection("X-Forwarded-Host", each).stream())
+                .findFirst())
+        .or(() ->
+            switch (exchange.getRequestMethod()) {
+              case "GET", "HEAD" -> Optional.empty();
+              case "POST" -> changeRejection(headers, host, mayWrite);
+              default ->
+                  Optional.of(Response.rejected(405, "only GET, HEAD and POST are supported"));
+            });
+  }
+
+  /**
+   * Returns the hosts that proxies have replaced. All of them are checked, because a page can send
+   * this header itself, and a proxy then appends the real host. Without public URLs, the names of a
+   * proxy are unknown.
+   */
+  private Stream<String> forwardedHosts(Headers headers) {
+    return publicUrls.isEmpty()
+        ? Stream.empty()
+        : headers.getOrDefault("X-Forwarded-Host", List.of()).stream()
+            .flatMap(line -> Stream.of(line.split(",", -1)))
+            .map(String::strip);
+  }
+
+  private Optional<Response> nameRejection(String header, String host) {
+    String name = nameOf(host);
+    if (isDirect(name) || publicUrls.stream().anyMatch(url -> url.host().equals(name))) {
+      return Optional.empty();
     }
-    switch (exchange.getRequestMethod()) {
-      case "GET", "HEAD" -> {
-        return Optional.empty();
-      }
-      case "POST" -> {}
-      default -> {
-        return Optional.of(Response.rejected(405, "only GET, HEAD and POST are supported"));
-      }
-    }
+    return Optional.of(
+        Response.rejected(
+            421,
+            ("this console does not accept the host name '%s' in the %s header; add a URL with"
+                    + " this name to the broker setting console.public.urls, or open the console by"
+                    + " its IP address or by the host given in --advertise or --console")
+                .formatted(name, header)));
+  }
+
+  private Optional<Response> changeRejection(Headers headers, String host, boolean mayWrite) {
     if (!mayWrite) {
       return Optional.of(
           Response.rejected(
@@ -56,16 +83,28 @@ public record OriginCheck(String host, List<String> others) {
               "this console is read-only; start the broker with -c console.write=true to"
                   + " allow changes"));
     }
-    // A proxy in front of the console may terminate HTTPS.
-    String origin = Optional.ofNullable(headers.getFirst("Origin")).orElse("http://" + host);
-    if (!headers.containsKey(OUR_HEADER) || !origin.replaceFirst("^https?://", "").equals(host)) {
+    if (!headers.containsKey(OUR_HEADER)) {
       return Optional.of(
           Response.rejected(
               403,
-              "changes are accepted only from this console's own pages; a proxy in front of"
-                  + " it must forward the Host header unchanged"));
+              "changes are accepted only from this console's own pages, which send the header "
+                  + OUR_HEADER));
     }
-    return Optional.empty();
+    return Optional.ofNullable(headers.getFirst("Origin"))
+        .filter(origin -> !isOurOrigin(origin, host))
+        .map(origin ->
+            Response.rejected(
+                403,
+                ("changes are accepted only from this console's own pages, not from '%s'; if"
+                        + " that is a proxy in front of the console, add its URL to the broker"
+                        + " setting console.public.urls")
+                    .formatted(origin)));
+  }
+
+  private boolean isOurOrigin(String origin, String host) {
+    // Either scheme is accepted for a direct name, because a proxy may terminate HTTPS.
+    return publicUrls.stream().anyMatch(url -> url.origin().equals(origin))
+        || (isDirect(nameOf(host)) && origin.replaceFirst("^https?://", "").equals(host));
   }
 
   private static String nameOf(String host) {
@@ -74,10 +113,10 @@ public record OriginCheck(String host, List<String> others) {
   }
 
   /**
-   * Returns whether the host name belongs to this console. Any IP address is accepted, because DNS
-   * rebinding requires a name.
+   * Returns whether the name reaches this console without a proxy. Any IP address is accepted,
+   * because DNS rebinding requires a name.
    */
-  private boolean isOurs(String name) {
+  private boolean isDirect(String name) {
     return name.equals("localhost")
         || isAddress(name)
         || name.equals(host.toLowerCase(Locale.ROOT))
@@ -87,8 +126,8 @@ public record OriginCheck(String host, List<String> others) {
   private static boolean isAddress(String name) {
     boolean literal = name.matches("\\d{1,3}(\\.\\d{1,3}){3}") || name.contains(":");
     try {
-      return literal && !InetAddress.getByName(name).isAnyLocalAddress();
-    } catch (UnknownHostException e) {
+      return literal && !InetAddress.ofLiteral(name).isAnyLocalAddress();
+    } catch (IllegalArgumentException e) {
       return false;
     }
   }

@@ -20,13 +20,13 @@ public final class StaticPages implements Page {
 
   @Override
   public Response handle(Query query) throws IOException {
-    if (query.isPost()) {
-      return Response.rejected(405, "static pages are read-only");
-    }
     String name = query.path().equals("/") ? "index.html" : query.path().substring(1);
     String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null || !name.matches("[a-z0-9-]+(/[a-z0-9-]+)?\\.[a-z]+")) {
       return notFound();
+    }
+    if (query.isPost()) {
+      return Response.rejected(405, "static pages are read-only");
     }
     try (InputStream file = StaticPages.class.getResourceAsStream("/console/" + name)) {
       return file == null
@@ -45,6 +45,9 @@ public final class StaticPages implements Page {
   }
 
   private static Response notFound() {
-    return Response.text(404, "not found; the console is at /\n");
+    return Response.text(
+        404,
+        "not found; the console is at /. If a proxy serves it below a path prefix, add that URL"
+            + " to the broker setting console.public.urls\n");
   }
 }

@@ -63,6 +63,7 @@ class ConsoleTlsTest {
                         0,
                         Write.LOCAL,
                         List.of(),
+                        List.of(),
                         Optional.of(tls),
                         Optional.empty()))
                 .port();
@@ -101,6 +102,7 @@ class ConsoleTlsTest {
                       new Endpoint("0.0.0.0", 0),
                       0,
                       Write.LOCAL,
+                      List.of(),
                       List.of(),
                       Optional.of(tls),
                       Optional.of(new ConsoleSettings.Login(accounts, true))))
@@ -205,7 +207,7 @@ class ConsoleTlsTest {
     return console
         .open(
             new ConsoleSettings(
-                address, 0, Write.LOCAL, List.of(), Optional.of(tls), Optional.empty()))
+                address, 0, Write.LOCAL, List.of(), List.of(), Optional.of(tls), Optional.empty()))
         .port();
   }
 
