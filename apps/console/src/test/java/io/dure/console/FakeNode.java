@@ -6,6 +6,7 @@ import io.dure.base.Latencies;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.TopicKeys;
 import io.dure.console.login.ConsoleUser;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.GroupReader.Committed;
@@ -270,6 +271,11 @@ public final class FakeNode
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return TopicSettings.effective(topic, image, SELF, Map.of())
         .acknowledgesUnflushed(topic.internal());
+  }
+
+  @Override
+  public boolean isCompacted(TopicImage topic) {
+    return TopicSettings.of(topic).get(TopicKeys.CLEANUP_POLICY).contains("compact");
   }
 
   @Override

@@ -276,8 +276,12 @@ public final class Node {
 
   /** Returns true if local replicas of the topic acknowledge records before flushing them. */
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return TopicSettings.effective(topic, image(), settings.self(), settings.started())
-        .acknowledgesUnflushed(topic.internal());
+    return settingsOf(topic).acknowledgesUnflushed(topic.internal());
+  }
+
+  /** Returns a topic's settings, with the defaults of this broker. */
+  public TopicSettings settingsOf(TopicImage topic) {
+    return TopicSettings.effective(topic, image(), settings.self(), settings.started());
   }
 
   /** Returns true if this node rejects produce requests because its disk is nearly full. */

@@ -68,6 +68,11 @@ public final class VisibleNode implements NodeView {
   }
 
   @Override
+  public boolean isCompacted(TopicImage topic) {
+    return node.isCompacted(topic);
+  }
+
+  @Override
   public long countConsumed(String principal, long bytes) {
     return node.countConsumed(principal, bytes);
   }

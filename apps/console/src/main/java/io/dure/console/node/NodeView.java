@@ -59,6 +59,9 @@ public interface NodeView {
   /** Returns whether replicas of the topic acknowledge records before flushing them. */
   boolean acknowledgesUnflushed(TopicImage topic);
 
+  /** Returns whether the topic is compacted, by its own setting or by the brokers' default. */
+  boolean isCompacted(TopicImage topic);
+
   /** Counts bytes against a user's consume quota, and returns how long the user is throttled. */
   long countConsumed(String principal, long bytes);
 

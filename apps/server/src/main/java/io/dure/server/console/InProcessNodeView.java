@@ -8,6 +8,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
 import io.dure.broker.telemetry.ClientReport;
+import io.dure.config.TopicKeys;
 import io.dure.console.node.LocalNode;
 import io.dure.console.node.NodeMetrics;
 import io.dure.memory.MemoryUse;
@@ -206,6 +207,13 @@ public final class InProcessNodeView implements LocalNode {
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return node.get().filter(it -> it.acknowledgesUnflushed(topic)).isPresent();
+  }
+
+  @Override
+  public boolean isCompacted(TopicImage topic) {
+    return node.get()
+        .filter(it -> it.settingsOf(topic).get(TopicKeys.CLEANUP_POLICY).contains("compact"))
+        .isPresent();
   }
 
   @Override
