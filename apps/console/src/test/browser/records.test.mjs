@@ -270,6 +270,20 @@ async function writing({page, broker, api, sees, check, capture}) {
   check('the tombstone has its header', record.valueSize === -1 && atob(record.headers[0].value) === 'closed account');
   await capture('writer-ko');
   await page.locator('#language').selectOption('en');
+
+  await broker.dure(['topic', 'create', 'rec-state', '--partitions', '4', '-c', 'cleanup.policy=compact']);
+  await api.post('messages', {topic: 'rec-state', partition: 1, key: 'k', value: 'old'});
+  await api.post('messages', {topic: 'rec-state', partition: 3, key: 'k', value: 'new'});
+  await page.goto(broker.url + '/#/topics/rec-state');
+  await page.reload();
+  await page.getByRole('button', {name: 'Write a record'}).click();
+  await form.getByLabel('Key', {exact: true}).fill('k');
+  await form.getByLabel('Tombstone').check();
+  await form.getByRole('button', {name: 'Write', exact: true}).click();
+  await sees('a tombstone follows its key', 'Written to 2 partitions. The key had values in partitions 1, 3');
+  await capture('writer-placed');
+  await form.getByLabel('Partition').selectOption('all');
+  await sees('all partitions have their option', 'dure produce rec-state --all-partitions --key k --tombstone');
 }
 
 async function resending({page, broker, api, sees, check, capture}) {

@@ -5,6 +5,7 @@ import {actionDialog, commandLine} from '../dialog.js';
 import {post} from '../net.js';
 import {t, tn} from '../words.js';
 import {inLogOrder} from './record-export.js';
+import {noticeTexts} from './record-placement.js';
 
 export const MAX_RESENT = 1000;
 
@@ -20,6 +21,9 @@ export function resendAllDialog({topic, records, complete, command, sent}) {
   const warning = (shown, words) => shown && h('p', {class: 'warntext'}, words);
   /** After a failure, submitting again continues with this record. */
   let next = 0;
+  /** The first notice about the partition of a key, and the number of records that had one. */
+  let notice = '';
+  let noticed = 0;
 
   function load() {
     if (records.length > MAX_RESENT) throw new Error(t('rec_resendmany', {n: count(MAX_RESENT)}));
@@ -40,9 +44,16 @@ export function resendAllDialog({topic, records, complete, command, sent}) {
       try {
         for (; next < committed.length && dialog.open; next++) {
           const {partition: sourcePartition, offset: sourceOffset} = committed[next];
-          await post('record/resend', {topic: to, source: topic, sourcePartition, sourceOffset});
+          // Within its topic a record keeps its partition, so a search for each key would only delay the copies.
+          const keySearch = to === topic ? 'never' : 'auto';
+          const texts = noticeTexts(
+            await post('record/resend', {topic: to, source: topic, sourcePartition, sourceOffset, keySearch}),
+          );
+          if (texts.length > 0) noticed++;
+          notice ||= texts.join(' ');
           target.readOnly = true;
           status.textContent = t('rec_resentall', {n: count(next + 1), all: count(committed.length), topic: to});
+          if (notice) status.textContent += ' ' + t('place_noticed', {n: count(noticed), notice});
         }
       } finally {
         if (next > 0) {

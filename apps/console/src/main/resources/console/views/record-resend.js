@@ -120,6 +120,7 @@ export function resendDialog({topic, partition, offset}, done) {
         '--input',
         'json',
         data.get('partition') ? ['--partition', data.get('partition')] : null,
+        changes().some(it => it.part === 'key') && '--no-keep-partitions',
       ),
     async submit(data) {
       const written = await post('record/resend', {

@@ -7,6 +7,7 @@ import {hasMembers, jsonOf} from './json.js';
 import {jsonTree} from './json-tree.js';
 import {copy, download, linkTo, recordLoader} from './record-io.js';
 import {hasColumn, recordRoute, routeOf, typesOf, withColumn, withValue, zoned} from './record-query.js';
+import {noticesOf} from './record-placement.js';
 import {resendDialog} from './record-resend.js';
 
 /** Text and hex beyond this size are shown only on request. */
@@ -75,6 +76,7 @@ export function recordDialog({topic, partition, offset, current, beside, resent,
           fill(
             said,
             h('a', {href: recordRoute(written.topic, written.partition, written.offset)}, t('rec_resent', written)),
+            noticesOf(written),
           );
           resent(written.topic);
         }),

@@ -4,6 +4,9 @@ import {h, fill} from '../dom.js';
 import {commandLine} from '../dialog.js';
 import {post} from '../net.js';
 import {t, currentLanguage} from '../words.js';
+import {noticesOf, writtenText} from './record-placement.js';
+
+const ALL = 'all';
 
 /** The content of the form while the view is rebuilt in another language; otherwise null. */
 let kept = null;
@@ -98,7 +101,7 @@ export function writer(topic, done) {
     code.textContent = commandLine(
       'produce',
       topic,
-      record.partition ? ['--partition', record.partition] : null,
+      record.partition === ALL ? '--all-partitions' : record.partition ? ['--partition', record.partition] : null,
       record.key ? option('--key', record.key) : null,
       record.headers.map(header => option('-H', header.join('='))),
       record.tombstone ? '--tombstone' : option('-m', record.value),
@@ -117,7 +120,7 @@ export function writer(topic, done) {
     try {
       const written = await post('messages', values);
       said.className = 'goodtext';
-      said.textContent = t('written', written);
+      fill(said, writtenText(written), noticesOf(written));
       done();
     } catch (failure) {
       said.className = 'badtext';
@@ -138,6 +141,7 @@ export function writer(topic, done) {
       fill(
         into,
         h('option', {value: ''}, t('anypartition')),
+        h('option', {value: ALL, selected: chosen === ALL}, t('place_all')),
         Array.from({length: n}, (_, i) => h('option', {value: i, selected: String(i) === chosen}, String(i))),
       );
     },

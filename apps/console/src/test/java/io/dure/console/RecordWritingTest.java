@@ -10,6 +10,8 @@ import io.dure.console.login.FakeAccounts;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Visible;
+import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Content;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
@@ -25,6 +27,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -114,6 +117,88 @@ class RecordWritingTest {
     }
   }
 
+  /** Creates the compacted topic "state". Each partition has one record. */
+  private Endpoint openWithState(AclOperation... operations) throws IOException {
+    node.topic("state", 4, 1);
+    node.apply(
+        new MetadataRecord.TopicConfigured(
+            FakeNode.topicId("state"), "cleanup.policy", Optional.of("compact")));
+    for (int partition = 0; partition < 4; partition++) {
+      node.stored.put(FakeNode.partition("state", partition), new TreeMap<>());
+      storeState(partition, "other", utf8("v"), Visible.YES);
+    }
+    for (AclOperation operation : operations) {
+      allow(operation, "state");
+    }
+    return open(Write.LOCAL);
+  }
+
+  private void storeState(int partition, String key, Optional<ByteBuffer> value, Visible visible) {
+    var records = Objects.requireNonNull(node.stored.get(FakeNode.partition("state", partition)));
+    long offset = records.size();
+    records.put(offset, new Entry(offset, 5, utf8(key), value, List.of(), visible));
+  }
+
+  @Test
+  void tombstoneReachesEachPartitionWithAValueOfItsKey() throws Exception {
+    Endpoint at = openWithState(AclOperation.READ, AclOperation.WRITE);
+    for (int partition : List.of(0, 1, 3)) {
+      storeState(partition, "k", utf8("v"), Visible.YES);
+    }
+    storeState(0, "k", Optional.empty(), Visible.YES);
+    storeState(2, "k", utf8("v"), Visible.ABORTED);
+    for (int i = 0; i < 50; i++) {
+      storeState(3, "k", Optional.empty(), Visible.ABORTED);
+    }
+
+    assertThat(post(at, "/api/messages", "topic=state&key=k").body())
+        .contains("\"written\":[{\"partition\":1,\"offset\":7},{\"partition\":3,\"offset\":7}]")
+        .contains("several_partitions");
+    assertThat(post(at, "/api/messages", "topic=state&key=k&partition=1").body())
+        .contains("\"code\":\"value_remains\",\"partitions\":[3]");
+    assertThat(post(at, "/api/messages", "topic=state&key=typo").body()).contains("no_value");
+  }
+
+  @Test
+  void correctionStaysInThePartitionOfItsKey() throws Exception {
+    Endpoint at = openWithState(AclOperation.READ, AclOperation.WRITE);
+    storeState(1, "k", utf8("v"), Visible.YES);
+    storeState(3, "j", utf8("v"), Visible.YES);
+    String resend = "topic=state&source=state&sourcePartition=1&sourceOffset=1&value=new";
+
+    assertThat(post(at, "/api/messages", "topic=state&key=k&value=new").body())
+        .isEqualTo("{\"partition\":1,\"offset\":7}");
+    assertThat(post(at, RESEND, resend + "&keySearch=never").body()).contains("\"partition\":1");
+    assertThat(post(at, RESEND, resend + "&key=j").body()).contains("\"partition\":3");
+  }
+
+  @Test
+  void writerWithoutReadPermissionLearnsNothingAboutTheKey() throws Exception {
+    Endpoint at = openWithState(AclOperation.WRITE);
+    storeState(1, "k", utf8("v"), Visible.YES);
+
+    assertThat(post(at, "/api/messages", "topic=state&key=k").body())
+        .contains("search_denied")
+        .doesNotContain("\"partition\":1");
+    assertThat(post(at, "/api/messages", "topic=state&key=k&partition=all").body())
+        .doesNotContain("notices");
+    assertThat(written).hasSize(5);
+    assertThat(post(at, "/api/messages", "topic=state&key=k&value=v&partition=all").statusCode())
+        .isEqualTo(400);
+  }
+
+  @Test
+  void nothingIsWrittenIfALeaderDoesNotRespondToTheSearch() throws Exception {
+    Endpoint at = openWithState(AclOperation.READ, AclOperation.WRITE);
+    node.isLost = request -> request instanceof ConsoleRequest.Search;
+
+    assertThat(post(at, "/api/messages", "topic=state&key=k").body())
+        .contains("Choose a partition");
+    assertThat(written).isEmpty();
+    assertThat(post(at, "/api/messages", "topic=state&key=k&partition=1").body())
+        .contains("search_incomplete");
+  }
+
   @Test
   void resendCopiesEmptyNullAndLargeFieldsExactly() throws Exception {
     Endpoint at = open(Write.LOCAL);
@@ -122,7 +207,7 @@ class RecordWritingTest {
     store(1, Optional.empty(), List.of(new LocalRecordReader.Header("h", large)));
 
     assertThat(post(at, RESEND, FROM_DEAD + "1&partition=1").body())
-        .isEqualTo("{\"partition\":1,\"offset\":7}");
+        .startsWith("{\"partition\":1,\"offset\":7,");
 
     assertThat(written)
         .containsExactly(

@@ -135,6 +135,34 @@ class RecordCommandsIT {
   }
 
   @Test
+  @Tag("soak")
+  void tombstoneReachesItsKeyDespiteAbortedAndOpenTransactions() throws Exception {
+    var topic = new NewTopic("state", 4, (short) 1).configs(Map.of("cleanup.policy", "compact"));
+    admin.createTopics(List.of(topic)).all().get();
+    byte[] key = "k".getBytes(UTF_8);
+    producer.send(new ProducerRecord<>("state", 1, key, key)).get();
+    var bytes = new ByteArraySerializer();
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "transactional.id", "state");
+    try (var transactional = new KafkaProducer<>(settings, bytes, bytes)) {
+      transactional.initTransactions();
+      transactional.beginTransaction();
+      transactional.send(new ProducerRecord<>("state", 1, key, null)).get();
+      transactional.send(new ProducerRecord<>("state", 2, key, key)).get();
+      transactional.abortTransaction();
+      transactional.beginTransaction();
+      transactional.send(new ProducerRecord<>("state", 1, key, null)).get();
+      transactional.send(new ProducerRecord<>("state", 3, key, key)).get();
+
+      Result result = dure("", "produce state --key k --tombstone -o json");
+
+      assertThat(result.out().lines()).hasSize(2);
+      assertThat(result.errors()).contains("values in partitions 1, 3");
+      transactional.abortTransaction();
+    }
+  }
+
+  @Test
   void filterSeesDecodedRecordsAndReportsUndecodableOnes() throws Exception {
     try (var registry = new FakeRegistry()) {
       for (String name : List.of("avro", "protobuf", "protobufNested", "json")) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         "Read or search the records of topics, optionally as a member of a group or a queue.")
 public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
   /** A fetch that waits at the end of a partition delays the next read from the same broker. */
-  private static final int TAIL_FETCH_WAIT_MS = 10;
+  static final int TAIL_FETCH_WAIT_MS = 10;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin ConsumeRangeOptions range = new ConsumeRangeOptions();
@@ -223,8 +223,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     return settings;
   }
 
-  private static Consumer<byte[], byte[]> consumer(
-      Map<String, Object> settings, boolean uncommitted) {
+  static KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings, boolean uncommitted) {
     var isolated = new HashMap<>(settings);
     isolated.put("isolation.level", uncommitted ? "read_uncommitted" : "read_committed");
     return new KafkaConsumer<>(isolated, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -6,14 +6,19 @@ import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
 import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.client.RestoringTopics;
+import io.dure.cli.client.Topics;
 import io.dure.cli.terminal.CommandException;
 import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.TerminalOutput;
+import io.dure.search.KeyPlacement;
 import io.dure.text.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -65,18 +71,13 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
   @Mixin ProduceInputOptions input = new ProduceInputOptions();
+  @Mixin ProducePartitionOptions partitions = new ProducePartitionOptions();
   @Mixin ProduceDelayOptions delay = new ProduceDelayOptions();
   @Mixin ProduceSettings producerSettings = new ProduceSettings();
   @Mixin RegistryOption registry = new RegistryOption();
 
   @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
   String topic = "";
-
-  @Option(
-      names = {"-p", "--partition"},
-      paramLabel = "N",
-      description = "Partition to write to.")
-  Optional<Integer> partition = Optional.empty();
 
   @Option(names = "--create", description = "Create the topic if it does not exist.")
   boolean create;
@@ -85,8 +86,9 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
    * A record that was passed to the producer.
    *
    * @param number the position in the input, starting at 1
+   * @param result the record's position in each partition to which it was written
    */
-  private record Sent(long number, CompletableFuture<RecordMetadata> result) {}
+  private record Sent(long number, CompletableFuture<List<RecordMetadata>> result) {}
 
   /** The records in input order, followed by an empty {@link Optional} at the end of the input. */
   private final BlockingQueue<Optional<Sent>> pending = new ArrayBlockingQueue<>(MAX_PENDING);
@@ -130,15 +132,20 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     input.validate();
     producerSettings.validate();
     withDeliveryTime = delay.headers(InstantSource.system());
-    if (partition.isPresent() && input.keepPartitions) {
-      throw new CommandException("use only one of --partition and --keep-partitions");
-    }
+    partitions.validate(input);
     ProduceInput records = records();
     var settings = cluster.client();
     cluster.requireMajority();
+    Optional<ProducePlacement.Target> existing = Optional.empty();
     try (Admin admin = Admin.create(settings)) {
       var target = new ProduceTopic(admin, topic);
-      topicMissing = target.isMissing();
+      ProduceTopic.State state = target.state();
+      topicMissing = state instanceof ProduceTopic.Missing;
+      if (state instanceof ProduceTopic.Existing(int count) && input.mayHaveKeys()) {
+        existing = Optional.of(new ProducePlacement.Target(topic, count, target.isCompacted()));
+      } else if (topicMissing && partitions.all) {
+        throw Topics.missing(admin, List.of(topic));
+      }
       if (delay.isGiven()) {
         target.requireDeliveryTimes(topicMissing, create);
       } else if (topicMissing) {
@@ -146,18 +153,25 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
       }
     }
     RestoringTopics.warnLater(cluster, List.of(topic));
+    Map<String, Object> clientSettings = new HashMap<>(settings);
     producerSettings.apply(settings, cluster.timeoutMs, input.largestValueFileBytes());
     deliveryMs = ProduceSettings.millis(settings, "delivery.timeout.ms");
     resultMs = deliveryMs + TIMEOUT_MARGIN_MS;
     if (!settings.containsKey("partitioner.class")) {
       rotation = Optional.of(new ProduceRotation());
+    } else if (partitions.search == KeyPlacement.Search.AUTO) {
+      partitions.search = KeyPlacement.Search.NEVER;
     }
     var bytes = new ByteArraySerializer();
     try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
-      if (partition.isPresent()) {
-        ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), partition.get());
-      }
-      Thread.ofPlatform().daemon().name("produce-input").start(() -> sendAll(records, producer));
+      partitions.partition.ifPresent(
+          it -> ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), it));
+      Optional<ProducePlacement> placement =
+          existing.map(it -> placement(it, clientSettings, producer));
+      Thread.ofPlatform()
+          .daemon()
+          .name("produce-input")
+          .start(() -> sendAll(records, placement, producer));
       handleResults(producer);
     }
     String written = "; " + Plural.count(tally.acknowledged(), "record") + " acknowledged";
@@ -185,11 +199,46 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     }
   }
 
-  /** Sends the input records until a record fails. */
-  private void sendAll(ProduceInput records, KafkaProducer<byte[], byte[]> producer) {
+  private ProducePlacement placement(
+      ProducePlacement.Target target,
+      Map<String, Object> clientSettings,
+      KafkaProducer<byte[], byte[]> producer) {
+    Consumer<String> messages = TerminalOutput.standardError()::line;
+    var scan =
+        new KeyScan(clientSettings, topic, target.partitionCount(), cluster.timeoutMs, messages);
+    return new ProducePlacement(
+        partitions,
+        target,
+        input.key.isPresent() && input.separator.isEmpty(),
+        ProducePlacement.MEMORY_BYTES,
+        index -> {
+          producer.flush();
+          return scan.fill(index);
+        },
+        (record, chosen) -> send(producer, record, chosen),
+        messages);
+  }
+
+  /**
+   * Sends the input records until a record fails.
+   *
+   * @param placement empty if the input or the topic can have no keys
+   */
+  private void sendAll(
+      ProduceInput records,
+      Optional<ProducePlacement> placement,
+      KafkaProducer<byte[], byte[]> producer) {
     try {
       try {
-        records.read(System.in, record -> send(producer, record));
+        if (placement.isPresent()) {
+          placement.get().sendAll(records, System.in);
+        } else {
+          records.read(
+              System.in,
+              record -> send(producer, record, partitions.required(record).stream().toList()));
+        }
+      } catch (CommandException e) {
+        inputError = Optional.of(String.valueOf(e.getMessage()));
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         // The main thread would otherwise wait for the end of the input forever.
         inputError = Optional.of("cannot read the input: " + FailureText.message(e));
@@ -200,32 +249,45 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     }
   }
 
-  /** Sends a record unless an earlier one has failed, and returns whether to continue. */
-  private boolean send(KafkaProducer<byte[], byte[]> producer, ProduceRecord record)
+  /**
+   * Sends a record unless an earlier one has failed, and returns whether to continue.
+   *
+   * @param chosen the partitions; empty to let the producer or the rotation choose one
+   */
+  private boolean send(
+      KafkaProducer<byte[], byte[]> producer, ProduceRecord record, List<Integer> chosen)
       throws InterruptedException {
-    var result = new CompletableFuture<RecordMetadata>();
+    var result = new CompletableFuture<List<RecordMetadata>>();
     pending.put(Optional.of(new Sent(++recordCount, result)));
     if (failed) {
       result.cancel(false);
       return false;
     }
+    int copies = Math.max(1, chosen.size());
+    // Only the producer's thread reports successes.
+    var written = new ArrayList<RecordMetadata>(copies);
     try {
-      var _ =
-          producer.send(
-              new ProducerRecord<>(
-                  topic,
-                  partitionOf(record, producer),
-                  record.timestampMs(),
-                  record.key(),
-                  record.value(),
-                  withDeliveryTime.apply(record.headers())),
-              (at, failure) -> {
-                if (failure == null) {
-                  result.complete(at);
-                } else {
-                  fail(result, failure);
-                }
-              });
+      for (int i = 0; i < copies && !result.isDone(); i++) {
+        var _ =
+            producer.send(
+                new ProducerRecord<>(
+                    topic,
+                    partitionOf(record, chosen.isEmpty() ? null : chosen.get(i), producer),
+                    record.timestampMs(),
+                    record.key(),
+                    record.value(),
+                    withDeliveryTime.apply(record.headers())),
+                (at, failure) -> {
+                  if (failure != null) {
+                    fail(result, failure);
+                    return;
+                  }
+                  written.add(at);
+                  if (written.size() == copies) {
+                    result.complete(written);
+                  }
+                });
+      }
     } catch (RuntimeException e) {
       fail(result, e);
     }
@@ -234,19 +296,18 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
 
   /** Returns the partition of a record, or null to let the producer choose it. */
   private @Nullable Integer partitionOf(
-      ProduceRecord record, KafkaProducer<byte[], byte[]> producer) {
-    Integer original = record.partition();
-    if (original != null) {
-      ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), original);
-      return original;
+      ProduceRecord record, @Nullable Integer chosen, KafkaProducer<byte[], byte[]> producer) {
+    Integer kept = record.partition();
+    if (kept != null) {
+      ProduceTopic.requirePartition(topic, producer.partitionsFor(topic).size(), kept);
     }
-    if (partition.isEmpty() && record.key() == null && rotation.isPresent()) {
+    if (chosen == null && record.key() == null && rotation.isPresent()) {
       return rotation.get().next(producer.partitionsFor(topic));
     }
-    return partition.orElse(null);
+    return chosen;
   }
 
-  private void fail(CompletableFuture<RecordMetadata> result, Exception failure) {
+  private void fail(CompletableFuture<?> result, Exception failure) {
     failed = true;
     result.completeExceptionally(failure);
   }
@@ -267,12 +328,14 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
   private void handleResult(Sent sent, KafkaProducer<byte[], byte[]> producer)
       throws InterruptedException {
     try {
-      RecordMetadata at = sent.result().get(resultMs, TimeUnit.MILLISECONDS);
+      List<RecordMetadata> written = sent.result().get(resultMs, TimeUnit.MILLISECONDS);
       tally.acknowledged(sent.number());
       if (cluster.json()) {
-        terminalOutput.line(
-            Json.write(
-                object("topic", at.topic(), "partition", at.partition(), "offset", at.offset())));
+        for (RecordMetadata at : written) {
+          terminalOutput.line(
+              Json.write(
+                  object("topic", at.topic(), "partition", at.partition(), "offset", at.offset())));
+        }
       }
     } catch (CancellationException e) {
       // The record was not sent because an earlier record failed.

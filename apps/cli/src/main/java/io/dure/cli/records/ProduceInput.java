@@ -94,7 +94,7 @@ final class ProduceInput {
    */
   void read(InputStream standardInput, Sink sink) throws IOException, InterruptedException {
     if (options.tombstone) {
-      sink.accept(new ProduceRecord(key, null, headers, null, null));
+      sink.accept(new ProduceRecord(key, null, headers));
     } else if (!options.messages.isEmpty()) {
       long number = 0;
       for (String message : options.messages) {
@@ -187,9 +187,7 @@ final class ProduceInput {
       return new ProduceRecord(
           ownKey == null ? key : keys.fromText(ownKey),
           options.emptyAsTombstone && value.length == 0 ? null : values.fromText(value),
-          headers,
-          null,
-          null);
+          headers);
     } catch (IllegalArgumentException e) {
       throw new IOException(location.get() + ": " + e.getMessage(), e);
     }
@@ -227,7 +225,8 @@ final class ProduceInput {
         parsed.value(),
         Stream.concat(parsed.headers().stream(), headers.stream()).toList(),
         parsed.partition(),
-        parsed.timestampMs());
+        parsed.timestampMs(),
+        key == null ? parsed.origin() : null);
   }
 
   private static int indexOf(byte[] line, byte[] wanted) {

@@ -68,7 +68,9 @@ final class ProduceInputOptions {
 
   @Option(
       names = "--keep-partitions",
-      description = "With --input json, write each record to its original partition.")
+      description =
+          "With --input json, write each record to its original partition, even if it is from"
+              + " another topic.")
   boolean keepPartitions;
 
   @Option(
@@ -103,6 +105,10 @@ final class ProduceInputOptions {
 
   boolean isJson() {
     return format != Format.TEXT;
+  }
+
+  boolean mayHaveKeys() {
+    return key.isPresent() || separator.isPresent() || format == Format.JSON;
   }
 
   long largestValueFileBytes() {

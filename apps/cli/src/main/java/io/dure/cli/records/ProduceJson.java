@@ -84,7 +84,15 @@ record ProduceJson(
         value,
         headers,
         options.keepPartitions ? (int) number(json, "partition", Integer.MAX_VALUE) : null,
-        options.keepTimestamps ? timestampMs(json) : null);
+        options.keepTimestamps ? timestampMs(json) : null,
+        origin(json));
+  }
+
+  private static ProduceRecord.@Nullable Origin origin(JsonNode json) {
+    JsonNode partition = json.path("partition");
+    return json.path("topic").isTextual() && partition.isInt() && partition.intValue() >= 0
+        ? new ProduceRecord.Origin(json.path("topic").asText(), partition.intValue())
+        : null;
   }
 
   /** Connect's envelope also has a payload, but no position. */

@@ -12,6 +12,7 @@ import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -39,23 +41,43 @@ record ProduceTopic(Admin admin, String name) {
     }
   }
 
-  /**
-   * Returns whether the topic does not exist. Returns false if the user is not authorized to
-   * describe it; the producer reports that error.
-   */
-  boolean isMissing() throws ExecutionException, InterruptedException {
+  /** What the user can find out about the topic. */
+  sealed interface State {}
+
+  record Existing(int partitionCount) implements State {}
+
+  record Missing() implements State {}
+
+  /** The user is not authorized to describe the topic; the producer reports that error. */
+  record Hidden() implements State {}
+
+  State state() throws ExecutionException, InterruptedException {
     try {
-      admin.describeTopics(List.of(name)).allTopicNames().get();
-      return false;
+      var described = admin.describeTopics(List.of(name)).allTopicNames().get();
+      return new Existing(Objects.requireNonNull(described.get(name)).partitions().size());
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
-        return true;
+        return new Missing();
       }
       if (failure.getCause() instanceof TopicAuthorizationException) {
-        return false;
+        return new Hidden();
       }
       throw failure;
     }
+  }
+
+  /** Returns empty if the user may not read the topic's settings. */
+  Optional<Boolean> isCompacted() throws InterruptedException {
+    return config()
+        .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
+        .map(ConfigEntry::value)
+        .map(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+  }
+
+  private Optional<Config> config() throws InterruptedException {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    return OptionalDetails.await(admin.describeConfigs(List.of(resource)).all())
+        .map(configs -> configs.get(resource));
   }
 
   /**
@@ -92,10 +114,7 @@ record ProduceTopic(Admin admin, String name) {
       create(Map.of(setting, "true"));
       return;
     }
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    Optional<Config> config =
-        OptionalDetails.await(admin.describeConfigs(List.of(resource)).all())
-            .map(configs -> configs.get(resource));
+    Optional<Config> config = config();
     if (config.isEmpty()) {
       TerminalOutput.standardError()
           .line(

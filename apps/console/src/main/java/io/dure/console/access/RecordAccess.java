@@ -39,6 +39,11 @@ public record RecordAccess(NodeView nodeView, UserPermissions permissions) {
     }
   }
 
+  /** Returns whether the user has the READ permission on a topic. A denial is not logged. */
+  public boolean mayRead(String topic) {
+    return permissions.shows(AclOperation.READ, ResourceType.TOPIC, topic);
+  }
+
   /** If ACLs are enabled, rejects a hidden topic and a missing topic alike. */
   public void requireVisible(String topic) {
     if (!permissions.allowsAll() && nodeView.image().topic(topic).isEmpty()) {

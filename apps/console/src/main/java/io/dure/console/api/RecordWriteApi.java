@@ -7,12 +7,22 @@ import io.dure.console.http.Response;
 import io.dure.console.node.ClusterClient;
 import io.dure.console.node.NodeView;
 import io.dure.console.node.PeerConsoles;
+import io.dure.console.records.KeyLookup;
 import io.dure.console.records.RecordEditor;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.RecordContent;
 import io.dure.rpc.RecordContent.Header;
+import io.dure.search.KeyLocation;
+import io.dure.search.KeyPlacement;
+import io.dure.search.KeyPlacement.All;
+import io.dure.search.KeyPlacement.ByKey;
+import io.dure.search.KeyPlacement.Choice;
+import io.dure.search.KeyPlacement.Only;
+import io.dure.search.KeyPlacement.Original;
+import io.dure.search.KeyPlacement.Search;
+import io.dure.text.JsonWriter;
 import io.dure.wire.KeyHash;
 import io.dure.wire.WireRecords;
 import java.nio.ByteBuffer;
@@ -34,6 +44,8 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
   /** The approximate size of a single-record batch, excluding key, value and headers. */
   private static final int BATCH_OVERHEAD_BYTES = 70;
 
+  private record Written(int partition, long offset) {}
+
   /**
    * Writes one record. Headers are sent as {@code header.N.key} and {@code header.N.value}, from
    * N=0. A missing value is null. The key and all values are text, or Base64 with {@code
@@ -47,7 +59,8 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
             bytes(query.value("key"), base64),
             bytes(query.given("value"), base64),
             headers(query, base64));
-    return append(client, topic, partition(topic, query), record);
+    return placeAndAppend(
+        client, topic, choice(topic, query).orElseGet(ByKey::new), search(query), record);
   }
 
   private static List<Header> headers(Query query, boolean base64) {
@@ -70,10 +83,12 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
    * Writes the exact key, value and headers of the record at {@code source}, {@code
    * sourcePartition} and {@code sourceOffset}. Requires the READ permission on the source, and
    * counts against the consume quota. {@code key} and {@code value} replace those of the record.
+   * Within a topic, a record whose key is unchanged keeps its partition.
    */
   Response resend(Query query, ClusterClient client) {
     TopicImage target = TopicApi.topic(nodeView, query);
-    Optional<Integer> partition = partition(target, query);
+    Optional<Choice> chosen = choice(target, query);
+    Search search = search(query);
     String name = query.required("source");
     TopicImage source = nodeView.image().topic(name).orElseThrow(() -> RecordAccess.missing(name));
     records.requireRead(name);
@@ -81,26 +96,91 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     long offset = query.requiredNumber("sourceOffset", Long.MAX_VALUE - 1);
     RecordContent record = new RecordApi(nodeView).content(name, index, offset);
     records.count(BATCH_OVERHEAD_BYTES + record.sizeBytes());
+    Optional<ByteBuffer> originalKey = record.key();
     try {
       record = editor.edit(record, query.given("key"), query.given("value"));
     } catch (IllegalArgumentException e) {
       throw new Query.InvalidQueryException(String.valueOf(e.getMessage()));
     }
-    return append(client, target, partition, record);
+    boolean staysInPlace = source.id().equals(target.id()) && record.key().equals(originalKey);
+    Choice choice = chosen.orElseGet(() -> staysInPlace ? new Original(index) : new ByKey());
+    return placeAndAppend(client, target, choice, search, record);
   }
 
-  /**
-   * Appends a record and waits until it is committed. If no partition is given, it is derived from
-   * the key as in Kafka's Java client, or chosen at random if there is no key.
-   */
-  private Response append(
-      ClusterClient client, TopicImage topic, Optional<Integer> wanted, RecordContent record) {
+  private Response placeAndAppend(
+      ClusterClient client, TopicImage topic, Choice choice, Search search, RecordContent record) {
+    KeyPlacement placement = place(topic, choice, search, record);
+    var written = new ArrayList<Written>();
+    for (int partition : placement.partitions()) {
+      try {
+        written.add(append(client, topic, partition, record));
+      } catch (ClusterClient.Rejected e) {
+        if (written.isEmpty()) {
+          throw e;
+        }
+        throw new ClusterClient.Rejected(
+            "%s; the tombstone was written to only %d of %d partitions, so write it again"
+                .formatted(e.getMessage(), written.size(), placement.partitions().size()));
+      }
+    }
+    record Notice(String code, List<Integer> partitions, String message) {}
+    List<Notice> notices =
+        placement.warnings().stream()
+            .map(it -> new Notice(it.reason().code(), it.partitions(), it.text()))
+            .toList();
+    return Response.json(
+        new JsonWriter()
+            .begin()
+            .members(written.getFirst())
+            .put("written", Optional.of(written).filter(it -> it.size() > 1))
+            .put("notices", Optional.of(notices).filter(it -> !it.isEmpty()))
+            .end()
+            .toString());
+  }
+
+  /** Follows {@link KeyPlacement}. A record without a key is written to a random partition. */
+  private KeyPlacement place(TopicImage topic, Choice choice, Search search, RecordContent record) {
     int count = topic.partitions().size();
-    Optional<byte[]> key = array(record.key());
-    int partition =
-        wanted
-            .or(() -> key.map(bytes -> KeyHash.partition(bytes, count)))
-            .orElseGet(() -> ThreadLocalRandom.current().nextInt(count));
+    boolean isTombstone = record.value().isEmpty();
+    if (choice instanceof All && (!isTombstone || record.key().isEmpty())) {
+      throw new Query.InvalidQueryException(
+          "only a tombstone with a key can be written to all partitions");
+    }
+    if (record.key().isEmpty()) {
+      int partition =
+          switch (choice) {
+            case Only only -> only.partition();
+            case Original original -> original.partition();
+            case ByKey _, All _ -> ThreadLocalRandom.current().nextInt(count);
+          };
+      return new KeyPlacement(List.of(partition), List.of());
+    }
+    byte[] key = array(record.key()).orElseThrow();
+    var request =
+        new KeyPlacement.Request(
+            count,
+            Optional.of(nodeView.isCompacted(topic)),
+            isTombstone,
+            choice,
+            KeyHash.partition(key, count));
+    return request
+        .place(request.needsSearch(search) ? locate(topic, key) : KeyLocation.SKIPPED)
+        .orElseThrow(() ->
+            new ClusterClient.Rejected(
+                "nothing was written, because the search for the key's partition is incomplete:"
+                    + " the topic is large, or a partition is unavailable. Choose a partition,"
+                    + " or use the command line, whose search has no time limit"));
+  }
+
+  private KeyLocation locate(TopicImage topic, byte[] key) {
+    return records.mayRead(topic.name())
+        ? KeyLookup.find(nodeView, topic, key)
+        : new KeyLocation(List.of(), KeyLocation.Extent.DENIED);
+  }
+
+  /** Appends a record and waits until it is committed. */
+  private Written append(
+      ClusterClient client, TopicImage topic, int partition, RecordContent record) {
     String name = topic.name() + "-" + partition;
     NodeId leader =
         PeerConsoles.leader(nodeView, topic.name(), partition)
@@ -112,7 +192,9 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     var data = new PartitionProduceData().setIndex(partition);
     WireRecords.put(
         data,
-        new BatchBuilder().add(key, array(record.value()), headers, nodeView.wallMs()).build());
+        new BatchBuilder()
+            .add(array(record.key()), array(record.value()), headers, nodeView.wallMs())
+            .build());
     var request =
         new ProduceRequestData().setAcks((short) -1).setTimeoutMs(ClusterClient.CHANGE_TIMEOUT_MS);
     request
@@ -122,8 +204,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
         client.send(leader, request, 12, ClusterClient.RESPONSE_TIMEOUT_MS);
     var result = response.responses().iterator().next().partitionResponses().getFirst();
     ClusterClient.check(result.errorCode(), result.errorMessage(), name);
-    record Written(int partition, long offset) {}
-    return Response.of(new Written(partition, result.baseOffset()));
+    return new Written(partition, result.baseOffset());
   }
 
   private static Optional<byte[]> array(Optional<ByteBuffer> field) {
@@ -134,10 +215,24 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
     });
   }
 
-  private static Optional<Integer> partition(TopicImage topic, Query query) {
+  private static Optional<Choice> choice(TopicImage topic, Query query) {
     return query
         .value("partition")
-        .map(_ -> (int) query.number("partition", 0, 0, lastPartition(topic)));
+        .map(text ->
+            text.equals("all")
+                ? new All()
+                : new Only((int) query.number("partition", 0, 0, lastPartition(topic))));
+  }
+
+  private static Search search(Query query) {
+    return switch (query.value("keySearch").orElse("auto")) {
+      case "auto" -> Search.AUTO;
+      case "always" -> Search.ALWAYS;
+      case "never" -> Search.NEVER;
+      default ->
+          throw new Query.InvalidQueryException(
+              "the parameter keySearch must be auto, always or never");
+    };
   }
 
   private static long lastPartition(TopicImage topic) {
