@@ -93,7 +93,7 @@ export function open(main, {state}) {
               all.map(c => [
                 h(
                   'span',
-                  {title: [c.instance, ...told(c.labels, ALL)].join('\n')},
+                  {title: [c.instance, ...told(c.labels, ALL)].join(' · ')},
                   c.client || '–',
                   h('div', {class: 'soft'}, told(c.labels, KNOWN).join(' · ')),
                 ),

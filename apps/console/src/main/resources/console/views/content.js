@@ -138,10 +138,12 @@ export function marked(text, find) {
 
 export const hasMatch = (text, find) => Boolean(find.trim()) && soughtIn(find).test(text);
 
-/** Renders at most `most` characters of JSON in color, from index `begin`. */
+/** Renders at most `most` characters of JSON in color and on one line, from index `begin`. */
 export function colored(json, find, most, begin = 0) {
   const parts = tokensOf(json.slice(0, begin + most), begin).map(([kind, text]) =>
-    kind ? h('span', {class: 'json-' + kind}, marked(text, find.replaceAll('":', '" '))) : text,
+    kind
+      ? h('span', {class: 'json-' + kind}, marked(text, find.replaceAll('":', '" ')))
+      : text.replace(/[\t\r\n]+ */g, ' '),
   );
   return json.length > begin + most ? [parts, '…'] : parts;
 }

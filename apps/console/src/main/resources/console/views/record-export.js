@@ -2,6 +2,7 @@
 
 import {h, bytes, count} from '../dom.js';
 import {actionDialog} from '../dialog.js';
+import {printable, printableLines} from '../printable.js';
 import {t, tn} from '../words.js';
 import {base64Of, bytesOf, contentOf} from './content.js';
 import {download, recordLoader} from './record-io.js';
@@ -121,12 +122,7 @@ function jsonLine(topic, record) {
     ...members('value', value),
     headers: headers.length ? jsonHeaders(record) : undefined,
   });
-  return (
-    json.replace(
-      /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,
-      c => '\\u' + c.charCodeAt(0).toString(16).padStart(4, '0'),
-    ) + '\n'
-  );
+  return printable(json) + '\n';
 }
 
 function csvCells(topic, record) {
@@ -148,4 +144,5 @@ function csvCells(topic, record) {
 }
 
 const csvLine = cells =>
-  cells.map(cell => `"${String(cell).replace(FORMULA, "$1'").replaceAll('"', '""')}"`).join(',') + '\r\n';
+  cells.map(cell => `"${printableLines(String(cell)).replace(FORMULA, "$1'").replaceAll('"', '""')}"`).join(',') +
+  '\r\n';

@@ -4,6 +4,7 @@
 import {h, fill} from '../dom.js';
 import {actionDialog, commandLine, shellWord} from '../dialog.js';
 import {get, inTurn, post} from '../net.js';
+import {printableLines} from '../printable.js';
 import {t, addWords} from '../words.js';
 import {bytesOf, contentOf} from './content.js';
 import {hasMembers, jsonOf, membersOf} from './json.js';
@@ -12,10 +13,12 @@ import {recordLoader} from './record-io.js';
 addWords({
   en: {
     resend_schema: '{part} (encoded with schema {id})',
+    resend_escaped: 'This text contains control characters:',
     resend_fixed: '{part}: copied unchanged, because it is binary, not decoded, or too large to edit here.',
   },
   ko: {
     resend_schema: '{part} (스키마 {id} 적용)',
+    resend_escaped: '이 텍스트에는 제어 문자가 있습니다:',
     resend_fixed: '{part}: 바이너리이거나 디코딩되지 않았거나 너무 커서 편집할 수 없으므로 그대로 복사합니다.',
   },
 });
@@ -44,9 +47,16 @@ function editor(record, part) {
   const rows = Math.min(12, Math.max(part === 'key' ? 1 : 3, shown.split('\n').length));
   const area = h('textarea', {rows, spellcheck: 'false'}, shown);
   const title = id === undefined ? t(part) : t('resend_schema', {part: t(part), id});
+  // A text area cannot show control characters, so a copy with escapes follows it.
+  const escaped = h('div');
+  area.oninput = () => {
+    fill(escaped, h('small', {class: 'soft'}, t('resend_escaped')), h('pre', {class: 'value'}, area.value));
+    escaped.hidden = printableLines(area.value) === area.value;
+  };
+  area.oninput();
   return {
     part,
-    element: h('label', {class: 'field'}, h('span', {}, title), area),
+    element: [h('label', {class: 'field'}, h('span', {}, title), area), escaped],
     changed: () => (area.value === shown ? undefined : area.value),
     jq: () =>
       `${json ? '--argjson' : '--arg'} v ${shellWord(area.value.replace(json ? /\n */g : /^/, ''))} '.${field} = $v'`,

@@ -1,6 +1,7 @@
 package io.dure.console.http;
 
 import io.dure.console.login.ConsoleUser;
+import io.dure.text.PrintableText;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -104,9 +105,20 @@ public record Query(String method, String path, Map<String, String> values, Cons
     return number(name, 0, 0, max);
   }
 
-  /** Requires that the parameter {@code confirm} equals the name of what the request deletes. */
+  /**
+   * Returns whether the parameter {@code confirm} is the name, either exactly or as pages show it.
+   */
+  public boolean isConfirmed(String name) {
+    return value("confirm")
+        .map(PrintableText::escape)
+        .filter(PrintableText.escape(name)::equals)
+        .isPresent();
+  }
+
+  /** Requires that the parameter {@code confirm} is the name of what the request deletes. */
   public void confirm(String name, String kind) {
-    if (!name.equals(required("confirm"))) {
+    var _ = required("confirm");
+    if (!isConfirmed(name)) {
       throw new InvalidQueryException("the confirmation does not match the " + kind);
     }
   }

@@ -91,7 +91,7 @@ public record UserApi(NodeView nodeView, AclApi aclApi, ConsoleUser user) {
   /** Deletes a user's credentials and then its ACLs. */
   public Response delete(Query query, ClusterClient client) {
     String name = query.required("user");
-    if (!query.value("confirm").orElse("").equals(name)) {
+    if (!query.isConfirmed(name)) {
       throw new InvalidQueryException("type the name of the user to confirm the deletion");
     }
     if (user.principal().equals(principal(name))) {
