@@ -4,7 +4,7 @@ import {h, fill, count} from '../dom.js';
 import {get} from '../net.js';
 import {t} from '../words.js';
 import {deleteGroup, resetOffsets, undoReset} from './group-actions.js';
-import {age, badgeOf, diagnosisOf, lagOf, trendOf, trendText} from './lag.js';
+import {age, badgeOf, diagnosisOf, hasNoMembers, lagOf, trendOf, trendText} from './lag.js';
 import {listState, listTable, reloading} from './listing.js';
 import {pager} from './pager.js';
 import {queueView} from './queue.js';
@@ -36,7 +36,7 @@ function list(body, path, values, topic) {
     g.type === 'share' ? '–' : age(g.seconds),
     trendOf(g.trend),
     diagnosisOf(g),
-    g.state,
+    stateOf(g) ?? '–',
     g.unmeasured === undefined ? '–' : count(g.topics),
     g.type,
     String(g.coordinator),
@@ -120,6 +120,7 @@ function one(main, group) {
       reset.hidden = !g.may.reset;
       erase.hidden = !g.may.delete;
       if (g.type === 'share') return queue(g, paged(g, 'from'));
+      const ifMembers = cell => (hasNoMembers(g) ? [] : [cell]);
       return [
         summary(g),
         ...(g.streams?.shutdowns.map(shutdownCard) ?? []),
@@ -135,7 +136,7 @@ function one(main, group) {
                 [t('partition')],
                 [t('lag'), 'num'],
                 [t('seconds'), 'num'],
-                [t('member')],
+                ...ifMembers([t('member')]),
                 [t('committed'), 'num'],
                 [t('end'), 'num'],
               ],
@@ -143,7 +144,7 @@ function one(main, group) {
                 partitionLink(l),
                 h('b', {}, count(l.lag)),
                 age(l.seconds),
-                owner(l),
+                ...ifMembers(owner(l)),
                 // The ID keeps the focus when the offset changes.
                 h(
                   'a',
@@ -162,19 +163,21 @@ function one(main, group) {
             h('h2', {}, t('uncommitted')),
             h('p', {class: 'soft'}, t('uncommittedhint')),
             listTable(
-              [[t('partition')], [t('member')], [t('end'), 'num']],
-              g.uncommitted.partitions.map(p => [partitionLink(p), owner(p), count(p.end)]),
+              [[t('partition')], ...ifMembers([t('member')]), [t('end'), 'num']],
+              g.uncommitted.partitions.map(p => [partitionLink(p), ...ifMembers(owner(p)), count(p.end)]),
             ),
             paged(g.uncommitted, 'uncommittedFrom'),
           ),
-        h(
-          'section',
-          {class: 'card'},
-          h('h2', {}, t('members')),
-          g.membersPage.total ? memberTable(g) : h('p', {class: 'soft'}, t('nomembers')),
-          paged(g.membersPage, 'membersFrom'),
-          g.streams && topologyNote(g.streams),
-        ),
+        hasNoMembers(g)
+          ? g.streams && h('section', {class: 'card'}, topologyNote(g.streams))
+          : h(
+              'section',
+              {class: 'card'},
+              h('h2', {}, t('members')),
+              g.membersPage.total ? memberTable(g) : h('p', {class: 'soft'}, t('nomembers')),
+              paged(g.membersPage, 'membersFrom'),
+              g.streams && topologyNote(g.streams),
+            ),
       ];
     },
   );
@@ -200,7 +203,7 @@ function summary(g) {
       fact(t('lag'), lagOf(g)),
       fact(t('seconds'), age(g.seconds)),
       fact(t('lag_diagnosis'), [diagnosisOf(g), ' ', badgeOf(g)]),
-      fact(t('state'), g.state),
+      stateOf(g) && fact(t('state'), g.state),
       fact(t('type'), g.type),
       fact(t('coordinator'), String(g.coordinator)),
     ),
@@ -208,6 +211,9 @@ function summary(g) {
     g.trend.length > 1 && h('div', {}, trendOf(g.trend), h('small', {class: 'soft'}, trendText(g.trend))),
   );
 }
+
+/** Returns Kafka's state of the group, unless it only repeats the diagnosis. */
+const stateOf = g => (hasNoMembers(g) && g.state === 'Empty' ? null : g.state);
 
 const hostOf = ({host}) => host.replace(/^\//, '');
 const owner = p =>

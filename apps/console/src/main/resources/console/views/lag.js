@@ -32,7 +32,7 @@ addWords({
     lagbadge_FAR_BEHIND: 'far behind',
     lagbadge_STOPPED: 'stopped',
     lag_more: '{list} and {n} more',
-    laghint_NO_MEMBERS: 'The group has no active consumers. Start them, or delete the group if it is no longer used.',
+    laghint_NO_MEMBERS: 'Start the consumers, or delete the group if it is no longer used.',
     laghint_REBALANCING:
       'Partitions are being assigned to members. If this persists, check for consumers that restart or exceed max.poll.interval.ms.',
     laghint_STUCK:
@@ -74,8 +74,7 @@ addWords({
     lagbadge_FAR_BEHIND: '크게 뒤처짐',
     lagbadge_STOPPED: '중지됨',
     lag_more: '{list} 외 {n}개',
-    laghint_NO_MEMBERS:
-      '이 그룹에 참여한 컨슈머가 없습니다. 컨슈머를 시작하거나, 더 이상 사용하지 않는 그룹이면 삭제하세요.',
+    laghint_NO_MEMBERS: '컨슈머를 시작하거나, 더 이상 사용하지 않는 그룹이면 삭제하세요.',
     laghint_REBALANCING:
       '파티션을 멤버에게 할당하는 중입니다. 계속되면 컨슈머가 재시작되거나 max.poll.interval.ms를 초과하는지 확인하세요.',
     laghint_STUCK:
@@ -120,19 +119,27 @@ export function lagOf(g) {
   return count(g.lag);
 }
 
-/** Marks a group that Health lists as a finding. */
-export const badgeOf = g => g.problem && h('span', {class: 'tag bad'}, t('lagbadge_' + g.problem));
+/** Returns whether the diagnosis is that the group has no members. A page then omits its other ways of showing this. */
+export const hasNoMembers = g => g.diagnosis?.kind === 'NO_MEMBERS';
+
+/** Marks a group that Health lists as a finding, unless the diagnosis already states that finding. */
+export const badgeOf = g =>
+  g.problem &&
+  !hasNoMembers(g) &&
+  g.problem !== g.diagnosis?.kind &&
+  h('span', {class: 'tag bad'}, t('lagbadge_' + g.problem));
+
+function severityOf(g) {
+  if (!hasNoMembers(g)) return SEVERITY[g.diagnosis.kind];
+  return g.problem ? 'badtext' : g.lag > 0 && 'warntext';
+}
 
 export function diagnosisOf(g) {
   if (!g.diagnosis) return '–';
   const {kind, partitions, total} = g.diagnosis;
   const named = partitions.map(p => (g.topics > 1 ? `${p.topic}-${p.partition}` : p.partition)).join(', ');
   const list = total > partitions.length ? t('lag_more', {list: named, n: count(total - partitions.length)}) : named;
-  return h(
-    'span',
-    {class: kind === 'NO_MEMBERS' && g.lag ? 'warntext' : SEVERITY[kind], title: t('laghint_' + kind)},
-    tn('lag_' + kind, total, {list}),
-  );
+  return h('span', {class: severityOf(g), title: t('laghint_' + kind)}, tn('lag_' + kind, total, {list}));
 }
 
 /** Describes a trend, which is a list of [time, lag], in words. */

@@ -3,7 +3,7 @@
 import {h, count} from '../dom.js';
 import {t, tn, addWords} from '../words.js';
 import {deadLetters} from './dead-letters.js';
-import {age, diagnosisOf, lagOf} from './lag.js';
+import {age, diagnosisOf, hasNoMembers, lagOf} from './lag.js';
 import {listTable} from './listing.js';
 import {pendingRecords} from './pending-records.js';
 import {recordRoute, routeOf} from './record-query.js';
@@ -83,7 +83,7 @@ export function queueView(group, reload) {
     partitions(g, pager),
     pending(g),
     dead(g),
-    members(g),
+    !hasNoMembers(g) && members(g),
     g.settings && settings(g),
   ];
 }
