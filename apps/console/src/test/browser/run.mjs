@@ -82,9 +82,9 @@ try {
     const errors = [];
     page.on('pageerror', (error) => errors.push(error.message));
     try {
-      const test = await import(name === 'pictures' ? './pictures.mjs' : `./${name}.test.mjs`);
+      const test = await import(all.includes(name) ? `./${name}.test.mjs` : `./${name}.mjs`);
       await test.default({page, broker, startBroker, command, background, check, until, capture: (what) => capture(page, `${name}-${what}`)});
-      const missing = await page.evaluate('import("/words.js").then((words) => words.missing())');
+      const missing = await page.evaluate('import("./words.js").then((words) => words.missing())');
       check('every text exists in both languages ' + missing, missing.length === 0);
       check('no script errors occurred ' + errors, errors.length === 0);
     } catch (failure) {

@@ -132,4 +132,13 @@ export default async function ({page, broker, check, until, capture}) {
   await capture('settings-ko');
   await page.setViewportSize({width: 360, height: 740});
   check('the navigation is not cut on a phone', await page.locator('#nav, .tabs').evaluateAll((bars) => bars.every((bar) => bar.scrollWidth <= bar.clientWidth)));
+  const tops = await page.locator('#nav > :visible').evaluateAll((items) => items.map((item) => item.offsetTop));
+  check('the navigation has one line on a phone', new Set(tops).size === 1);
+  await page.locator('#more-views').click();
+  await capture('navigation-ko');
+  await page.locator('#to-brokers').click();
+  await until('the button names a view that is folded away', async () => await page.locator('#more-views[aria-expanded=false]').textContent() === '브로커');
+  check('shortcuts are not shown as numbers', await page.locator('#to-groups').textContent() === '그룹');
+  await page.keyboard.press(await page.locator('#to-groups').getAttribute('aria-keyshortcuts'));
+  await page.locator('#to-groups[aria-current]').waitFor();
 }

@@ -1,8 +1,10 @@
 // The application shell: polls the broker and routes between the views.
 
 import {h, fill} from './dom.js';
+import {showNavigation, viewOfKey} from './navigation.js';
 import {get, post} from './net.js';
-import {learnConsoles, showOutage} from './outage.js';
+import {learnConsoles, noteSwitch, showOutage} from './outage.js';
+import {keepPrintable} from './printable.js';
 import {t, speak, currentLanguage, stored, store} from './words.js';
 import * as overview from './views/overview.js';
 import * as brokers from './views/brokers.js';
@@ -41,6 +43,8 @@ const OF_CLUSTER = ['overview', 'brokers', 'clients', 'charts', 'moves', 'events
 const PULSE_MS = 500;
 const HIDDEN_MS = 5000;
 const EVENTS_KEPT = 500;
+/** A session that is unknown this soon after the login has not expired: its cookie or its broker was not reached. */
+const LOST_SESSION_MS = 5000;
 
 /** The shared state, passed to the view on every poll. `silent` is the error of the last poll, if it failed. `findings` is null while unknown. */
 const state = {pulse: null, pulseAt: 0, events: [], lastEvent: 0, silent: null, findings: null};
@@ -51,6 +55,9 @@ let shown = null;
 let route = '';
 /** The callback to run after login; null unless the login form is shown. */
 let enter = null;
+/** The time of the last login; 0 after a logout. */
+let enteredAt = 0;
+let isSessionLost = false;
 
 /** Returns the views that are available to the current user. */
 function offered() {
@@ -74,7 +81,7 @@ function show() {
   shown?.close?.();
   view = name;
   main.replaceChildren();
-  shown = enter ? login.open(main, enter) : VIEWS[name].open(main, {argument, values, state});
+  shown = enter ? login.open(main, enter, isSessionLost) : VIEWS[name].open(main, {argument, values, state});
   frame();
   if (state.pulse) shown.beat(state, true);
   document.title = t(name) + (argument ? ' · ' + argument : '') + ' – Dure';
@@ -135,24 +142,7 @@ function frame() {
     ),
     h('button', {id: 'theme', class: 'plain', 'aria-label': t('theme'), title: t('theme'), onclick: turn}, '◐'),
   );
-  const nav = document.getElementById('nav');
-  nav.setAttribute('aria-label', t('views'));
-  fill(
-    nav,
-    enter
-      ? []
-      : offered().map((name, i) => {
-          const n = name === 'health' ? all : name === 'moves' ? (p?.moving ?? 0) : 0;
-          return h(
-            'a',
-            {id: 'to-' + name, href: '#/' + name, 'aria-current': name === view ? 'page' : null},
-            t(name),
-            n > 0
-              ? h('span', {class: 'count' + (bad && name === 'health' ? ' bad' : '')}, String(n))
-              : i < 10 && h('kbd', {'aria-hidden': 'true'}, String((i + 1) % 10)),
-          );
-        }),
-  );
+  showNavigation(enter ? [] : offered(), view, {health: {n: all, bad: bad > 0}, moves: {n: p?.moving}});
   document.getElementById('skip').textContent = t('skip');
   if (focused) document.getElementById(focused)?.focus();
 }
@@ -168,15 +158,18 @@ function turn() {
 /** Waits until a user has logged in, and discards the data of the previous user. */
 async function logIn() {
   Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: null});
+  isSessionLost = Date.now() - enteredAt < LOST_SESSION_MS;
   await new Promise(entered => {
     enter = entered;
     show();
   });
   enter = null;
+  enteredAt = Date.now();
   show();
 }
 
 async function logOut() {
+  enteredAt = 0;
   try {
     await post('logout', {});
   } catch {
@@ -187,8 +180,8 @@ async function logOut() {
 async function beat() {
   try {
     // Event IDs start from 1 again when a broker restarts, so all events are requested after a failure.
-    const pulse = await get('pulse', {after: state.silent ? 0 : state.lastEvent});
-    await showPulse(pulse).catch(console.error);
+    const after = state.silent ? 0 : state.lastEvent;
+    await showPulse(await get('pulse', {after}), after).catch(console.error);
   } catch (failure) {
     if (failure.status === 401) {
       await logIn();
@@ -203,10 +196,14 @@ async function beat() {
   }
 }
 
-async function showPulse(pulse) {
-  if (state.pulse && (pulse.node !== state.pulse.node || pulse.cluster !== state.pulse.cluster)) location.reload();
-  if (state.silent) Object.assign(state, {events: [], lastEvent: 0});
-  const fresh = pulse.events.filter(e => e.id > state.lastEvent);
+/** @param after the ID of the event after which the pulse's events were requested */
+async function showPulse(pulse, after) {
+  if (state.pulse && pulse.cluster !== state.pulse.cluster) location.reload();
+  // A load balancer may switch to another broker, which numbers its events differently.
+  const switched = Boolean(state.pulse) && pulse.node !== state.pulse.node;
+  if (switched) noteSwitch();
+  if (state.silent || switched) Object.assign(state, {events: [], lastEvent: 0});
+  const fresh = after > state.lastEvent ? [] : pulse.events.filter(e => e.id > state.lastEvent);
   if (fresh.length) {
     state.events = state.events.concat(fresh).slice(-EVENTS_KEPT);
     state.lastEvent = fresh.at(-1).id;
@@ -241,7 +238,7 @@ document.addEventListener('keydown', event => {
     document.querySelector('dialog[open]')
   )
     return;
-  const name = /^\d$/.test(event.key) && offered()[(Number(event.key) + 9) % 10];
+  const name = viewOfKey(offered(), event.key);
   if (name && !enter) location.hash = '#/' + name;
 });
 
@@ -258,6 +255,7 @@ addEventListener('hashchange', () => {
   document.getElementById('main').focus({preventScroll: true});
 });
 
+keepPrintable();
 if (stored('theme')) document.documentElement.dataset.theme = stored('theme');
 speak(currentLanguage());
 route = location.hash;

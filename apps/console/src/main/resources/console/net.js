@@ -93,7 +93,8 @@ async function answer(request) {
     response = await request;
     body = await response.json();
   } catch (cause) {
-    throw new Error(t('noresponse'), {cause});
+    const isRejected = response?.status >= 400 && response.status < 500;
+    throw new Error(isRejected ? t('proxyrejected', {status: response.status}) : t('noresponse'), {cause});
   }
   if (!response.ok)
     throw Object.assign(new Error(body.error ?? response.statusText), {

@@ -1,4 +1,5 @@
-// The notice above a page whose broker does not respond, with links to the consoles of the other brokers.
+// The notice above a page whose broker does not respond, with links to the consoles of the other brokers. It also
+// reports a load balancer that spreads the page's requests over several brokers.
 
 import {h, fill, clock} from './dom.js';
 import {get} from './net.js';
@@ -8,7 +9,13 @@ import {t, currentLanguage} from './words.js';
 const INCOMPLETE_EVERY_MS = 5_000;
 const EVERY_MS = 60_000;
 
+/** This many changes of the broker within the period are more than a failure or a restart explains. */
+const UNSTEADY = {switches: 3, periodMs: 20_000};
+
 let consoles = [];
+let publicUrls = [];
+/** The times at which the responding broker last changed, oldest first. */
+let switches = [];
 let requested = {at: 0, brokers: ''};
 let drawn = '';
 
@@ -19,24 +26,37 @@ export async function learnConsoles(pulse) {
   if (requested.brokers === others.join() && Date.now() - requested.at < every) return;
   requested = {at: Date.now(), brokers: others.join()};
   try {
-    ({consoles} = await get('consoles'));
+    ({consoles, publicUrls = []} = await get('consoles'));
   } catch {
     /* keep the previous list */
   }
 }
 
-/** Shows or removes the notice. The rest of the page is grayed out while it is shown. */
-export function showOutage({silent, pulse, pulseAt}) {
+export function noteSwitch() {
+  switches = [...switches, Date.now()].slice(-UNSTEADY.switches);
+}
+
+const isProxied = () => publicUrls.some(url => location.href.startsWith(url + '/'));
+
+/** Returns the consoles that the browser can probably reach. Behind a proxy, these are only the ones with a public URL. */
+function reachableConsoles() {
   const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
-  const links = consoles.filter(c => /^https?:\/\//.test(c.url) && (isLocal || !c.loopback));
-  const now = JSON.stringify(silent && [silent.message, links, location.hash, currentLanguage()]);
+  return consoles.filter(c => /^https?:\/\//.test(c.url) && (isProxied() ? c.public : isLocal || !c.loopback));
+}
+
+/** Shows or removes the notice. The rest of the page is grayed out while the broker does not respond. */
+export function showOutage({silent, pulse, pulseAt}) {
+  const links = reachableConsoles();
+  const isUnsteady = switches.length === UNSTEADY.switches && Date.now() - switches[0] < UNSTEADY.periodMs;
+  const now = JSON.stringify([silent && [silent.message, links, location.hash], isUnsteady, currentLanguage()]);
   if (now === drawn) return;
   drawn = now;
   const notice = document.getElementById('outage');
   document.body.classList.toggle('stale', Boolean(silent));
-  notice.hidden = !silent;
+  notice.hidden = !silent && !isUnsteady;
   fill(
     notice,
+    isUnsteady && h('p', {}, t('unsteady')),
     silent && [
       h(
         'p',
@@ -54,7 +74,7 @@ export function showOutage({silent, pulse, pulseAt}) {
             links.map(c => h('a', {href: c.url + '/' + location.hash}, t('broker', {id: c.node}))),
           )
         : pulse?.brokers.length > 1
-          ? h('p', {}, t('noconsolelinks'))
+          ? h('p', {}, t(isProxied() ? 'nopubliclinks' : 'noconsolelinks'))
           : null,
     ],
   );

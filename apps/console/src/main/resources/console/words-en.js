@@ -17,6 +17,8 @@ export const EN = {
   user: 'User',
   password: 'Password',
   wrongpassword: 'Invalid user name or password.',
+  sessionlost:
+    'The login succeeded, but the session was not recognized afterwards. The browser must accept cookies, and a load balancer for a URL in console.public.urls requires session affinity.',
   loginhint: 'Log in as a cluster user. To create a user, run: ./dure user create NAME',
   nonevisible:
     'You do not have permission to see any topic. An administrator can grant it with: ./dure acl add USER --read TOPIC',
@@ -61,6 +63,10 @@ export const EN = {
   resumes: 'Updates resume automatically when the broker responds.',
   otherconsoles: 'Other consoles:',
   noconsolelinks: 'Open the console of another broker. Its address is in the ready line of that broker.',
+  nopubliclinks: 'No other console is linked, because no other broker has a URL of its own in console.public.urls.',
+  proxyrejected: 'A proxy rejected the request with status {status}',
+  unsteady:
+    'The requests of this page reach different brokers. Enable session affinity in the load balancer, or give each broker its own URL in console.public.urls.',
   notopicmatch: 'No matching topics.',
   groupsincomplete: 'Some groups may be missing, because their coordinator is unavailable.',
   nogroupmatch: 'No matching groups.',

@@ -17,6 +17,8 @@ export const KO = {
   user: '사용자',
   password: '비밀번호',
   wrongpassword: '사용자 이름 또는 비밀번호가 올바르지 않습니다.',
+  sessionlost:
+    '로그인에 성공했지만 이후 세션이 인식되지 않았습니다. 브라우저가 쿠키를 허용해야 하며, console.public.urls의 URL이 로드 밸런서라면 세션 어피니티가 필요합니다.',
   loginhint: '클러스터 사용자로 로그인하세요. 사용자 생성: ./dure user create NAME',
   nonevisible:
     '조회 권한이 있는 토픽이 없습니다. 관리자가 다음 명령으로 권한을 부여할 수 있습니다: ./dure acl add USER --read TOPIC',
@@ -59,6 +61,10 @@ export const KO = {
   resumes: '브로커가 응답하면 자동으로 다시 갱신됩니다.',
   otherconsoles: '다른 콘솔:',
   noconsolelinks: '다른 브로커의 콘솔을 여세요. 주소는 그 브로커의 ready 줄에 있습니다.',
+  nopubliclinks: 'console.public.urls에 전용 URL을 지정한 다른 브로커가 없어 다른 콘솔로 연결할 수 없습니다.',
+  proxyrejected: '프록시가 요청을 거부했습니다(상태 {status})',
+  unsteady:
+    '이 페이지의 요청이 여러 브로커로 분산되고 있습니다. 로드 밸런서에서 세션 어피니티를 켜거나, console.public.urls에 브로커별 전용 URL을 지정하세요.',
   notopicmatch: '일치하는 토픽이 없습니다.',
   groupsincomplete: '코디네이터를 사용할 수 없어 일부 그룹이 목록에 없을 수 있습니다.',
   nogroupmatch: '일치하는 그룹이 없습니다.',

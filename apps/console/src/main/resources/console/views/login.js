@@ -4,9 +4,12 @@ import {h} from '../dom.js';
 import {post} from '../net.js';
 import {t} from '../words.js';
 
-/** @param enter called after a successful login */
-export function open(main, enter) {
-  const error = h('p', {class: 'badtext', role: 'alert'});
+/**
+ * @param enter called after a successful login
+ * @param isSessionLost whether the previous login had no effect
+ */
+export function open(main, enter, isSessionLost) {
+  const error = h('p', {class: 'badtext', role: 'alert'}, isSessionLost && t('sessionlost'));
   const button = h('button', {class: 'main'}, t('login'));
   const password = h('input', {name: 'password', type: 'password', required: true, autocomplete: 'current-password'});
   const form = h(
