@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * The CSV format of {@code kafka-consumer-groups}: {@code topic,partition,offset} for one group,
@@ -148,13 +149,22 @@ final class OffsetsFile {
     if (index > Integer.MAX_VALUE) {
       throw invalid("the partition " + index + " is too large");
     }
-    var partition = new TopicPartition(value(cells, "topic"), (int) index);
+    String topic = value(cells, "topic");
+    if (!Topic.isValid(topic)) {
+      throw invalid(notATopic(topic));
+    }
+    var partition = new TopicPartition(topic, (int) index);
     long offset = number(cells, "offset");
     Long earlier = offsets.put(partition + " " + group, offset);
     if (earlier != null && earlier != offset) {
       throw invalid("%s has two offsets, %d and %d".formatted(partition, earlier, offset));
     }
     rows.add(new Row(group, partition, offset));
+  }
+
+  static String notATopic(String text) {
+    return "\"%.300s\" is not a topic name, which has up to 249 ASCII letters, digits, '.', '_' and '-'"
+        .formatted(text);
   }
 
   private String value(List<String> cells, String column) {

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Option;
 
 /** The options of {@code group reset} that specify the new offsets. Exactly one is required. */
@@ -111,7 +112,11 @@ final class ResetTarget {
         throw new CommandException("--offsets expects a list such as orders:0=15,1=none: " + text);
       }
       String[] parts = pair.split("=", 2);
-      var partition = new TopicPartition(text.substring(0, colon), Integer.parseInt(parts[0]));
+      String topic = text.substring(0, colon);
+      if (!Topic.isValid(topic)) {
+        throw new CommandException("--offsets: " + OffsetsFile.notATopic(topic));
+      }
+      var partition = new TopicPartition(topic, Integer.parseInt(parts[0]));
       var offset = Optional.of(parts[1]).filter(it -> !it.equals(NO_OFFSET)).map(Long::valueOf);
       if (into.put(partition, offset) != null) {
         throw new CommandException("--offsets lists " + partition + " twice");

@@ -55,6 +55,8 @@ class OffsetsFileTest {
         "t,0,1/t,1,1,234 > line 2: too many columns",
         "g,,0,1/g,t,1,1 > line 2: too many columns",
         "t,0,12.5 > line 1: the offset 12.5 is not",
+        "t,0,1/my orders,0,1 > line 2: \"my orders\" is not a topic name",
+        "g,..,0,1 > line 1: \"..\" is not a topic name",
         "t,0,-1 > line 1: the offset -1 is not",
         "t,0,1//t,1, > line 3: the offset is missing",
         "t,0,1/t,0,2 > line 2: t-0 has two offsets",
