@@ -1,126 +1,63 @@
 package io.dure.search;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A text to search for in stored bytes. It is compared as UTF-8, with Unicode's simple case
- * folding. Non-ASCII characters also match their JSON escapes. Immutable.
- */
+/** A text to search for in stored bytes, as UTF-8 or UTF-16. Immutable. */
 final class SearchText {
-  /** The letters, such as the final sigma, that are a third case of another letter. */
-  private static final String THIRD_CASES = "µİıſǅǈǋǲςϐϑϕϖϰϱϴϵẛẞ\u2126\u212a\u212b";
+  /** The length of the start of the data that decides whether it is UTF-8. */
+  private static final int SAMPLE_BYTES = 64;
 
-  /** The possible encodings of each character. No encoding is a prefix of another. */
-  private final byte[][][] characters;
-
-  /** For each byte, bit N is set if a match can have it at position N. */
-  private final int[] positions = new int[256];
-
-  /** The number of positions in {@link #positions}. No match is shorter. */
-  private final int window;
+  private final EncodedText utf8;
+  private final EncodedText littleEndian;
+  private final EncodedText bigEndian;
 
   /**
    * @param text a non-empty text
    */
   SearchText(String text) {
-    characters = text.codePoints().mapToObj(SearchText::encodings).toArray(byte[][][]::new);
-    int shortest = 0;
-    long starts = 1;
-    for (byte[][] ways : characters) {
-      long ends = 0;
-      for (byte[] way : ways) {
-        for (int i = 0; i < way.length; i++) {
-          positions[way[i] & 0xff] |= (int) (starts << i);
-        }
-        ends |= starts << way.length;
-      }
-      starts = ends;
-      shortest += Arrays.stream(ways).mapToInt(way -> way.length).min().orElseThrow();
-    }
-    window = Math.min(shortest, Integer.SIZE);
+    utf8 = new EncodedText(text, UTF_8);
+    littleEndian = new EncodedText(text, UTF_16LE);
+    bigEndian = new EncodedText(text, UTF_16BE);
   }
 
-  private static int fold(int character) {
-    return Character.toLowerCase(Character.toUpperCase(character));
-  }
-
-  private static byte[][] encodings(int character) {
-    int folded = fold(character);
-    var cases = new StringBuilder().appendCodePoint(character).appendCodePoint(folded);
-    cases.appendCodePoint(Character.toUpperCase(folded));
-    THIRD_CASES.chars().filter(letter -> fold(letter) == folded).forEach(cases::appendCodePoint);
-    Set<String> ways = new LinkedHashSet<>();
-    for (int letter : cases.codePoints().toArray()) {
-      String plain = Character.toString(letter);
-      ways.add(plain);
-      if (letter > 0x7f) {
-        ways.add(escaped(plain, "\\u%04x"));
-        ways.add(escaped(plain, "\\u%04X"));
-      }
-    }
-    return ways.stream().map(way -> way.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
-  }
-
-  private static String escaped(String character, String format) {
-    var escaped = new StringBuilder();
-    character.chars().forEach(unit -> escaped.append(format.formatted(unit)));
-    return escaped.toString();
-  }
-
-  /**
-   * Returns the position of the first match, or -1. Each window is read backward until no match can
-   * contain the bytes read, so most bytes are skipped (the BNDM algorithm, simplified).
-   */
+  /** Returns the position of a match, or -1. */
   int in(byte @Nullable [] bytes, WorkLimit work) {
     if (bytes == null) {
       return -1;
     }
-    int[] table = positions;
-    int last = window - 1;
-    int start = 0;
-    while (start + last < bytes.length) {
-      int at = start + last;
-      int possible = table[bytes[at] & 0xff];
-      while (possible != 0 && at > start) {
-        possible = (possible >>> 1) & table[bytes[--at] & 0xff];
-      }
-      if (start + last - at > 2) {
-        work.spend(start + last - at);
-      }
-      if ((possible & 1) != 0 && isAt(bytes, start, work)) {
-        return start;
-      }
-      start = at + 1;
+    int at = utf8.in(bytes, work);
+    // Two ASCII letters are also a Chinese character in UTF-16.
+    if (at >= 0 || startsAsUtf8(bytes)) {
+      return at;
     }
-    return -1;
+    at = littleEndian.in(bytes, work);
+    return at >= 0 ? at : bigEndian.in(bytes, work);
   }
 
-  private boolean isAt(byte[] bytes, int start, WorkLimit work) {
-    int at = start;
-    for (byte[][] ways : characters) {
-      work.spend(1);
-      int length = matchLength(ways, bytes, at);
-      if (length == 0) {
+  /** Text in UTF-16 has control characters or invalid sequences if it is read as UTF-8. */
+  private static boolean startsAsUtf8(byte[] bytes) {
+    int length = Math.min(bytes.length, SAMPLE_BYTES);
+    boolean isAscii = true;
+    for (int i = 0; i < length; i++) {
+      byte next = bytes[i];
+      if (next >= 0 && next < ' ' && next != '\t' && next != '\n' && next != '\r') {
         return false;
       }
-      at += length;
+      isAscii &= next >= 0;
     }
-    return true;
-  }
-
-  private static int matchLength(byte[][] ways, byte[] bytes, int at) {
-    for (byte[] way : ways) {
-      int end = at + way.length;
-      if (end <= bytes.length
-          && bytes[at] == way[0]
-          && Arrays.equals(bytes, at, end, way, 0, way.length)) {
-        return way.length;
-      }
-    }
-    return 0;
+    return isAscii
+        || !UTF_8
+            .newDecoder()
+            .decode(
+                ByteBuffer.wrap(bytes, 0, length),
+                CharBuffer.allocate(length),
+                length == bytes.length)
+            .isError();
   }
 }

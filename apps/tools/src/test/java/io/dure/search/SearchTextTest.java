@@ -2,7 +2,9 @@ package io.dure.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,27 @@ class SearchTextTest {
     assertThat(in("{\"name\": \"\\uB450레\"}", "두레")).isEqualTo(10);
     assertThat(in("\\ud83d\\ude00!", "😀!")).isZero();
     assertThat(in("두레", "두레")).isZero();
+  }
+
+  @Test
+  void textInUtf16IsFoundWithAndWithoutAByteOrderMark() {
+    for (String charset : List.of("UTF-16LE", "UTF-16BE", "UTF-16", "x-UTF-16LE-BOM")) {
+      for (String text : List.of("{\"name\": \"Zoë\"}", "привет", "두레마을", "a😀b")) {
+        byte[] data = text.getBytes(Charset.forName(charset));
+        String sought = text.substring(1, text.length() - 1).toUpperCase(Locale.ROOT);
+        assertThat(new SearchText(sought).in(data, new WorkLimit(0)))
+            .as("%s in %s", text, charset)
+            .isPositive();
+        assertThat(new SearchText("other").in(data, new WorkLimit(0))).isEqualTo(-1);
+      }
+    }
+  }
+
+  @Test
+  void utf8IsNotTakenForUtf16() {
+    // U+6568 is "he" in UTF-16LE.
+    assertThat(in("hello\tworld\r\n", "\u6568")).isEqualTo(-1);
+    assertThat(in("x" + "두".repeat(50) + "hello", "\u6568")).isEqualTo(-1);
   }
 
   @Test
