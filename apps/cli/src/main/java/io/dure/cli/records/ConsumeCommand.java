@@ -96,6 +96,13 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   Optional<String> template = Optional.empty();
 
   @Option(
+      names = "--bytes",
+      description =
+          "Write the stored bytes of each value, or of the --format template, without decoding them"
+              + " or adding a line break.")
+  boolean bytes;
+
+  @Option(
       names = "--null",
       paramLabel = "TEXT",
       description =
@@ -298,7 +305,11 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     if (template.isPresent() && (keys || cluster.json())) {
       throw new CommandException("--format cannot be combined with --keys or -o json");
     }
-    return new ConsumeFormat(template.orElse(keys ? "%k\\t%v" : "%v"), terminal, nullAs, payload);
+    if (bytes && (keys || payload || cluster.json())) {
+      throw new CommandException("--bytes cannot be combined with --keys, --payload or -o json");
+    }
+    return new ConsumeFormat(
+        template.orElse(keys ? "%k\\t%v" : "%v"), terminal, nullAs, payload, bytes);
   }
 
   private ConsumeLoop.Printer printer() {
@@ -307,6 +318,8 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
     return record -> {
       if (cluster.json()) {
         output.line(RecordJson.of(record, payload));
+      } else if (bytes) {
+        output.write(format.format(record));
       } else {
         output.line(format.format(record));
       }

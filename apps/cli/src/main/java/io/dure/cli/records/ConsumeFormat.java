@@ -23,21 +23,25 @@ import org.jspecify.annotations.Nullable;
  * for a pipe or a file, and escaped for a terminal.
  */
 final class ConsumeFormat {
-  private static final Pattern TOKEN = Pattern.compile("(?s)%.?|\\\\[ntr\\\\]|[^%\\\\]+|\\\\");
+  private static final Pattern TOKEN = Pattern.compile("(?s)%.?|\\\\[ntr\\\\]|[^%\\\\\n]+|.");
 
   private final List<Function<ConsumedRecord, byte[]>> parts = new ArrayList<>();
   private final boolean terminal;
   private final boolean payloads;
+  private final boolean exact;
   private final byte[] nullText;
   private final byte[] tombstoneText;
 
   /**
-   * Parses a template. A final line break is optional, because every record ends with one.
+   * Parses a template. A final line break is optional, because the caller appends one.
    *
    * @param nullAs the text for a null key or value, if the user has chosen one
    * @param payloads whether an envelope of Kafka Connect is replaced by its payload
+   * @param exact whether keys and values are never decoded, and a final line break is kept
    */
-  ConsumeFormat(String template, boolean terminal, Optional<String> nullAs, boolean payloads) {
+  ConsumeFormat(
+      String template, boolean terminal, Optional<String> nullAs, boolean payloads, boolean exact) {
+    this.exact = exact;
     this.payloads = payloads;
     this.terminal = terminal;
     nullText = utf8(nullAs.orElse(terminal ? "<null>" : ""));
@@ -48,13 +52,15 @@ final class ConsumeFormat {
     }
     Matcher tokens = TOKEN.matcher(template);
     while (tokens.find()) {
-      if (tokens.end() < template.length() || !tokens.group().equals("\\n")) {
+      boolean isFinalBreak =
+          tokens.end() == template.length() && tokens.group().matches("\n|\\\\n");
+      if (exact || !isFinalBreak) {
         parts.add(part(tokens.group()));
       }
     }
   }
 
-  /** Returns the text of the record without the final line break. */
+  /** Returns the text of the record without the final line break, unless the format is exact. */
   byte[] format(ConsumedRecord record) {
     var line = new ByteArrayOutputStream();
     parts.forEach(part -> line.writeBytes(part.apply(record)));
@@ -104,6 +110,9 @@ final class ConsumeFormat {
     if (raw == null || text == null) {
       return ifNull;
     }
+    if (exact) {
+      return shown(raw);
+    }
     Optional<String> failure =
         data.schema() instanceof SchemaDecoder.Undecodable(int id, String reason)
             ? Optional.of(
@@ -122,7 +131,7 @@ final class ConsumeFormat {
     String separator = "";
     for (RecordHeader header : record.content().headers()) {
       text.writeBytes(utf8(separator + header.name()));
-      byte[] value = header.text();
+      byte[] value = exact ? header.value() : header.text();
       if (value != null) {
         text.write('=');
         text.writeBytes(value);

@@ -128,7 +128,8 @@ public final class TerminalOutput {
     return printable;
   }
 
-  private synchronized void write(byte[] bytes) {
+  /** Prints bytes unchanged, without a line break. */
+  public synchronized void write(byte[] bytes) {
     if (failure.isPresent()) {
       return;
     }

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.schema.SchemaDecoder;
 import io.dure.search.SearchedRecord.Decoding;
+import io.dure.text.DataType;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
@@ -23,11 +25,32 @@ class ConsumeFormatTest {
   }
 
   @Test
+  void finalLineBreakOfATemplateIsNotDoubled() {
+    assertThat(format("%o\n", false, tombstone)).isEqualTo("7");
+    assertThat(format("%o\n\n", false, tombstone)).isEqualTo("7\n");
+    assertThat(format("%o\\\\n", false, tombstone)).isEqualTo("7\\n");
+  }
+
+  @Test
+  void exactFormatWritesOnlyTheStoredBytesAndItsOwnText() {
+    byte[] value = {0, 0, 0, (byte) 0xff};
+    var record =
+        ConsumedRecord.decode(
+            new ConsumerRecord<>("t", 1, 7L, null, value),
+            new Decoding(SchemaDecoder.NONE, Optional.empty(), Optional.of(DataType.INT)));
+
+    assertThat(new ConsumeFormat("%v", false, Optional.empty(), false, true).format(record))
+        .isEqualTo(value);
+    assertThat(new ConsumeFormat("%s\\n", false, Optional.empty(), false, true).format(record))
+        .containsExactly(0, 0, 0, 0xff, '\n');
+  }
+
+  @Test
   void nullsAreMarkedOnATerminalOrOnRequest() {
     assertThat(format("%k %v", true, tombstone)).isEqualTo("<null> <tombstone>");
     assertThat(format("%k %v", false, tombstone)).isEqualTo(" ");
     assertThat(
-            new ConsumeFormat("%v", false, Optional.of("NULL"), false)
+            new ConsumeFormat("%v", false, Optional.of("NULL"), false, false)
                 .format(ConsumedRecord.decode(tombstone, Decoding.NONE)))
         .asString(UTF_8)
         .isEqualTo("NULL");
@@ -49,7 +72,7 @@ class ConsumeFormatTest {
   private static String format(
       String template, boolean terminal, ConsumerRecord<byte[], byte[]> record) {
     return new String(
-        new ConsumeFormat(template, terminal, Optional.empty(), false)
+        new ConsumeFormat(template, terminal, Optional.empty(), false, false)
             .format(ConsumedRecord.decode(record, Decoding.NONE)),
         UTF_8);
   }
