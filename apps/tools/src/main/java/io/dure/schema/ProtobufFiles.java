@@ -56,7 +56,7 @@ final class ProtobufFiles {
 
   private final Map<String, FileDescriptor> linked = new HashMap<>();
 
-  private ProtobufFiles() {
+  ProtobufFiles() {
     WELL_KNOWN.forEach(file -> linked.put(file.getName(), file));
   }
 
@@ -79,11 +79,21 @@ final class ProtobufFiles {
     try {
       return FileDescriptorProto.parseFrom(Base64.getDecoder().decode(schema)).toBuilder();
     } catch (IllegalArgumentException | InvalidProtocolBufferException notADescriptor) {
-      return ProtobufText.parse(schema);
+      return ProtobufText.parse("schema", schema);
     }
   }
 
-  private FileDescriptor add(FileDescriptorProto file) throws DescriptorValidationException {
+  /** Returns whether a file has been added, or is part of the Protobuf library. */
+  boolean has(String name) {
+    return linked.containsKey(name);
+  }
+
+  static boolean isBuiltIn(String name) {
+    return COMMON.containsKey(name);
+  }
+
+  /** Links a file. An import that has not been added is replaced by a built-in or empty file. */
+  FileDescriptor add(FileDescriptorProto file) throws DescriptorValidationException {
     var imports = new ArrayList<FileDescriptor>();
     for (String name : file.getDependencyList()) {
       FileDescriptor known = linked.get(name);

@@ -25,6 +25,9 @@ final class ProtobufRecordSchema implements RecordSchema {
   /** The limit of the estimated heap size of a parsed message. */
   private static final long MAX_HEAP_BYTES = 32L << 20;
 
+  private static final String MALFORMED =
+      "the data is truncated or is not a valid Protobuf message";
+
   private static final int MESSAGE_HEAP_BYTES = 256;
   private static final int FIELD_HEAP_BYTES = 64;
   private static final int PACKED_VALUE_HEAP_BYTES = 24;
@@ -46,14 +49,22 @@ final class ProtobufRecordSchema implements RecordSchema {
   private Message parse(Payload payload, long maxHeapBytes) throws IOException, DecodingException {
     try {
       Body body = body(payload);
-      int length = payload.data().length - body.start();
-      var input = CodedInputStream.newInstance(payload.data(), body.start(), length);
-      estimateHeapBytes(body.type(), input, 0, Math.min(MAX_HEAP_BYTES, maxHeapBytes));
-      return DynamicMessage.newBuilder(body.type())
-          .mergeFrom(payload.data(), body.start(), length)
-          .buildPartial();
+      return parse(body.type(), payload.data(), body.start(), maxHeapBytes);
     } catch (InvalidProtocolBufferException malformed) {
-      throw new DecodingException("the data is truncated or is not a valid Protobuf message");
+      throw new DecodingException(MALFORMED);
+    }
+  }
+
+  /** Parses the data from a position to its end. */
+  static Message parse(Descriptor type, byte[] data, int start, long maxHeapBytes)
+      throws IOException, DecodingException {
+    try {
+      int length = data.length - start;
+      var input = CodedInputStream.newInstance(data, start, length);
+      estimateHeapBytes(type, input, 0, Math.min(MAX_HEAP_BYTES, maxHeapBytes));
+      return DynamicMessage.newBuilder(type).mergeFrom(data, start, length).buildPartial();
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new DecodingException(MALFORMED);
     }
   }
 
@@ -68,7 +79,7 @@ final class ProtobufRecordSchema implements RecordSchema {
         body.start(), ProtobufBuilder.build(body.type(), new JsonInput(json)).toByteArray());
   }
 
-  private static void requireDeclared(Object value) throws DecodingException {
+  static void requireDeclared(Object value) throws DecodingException {
     if (value instanceof Message message && !message.getUnknownFields().isEmpty()) {
       throw new DecodingException(
           "the original has the fields %s, which %s does not declare and which would be lost"
@@ -142,7 +153,7 @@ final class ProtobufRecordSchema implements RecordSchema {
   }
 
   /** Returns the outermost type with this simple or qualified name. */
-  private Optional<Descriptor> named(String name) {
+  Optional<Descriptor> named(String name) {
     var types = new ArrayDeque<>(file.getMessageTypes());
     for (Descriptor type = types.poll(); type != null; type = types.poll()) {
       if (("." + type.getFullName()).endsWith("." + name)) {

@@ -29,9 +29,12 @@ record ProtobufText(boolean proto3) {
   private static final String SCALARS =
       "[su]?int(32|64)|s?fixed(32|64)|double|float|bool|string|bytes";
 
-  static FileDescriptorProto.Builder parse(String text) {
+  /**
+   * @param origin the name of the text in error messages
+   */
+  static FileDescriptorProto.Builder parse(String origin, String text) {
     ProtoFileElement parsed =
-        new ProtoParser(Location.get("schema"), text.toCharArray()).readProtoFile();
+        new ProtoParser(Location.get(origin), text.toCharArray()).readProtoFile();
     var converter = new ProtobufText(parsed.getSyntax() == Syntax.PROTO_3);
     var file = FileDescriptorProto.newBuilder().setSyntax(converter.proto3 ? "proto3" : "proto2");
     Optional.ofNullable(parsed.getPackageName()).ifPresent(file::setPackage);

@@ -18,7 +18,11 @@ public interface SchemaDecoder {
   sealed interface Result {
     /** Returns the bytes that a filter sees: the decoded text, or otherwise the given bytes. */
     default byte @Nullable [] searchable(byte @Nullable [] raw) {
-      return this instanceof Decoded decoded ? decoded.text().getBytes(UTF_8) : raw;
+      return switch (this) {
+        case Decoded decoded -> decoded.text().getBytes(UTF_8);
+        case Interpreted interpreted -> interpreted.json().getBytes(UTF_8);
+        case Plain _, Undecodable _, Mismatched _ -> raw;
+      };
     }
   }
 
@@ -46,6 +50,20 @@ public interface SchemaDecoder {
    * @param reason a message for the user, without credentials; it may contain untrusted text
    */
   record Undecodable(int schemaId, String reason) implements Result {}
+
+  /**
+   * The data was decoded with a format that is known without a schema ID.
+   *
+   * @param json one valid JSON value on one line
+   */
+  record Interpreted(String format, String json) implements Result {}
+
+  /**
+   * The data does not have the format that the user or the topic specifies.
+   *
+   * @param reason a message for the user; it may contain untrusted text
+   */
+  record Mismatched(String reason) implements Result {}
 
   /**
    * Decodes a key or a value. Never throws for malformed data or an unavailable registry. Blocks

@@ -26,7 +26,7 @@ public final class SchemaEncoder {
   /** The decoded template, or empty if the template is only a prefix. */
   private final Optional<JsonNode> original;
 
-  private interface Step<T> {
+  interface Step<T> {
     T run() throws IOException, DecodingException;
   }
 
@@ -116,7 +116,7 @@ public final class SchemaEncoder {
     }
   }
 
-  private static <T> T attempt(String failure, Step<T> step) {
+  static <T> T attempt(String failure, Step<T> step) {
     try {
       return step.run();
     } catch (DecodingException e) {

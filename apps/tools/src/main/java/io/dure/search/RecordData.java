@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaDecoder.Decoded;
+import io.dure.schema.SchemaDecoder.Interpreted;
+import io.dure.schema.SchemaDecoder.Mismatched;
 import io.dure.schema.SchemaDecoder.Plain;
 import io.dure.schema.SchemaDecoder.Undecodable;
 import io.dure.schema.SchemaId;
@@ -13,6 +15,7 @@ import io.dure.search.Verdict.Reason;
 import io.dure.search.Verdict.Unexamined;
 import io.dure.text.DataType;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A key or a value, with the text that is shown and searched for it. Not thread-safe. */
@@ -29,17 +32,23 @@ public final class RecordData {
   private @Nullable Unexamined obstacle;
   private @Nullable JsonView json;
 
-  /** Decodes data as the given type, or otherwise with its schema if it has a schema ID. */
+  /**
+   * Decodes data as the given type, or otherwise with its known format or its schema ID.
+   *
+   * @param byFormat returns empty if no format is known
+   */
   RecordData(
       RecordPart part,
       byte @Nullable [] stored,
       HeaderLookup headers,
       Optional<DataType> type,
+      Function<byte[], Optional<SchemaDecoder.Result>> byFormat,
       SchemaDecoder decoder) {
     this.type = type;
     text = stored;
     if (stored != null && type.isEmpty()) {
-      decode(part, stored, headers, decoder);
+      schema = byFormat.apply(stored).orElseGet(() -> decoder.decode(part, stored, headers));
+      examine(part, stored, headers, decoder);
     } else if (stored != null && type.get() != DataType.STRING) {
       format(stored, type.get());
     }
@@ -58,10 +67,11 @@ public final class RecordData {
     }
   }
 
-  private void decode(RecordPart part, byte[] data, HeaderLookup headers, SchemaDecoder decoder) {
-    schema = decoder.decode(part, data, headers);
+  private void examine(RecordPart part, byte[] data, HeaderLookup headers, SchemaDecoder decoder) {
     switch (schema) {
       case Decoded decoded -> text = decoded.text().getBytes(UTF_8);
+      case Interpreted interpreted -> text = interpreted.json().getBytes(UTF_8);
+      case Mismatched(String reason) -> obstacle = new Unexamined(Reason.WRONG_TYPE, reason);
       case Undecodable(int id, String reason) ->
           obstacle = new Unexamined(Reason.UNDECODABLE, "schema " + id + ": " + reason);
       case Plain _ -> {
@@ -88,15 +98,18 @@ public final class RecordData {
     return schema;
   }
 
-  /** Returns whether {@link #text} comes from a schema or a type other than string. */
+  /** Returns whether {@link #text} comes from a schema, a format or a type other than string. */
   public boolean isDecoded() {
     return schema instanceof Decoded
+        || schema instanceof Interpreted
         || (text != null && obstacle == null && type.orElse(DataType.STRING) != DataType.STRING);
   }
 
-  /** Returns why the data is not of the given type. */
+  /** Returns why the data is not of the given type or format. */
   public Optional<String> typeError() {
-    return Optional.ofNullable(obstacle).filter(_ -> type.isPresent()).map(Unexamined::detail);
+    return Optional.ofNullable(obstacle)
+        .filter(it -> it.reason() == Reason.WRONG_TYPE)
+        .map(Unexamined::detail);
   }
 
   /** Returns the decoded text as UTF-8, or otherwise the stored bytes. */

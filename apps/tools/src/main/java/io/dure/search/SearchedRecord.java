@@ -34,11 +34,29 @@ public record SearchedRecord(
     }
   }
 
-  /** How keys and values are decoded. A given type takes precedence over the registry. */
+  /**
+   * How keys and values are decoded. A type takes precedence over the format, and that over the
+   * registry.
+   */
   public record Decoding(
-      SchemaDecoder decoder, Optional<DataType> keyType, Optional<DataType> valueType) {
+      SchemaDecoder decoder,
+      Optional<DataType> keyType,
+      Optional<DataType> valueType,
+      RecordFormat format) {
     public static final Decoding NONE =
         new Decoding(SchemaDecoder.NONE, Optional.empty(), Optional.empty());
+
+    public Decoding(
+        SchemaDecoder decoder, Optional<DataType> keyType, Optional<DataType> valueType) {
+      this(decoder, keyType, valueType, RecordFormat.NONE);
+    }
+
+    /** Adds the format of an internal topic, unless a format is set. */
+    public Decoding forTopic(String topic) {
+      return topic.equals(GroupRecordFormat.TOPIC) && format.equals(RecordFormat.NONE)
+          ? new Decoding(decoder, keyType, valueType, GroupRecordFormat.INSTALLED)
+          : this;
+    }
 
     /** Decodes a record. Blocks while the decoder fetches a schema. */
     public SearchedRecord decode(
@@ -53,8 +71,20 @@ public record SearchedRecord(
           partition,
           offset,
           timestampMs,
-          new RecordData(RecordPart.KEY, key, lookup, keyType, decoder),
-          new RecordData(RecordPart.VALUE, value, lookup, valueType, decoder),
+          new RecordData(
+              RecordPart.KEY,
+              key,
+              lookup,
+              keyType,
+              it -> format.decode(RecordPart.KEY, it, key),
+              decoder),
+          new RecordData(
+              RecordPart.VALUE,
+              value,
+              lookup,
+              valueType,
+              it -> format.decode(RecordPart.VALUE, it, key),
+              decoder),
           headers);
     }
   }

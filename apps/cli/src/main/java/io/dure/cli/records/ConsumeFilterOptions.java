@@ -57,8 +57,11 @@ final class ConsumeFilterOptions {
   Optional<String> valueType = Optional.empty();
 
   @Mixin RegistryOption registry = new RegistryOption();
+  @Mixin ProtoOptions protos = new ProtoOptions();
 
-  @Option(names = "--raw", description = "Do not decode records with a schema registry.")
+  @Option(
+      names = "--raw",
+      description = "Do not decode records with a schema registry, or those of __consumer_offsets.")
   boolean raw;
 
   RecordFilter filter(Optional<Long> sinceMs, Optional<Long> untilMs) {
@@ -81,7 +84,10 @@ final class ConsumeFilterOptions {
   Decoding decoding(Map<String, String> clientSettings) {
     Optional<DataType> stored = raw ? Optional.of(DataType.STRING) : Optional.empty();
     return new Decoding(
-        decoder(clientSettings), type(keyType).or(() -> stored), type(valueType).or(() -> stored));
+        decoder(clientSettings),
+        type(keyType).or(() -> stored),
+        type(valueType).or(() -> stored),
+        protos.format(raw || keyType.isPresent(), raw || valueType.isPresent()));
   }
 
   private static Optional<DataType> type(Optional<String> name) {

@@ -17,7 +17,9 @@ record ConsumedRecord(ConsumerRecord<byte[], byte[]> raw, SearchedRecord content
     }
     return new ConsumedRecord(
         raw,
-        decoding.decode(
-            raw.partition(), raw.offset(), raw.timestamp(), raw.key(), raw.value(), headers));
+        decoding
+            .forTopic(raw.topic())
+            .decode(
+                raw.partition(), raw.offset(), raw.timestamp(), raw.key(), raw.value(), headers));
   }
 }

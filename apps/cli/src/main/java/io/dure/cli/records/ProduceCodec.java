@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.schema.ExactJson;
+import io.dure.schema.ProtoMessage;
 import io.dure.schema.RegistryDecoder;
 import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaEncoder;
@@ -27,6 +28,7 @@ final class ProduceCodec {
   final RecordPart part;
   private final DataType type;
   private final Optional<SchemaEncoder> schema;
+  private final Optional<ProtoMessage> proto;
   private final Supplier<SchemaDecoder> registry;
   private final Consumer<String> warnings;
 
@@ -34,6 +36,7 @@ final class ProduceCodec {
       RecordPart part,
       DataType type,
       Optional<String> schemaName,
+      ProtoOptions protos,
       Supplier<SchemaDecoder> registry,
       Consumer<String> warnings) {
     this.part = part;
@@ -44,6 +47,7 @@ final class ProduceCodec {
       throw new IllegalArgumentException(
           "use only one of --%1$s-type and --%1$s-schema".formatted(part.label));
     }
+    proto = protos.load(part, schemaName.isPresent() || type != DataType.STRING);
     schema =
         schemaName.map(name -> {
           if (registry.get() instanceof RegistryDecoder decoder) {
@@ -56,7 +60,7 @@ final class ProduceCodec {
 
   /** Returns whether an option gives the data another encoding than that of the input. */
   boolean converts() {
-    return schema.isPresent() || type != DataType.STRING;
+    return schema.isPresent() || proto.isPresent() || type != DataType.STRING;
   }
 
   byte[] fromText(byte[] text) {
@@ -64,6 +68,9 @@ final class ProduceCodec {
   }
 
   private byte[] fromText(String text) {
+    if (proto.isPresent()) {
+      return proto.get().encode(text);
+    }
     return schema.isPresent() ? schema.get().encode(text) : type.parse(text);
   }
 
@@ -97,26 +104,40 @@ final class ProduceCodec {
     if (decoded.isMissingNode()) {
       if (converts() && record.hasNonNull(part.label + "Base64")) {
         throw new IllegalArgumentException(
-            "\"%1$sBase64\" is already encoded; remove --%1$s-type and --%1$s-schema"
+            "\"%1$sBase64\" is already encoded; remove --%1$s-type, --%1$s-schema and --%1$s-proto"
                 .formatted(part.label));
       }
       return bytes == null ? null : fromText(bytes);
+    }
+    JsonNode about = record.path(part.label + "Schema");
+    // The checksum makes a schema unnecessary for copying records.
+    String checksum = about.path("checksum").asText();
+    boolean isUnchanged = checksum.equals(ExactJson.checksum(decoded));
+    boolean isFromFile = about.has("format") && !about.has("id");
+    if (proto.isPresent()) {
+      return isFromFile && isUnchanged
+          ? bytes
+          : proto.get().replace(isFromFile && bytes != null ? bytes : new byte[0], decoded);
     }
     if (converts()) {
       return schema.isPresent()
           ? schema.get().encode(decoded)
           : type.parse(ExactJson.text(decoded));
     }
-    JsonNode about = record.path(part.label + "Schema");
+    if (isFromFile) {
+      if (isUnchanged) {
+        return bytes;
+      }
+      throw new IllegalArgumentException(
+          "\"%s\" was changed; add --%s-proto to encode it".formatted(name, part.label));
+    }
     int id = SchemaId.of(part, bytes, headers).map(SchemaId::number).orElse(0);
     if (id == 0 || about.path("id").asInt(id) != id) {
       throw new IllegalArgumentException(
           "\"%1$s\" does not have the schema of \"%2$s\"; add --%1$s-schema, or remove \"%2$s\""
               .formatted(part.label, name));
     }
-    // The checksum makes a registry unnecessary for copying records.
-    String checksum = about.path("checksum").asText();
-    if (checksum.equals(ExactJson.checksum(decoded))) {
+    if (isUnchanged) {
       return bytes;
     }
     Optional<SchemaEncoder> original = SchemaEncoder.like(registry.get(), part, bytes, headers);

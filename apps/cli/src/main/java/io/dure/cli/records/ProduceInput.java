@@ -59,10 +59,17 @@ final class ProduceInput {
     this.options = options;
     this.warnings = warnings;
     Supplier<SchemaDecoder> once = () -> registry(registrySource);
-    keys = new ProduceCodec(RecordPart.KEY, options.keyType, options.keySchema, once, this::warn);
+    keys =
+        new ProduceCodec(
+            RecordPart.KEY, options.keyType, options.keySchema, options.protos, once, this::warn);
     values =
         new ProduceCodec(
-            RecordPart.VALUE, options.valueType, options.valueSchema, once, this::warn);
+            RecordPart.VALUE,
+            options.valueType,
+            options.valueSchema,
+            options.protos,
+            once,
+            this::warn);
     key = options.key.map(text -> text.getBytes(UTF_8)).map(keys::fromText).orElse(null);
     separator = options.separator.map(text -> text.replace("\\t", "\t").getBytes(UTF_8));
     headers = options.headers.stream().map(ProduceInput::header).toList();

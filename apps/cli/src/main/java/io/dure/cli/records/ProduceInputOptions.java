@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code dure produce} that define the records. */
@@ -102,6 +103,8 @@ final class ProduceInputOptions {
       description =
           "Encode JSON values with this schema. Append #NAME to select a Protobuf message.")
   Optional<String> valueSchema = Optional.empty();
+
+  @Mixin ProtoOptions protos = new ProtoOptions();
 
   boolean isJson() {
     return format != Format.TEXT;

@@ -88,6 +88,13 @@ final class RecordJson {
                           .put("format", format)
                           .put("checksum", ExactJson.checksum(decoded)))
               .raw(name + "Decoded", decoded);
+      case SchemaDecoder.Interpreted(String format, String decoded) ->
+          json.object(
+                  name + "Schema",
+                  schema ->
+                      schema.put("format", format).put("checksum", ExactJson.checksum(decoded)))
+              .raw(name + "Decoded", decoded);
+      case SchemaDecoder.Mismatched _ -> {} // reported as a type error
       case SchemaDecoder.Undecodable(int id, String reason) ->
           json.object(name + "Schema", schema -> schema.put("id", id).put("error", reason));
     }

@@ -3,6 +3,7 @@ package io.dure.console.records;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.console.records.LocalRecordReader.Header;
 import io.dure.rpc.PartitionPage.Found;
+import io.dure.schema.SchemaDecoder;
 import io.dure.schema.SchemaDecoder.Decoded;
 import io.dure.schema.SchemaDecoder.Plain;
 import io.dure.schema.SchemaDecoder.Undecodable;
@@ -104,6 +105,8 @@ public final class RecordJson {
       JsonWriter json, String name, RecordData data, int from, int most) {
     switch (data.schema()) {
       case Plain _ -> json.put(name + "Format", data.type().filter(_ -> data.isDecoded()));
+      case SchemaDecoder.Interpreted interpreted -> json.put(name + "Format", interpreted.format());
+      case SchemaDecoder.Mismatched _ -> {} // reported as a type error
       case Undecodable failed ->
           json.put(name + "Schema", failed.schemaId()).put(name + "SchemaError", failed.reason());
       case Decoded decoded ->

@@ -78,7 +78,7 @@ public final class RecordSearch {
         new PartitionReader.Scan(
             localRecordReader,
             decoding,
-            decoding.decoding(conditions.types()),
+            decoding.decoding(conditions.types()).forTopic(query.topic()),
             matcher,
             PageOrder.of(query.from()),
             query.limit(),
@@ -108,7 +108,7 @@ public final class RecordSearch {
   }
 
   private Rendered render(int partition, Entry entry, OneRecord request) {
-    Decoding how = decoding.decoding(request.types());
+    Decoding how = decoding.decoding(request.types()).forTopic(request.partition().topic());
     var decoded = new ArrayList<DecodedRecord>(1);
     if (DecodingThreads.blocks(how, entry)) {
       var pending = new ArrayDeque<>(List.of(entry));

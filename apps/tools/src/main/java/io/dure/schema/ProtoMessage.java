@@ -1,0 +1,131 @@
+package io.dure.schema;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Message;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A message type of a {@code .proto} file, with which keys or values are converted without a schema
+ * registry. The JSON has the same form as with a registry. Thread-safe.
+ */
+public final class ProtoMessage {
+  private final Descriptor type;
+
+  private ProtoMessage(Descriptor type) {
+    this.type = type;
+  }
+
+  /**
+   * Reads a file and its imports.
+   *
+   * @param name the file, followed by {@code #} and the message's name if the file has several
+   * @throws IllegalArgumentException with a message for the user if the file is unusable
+   */
+  public static ProtoMessage load(String name, List<Path> importPaths) {
+    int mark = name.lastIndexOf('#');
+    boolean hasMessage = mark >= 0 && !name.endsWith(".proto");
+    String path = hasMessage ? name.substring(0, mark) : name;
+    FileDescriptor file;
+    try {
+      file = ProtoSources.link(Path.of(path), importPaths);
+    } catch (DecodingException e) {
+      throw new IllegalArgumentException(e.reason(), e);
+    }
+    List<Descriptor> types = file.getMessageTypes();
+    if (types.isEmpty()) {
+      throw new IllegalArgumentException(path + " declares no message");
+    }
+    Optional<Descriptor> type =
+        hasMessage
+            ? new ProtobufRecordSchema(file).named(name.substring(mark + 1))
+            : Optional.of(types.getFirst()).filter(_ -> types.size() == 1);
+    return new ProtoMessage(
+        type.orElseThrow(() ->
+            new IllegalArgumentException(
+                "name a message of the file, as in %s#%s; it has %s"
+                    .formatted(
+                        path,
+                        types.getFirst().getName(),
+                        types.stream()
+                            .map(Descriptor::getName)
+                            .collect(Collectors.joining(", "))))));
+  }
+
+  /** Decodes a key or a value. Never throws for malformed data. */
+  public SchemaDecoder.Result decode(byte[] data) {
+    try {
+      Message message = parse(data);
+      // Almost any message parses as any type, and would be shown with only default values.
+      if (message.getAllFields().isEmpty() && !message.getUnknownFields().isEmpty()) {
+        throw new DecodingException("the data has none of its fields");
+      }
+      var output = new JsonOutput(data.length, Long.MAX_VALUE);
+      new ProtobufJson(output).message(message);
+      return new SchemaDecoder.Interpreted(SchemaSource.PROTOBUF, output.finish());
+    } catch (DecodingException e) {
+      return mismatch(e);
+    } catch (IOException | RuntimeException e) {
+      return mismatch(DecodingException.of("the data is malformed", e));
+    }
+  }
+
+  private SchemaDecoder.Result mismatch(DecodingException failure) {
+    return new SchemaDecoder.Mismatched(
+        "cannot decode as " + type.getName() + ": " + failure.reason());
+  }
+
+  /**
+   * Encodes JSON text.
+   *
+   * @throws IllegalArgumentException with a message for the user if it does not fit the message
+   */
+  public byte[] encode(String json) {
+    return replace(new byte[0], ExactJson.parse(json));
+  }
+
+  /**
+   * Encodes a changed form of existing data, and keeps any schema ID.
+   *
+   * @throws IllegalArgumentException with a message for the user if the JSON does not fit the
+   *     message, or if fields of the original would be lost
+   */
+  public byte[] replace(byte[] original, JsonNode json) {
+    return SchemaEncoder.attempt(
+        "cannot encode the message " + type.getName(),
+        () -> {
+          ProtobufRecordSchema.requireDeclared(parse(original));
+          var result = new ByteArrayOutputStream();
+          result.write(original, 0, start(original));
+          ProtobufBuilder.build(type, new JsonInput(json)).writeTo(result);
+          return result.toByteArray();
+        });
+  }
+
+  private Message parse(byte[] data) throws IOException, DecodingException {
+    return ProtobufRecordSchema.parse(type, data, start(data), Long.MAX_VALUE);
+  }
+
+  /**
+   * Returns the position after Confluent's schema ID and message indexes, or 0 without them. No
+   * message starts with a zero byte.
+   */
+  private static int start(byte[] data) throws IOException {
+    int at = SchemaId.SHORT_PREFIX;
+    if (data.length <= at || data[0] != 0) {
+      return 0;
+    }
+    var input = CodedInputStream.newInstance(data, at, data.length - at);
+    for (int indexes = input.readSInt32(); indexes > 0; indexes--) {
+      var _ = input.readSInt32();
+    }
+    return at + input.getTotalBytesRead();
+  }
+}

@@ -1,0 +1,109 @@
+package io.dure.schema;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Reads a {@code .proto} file and its imports. Not thread-safe. */
+final class ProtoSources {
+  private static final int MAX_TOTAL_BYTES = 16 << 20;
+  private static final int MAX_IMPORT_DEPTH = 100;
+
+  private final List<Path> roots;
+  private final ProtobufFiles files = new ProtobufFiles();
+
+  /** The files whose imports are being read, outermost first. */
+  private final List<String> open = new ArrayList<>();
+
+  private final Set<String> missing = new TreeSet<>();
+  private int freeBytes = MAX_TOTAL_BYTES;
+
+  private ProtoSources(List<Path> roots) {
+    this.roots = roots;
+  }
+
+  /**
+   * Links a file with its imports.
+   *
+   * @param importPaths searched before the file's own directory and the directories above it
+   */
+  static FileDescriptor link(Path file, List<Path> importPaths) throws DecodingException {
+    var roots = new ArrayList<>(importPaths);
+    for (Path at = file.toAbsolutePath().normalize().getParent(); at != null; at = at.getParent()) {
+      roots.add(at);
+    }
+    return new ProtoSources(roots).link(file.toString(), file);
+  }
+
+  private FileDescriptor link(String name, Path file) throws DecodingException {
+    if (open.contains(name) || open.size() == MAX_IMPORT_DEPTH) {
+      throw new DecodingException(name + " imports itself, or the imports are nested too deeply");
+    }
+    FileDescriptorProto.Builder parsed = parse(file).setName(name);
+    open.add(name);
+    for (String imported : parsed.getDependencyList()) {
+      if (files.has(imported)) {
+        continue;
+      }
+      Optional<Path> found =
+          roots.stream()
+              .map(root -> root.resolve(imported))
+              .filter(Files::isRegularFile)
+              .findFirst();
+      if (found.isPresent()) {
+        link(imported, found.get());
+      } else if (!ProtobufFiles.isBuiltIn(imported)) {
+        // This is harmless if the file only declares options.
+        missing.add(imported);
+      }
+    }
+    open.removeLast();
+    try {
+      return files.add(parsed.build());
+    } catch (DescriptorValidationException invalid) {
+      String reason = DecodingException.of(file + " is invalid", invalid).reason();
+      throw new DecodingException(
+          missing.isEmpty()
+              ? reason
+              : "%s Add --proto-path with the directory that contains %s"
+                  .formatted(reason, String.join(", ", missing)));
+    }
+  }
+
+  private FileDescriptorProto.Builder parse(Path file) throws DecodingException {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw new DecodingException(file + " is not a readable file");
+    }
+    try (InputStream input = Files.newInputStream(file)) {
+      byte[] bytes = input.readNBytes(freeBytes + 1);
+      freeBytes -= bytes.length;
+      if (freeBytes < 0) {
+        throw new DecodingException("the file and its imports are larger than 16 MiB");
+      }
+      return ProtobufText.parse(file.getFileName().toString(), text(bytes));
+    } catch (IOException | RuntimeException e) {
+      throw DecodingException.of("cannot read " + file, e);
+    } catch (StackOverflowError tooDeep) {
+      throw new DecodingException(file + " is nested too deeply");
+    }
+  }
+
+  /** Decodes UTF-8, or UTF-16 with a byte order mark, with any line endings. */
+  private static String text(byte[] bytes) {
+    boolean isUtf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
+    return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+        .replace("\ufeff", "")
+        .replace('\u00a0', ' ')
+        .replaceAll("\r\n?", "\n");
+  }
+}
