@@ -79,7 +79,7 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
 
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return node.acknowledgesUnflushed(topic);
+    return node.settingsOf(topic).acknowledgesUnflushed(topic.internal());
   }
 
   @Override

@@ -274,11 +274,6 @@ public final class Node {
     return peerLiveness.unresponsiveSinceMs(completeImage().brokers());
   }
 
-  /** Returns true if local replicas of the topic acknowledge records before flushing them. */
-  public boolean acknowledgesUnflushed(TopicImage topic) {
-    return settingsOf(topic).acknowledgesUnflushed(topic.internal());
-  }
-
   /** Returns a topic's settings, with the defaults of this broker. */
   public TopicSettings settingsOf(TopicImage topic) {
     return TopicSettings.effective(topic, image(), settings.self(), settings.started());

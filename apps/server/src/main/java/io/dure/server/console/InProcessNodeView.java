@@ -206,7 +206,9 @@ public final class InProcessNodeView implements LocalNode {
 
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
-    return node.get().filter(it -> it.acknowledgesUnflushed(topic)).isPresent();
+    return node.get()
+        .filter(it -> it.settingsOf(topic).acknowledgesUnflushed(topic.internal()))
+        .isPresent();
   }
 
   @Override
