@@ -51,7 +51,7 @@ final class ConsumeSelection {
     return switch (notice.code()) {
       case "no_registry" -> " (--schema-registry, --key-type, --value-type)";
       case "undecodable", "binary", "wrong_type" -> " (--key-type, --value-type)";
-      case "not_json" -> " (--grep)";
+      case "not_json" -> " (--grep), or decode Protobuf with --value-proto";
       case "missing_field" ->
           filter.fieldPresence().entrySet().stream()
                   .anyMatch(field -> !field.getValue() && field.getKey().contains("."))
