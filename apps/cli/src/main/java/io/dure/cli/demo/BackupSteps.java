@@ -38,7 +38,11 @@ record BackupSteps(String address, DureAdmin admin) {
     List<String> credits = run.committed("credits");
     boolean whole = debits.size() >= TRANSFERS_BEFORE_POINT && debits.equals(credits);
     String seen = debits.size() + " debits and " + credits.size() + " credits, compared one by one";
-    demoContext.promiseResults().check(14, "a restore keeps transactions whole", whole, seen);
+    demoContext.check(
+        14,
+        "a restore keeps transactions whole",
+        new Observation(
+            whole, debits.size() + " debits match " + credits.size() + " credits", seen));
   }
 
   private PointRef transferUntilPoint() throws Exception {

@@ -26,6 +26,11 @@ public final class DemoCommand implements Callable<Integer> {
   boolean keep;
 
   @Option(
+      names = {"-v", "--verbose"},
+      description = "Show all measurements of each step.")
+  boolean verbose;
+
+  @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "text",
@@ -41,11 +46,17 @@ public final class DemoCommand implements Callable<Integer> {
     var demoBrokers = new DemoBrokers();
     // Kill the brokers and delete the directory on Ctrl-C, at any point in the demo.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(demoBrokers, keep)));
-    var promiseResults = new GuaranteeResults(terminalOutput);
-    boolean completed = runDemo(demoBrokers, terminalOutput, promiseResults);
-    promiseResults.print();
+    var output = new DemoOutput(terminalOutput, verbose);
+    terminalOutput.line(
+        "This demo runs real brokers on this machine, makes them fail, and verifies each guarantee.");
+    if (keep || verbose) {
+      output.wrap("", Style.PLAIN, "Their data and logs are in " + demoBrokers.directory());
+    }
+    var results = new GuaranteeResults(output);
+    boolean completed = runDemo(demoBrokers, output, results);
+    results.printViolations();
     terminalOutput.blank();
-    boolean held = completed && promiseResults.allHeld();
+    boolean held = completed && results.allHeld();
     terminalOutput.line(
         held
             ? terminalOutput.style(Style.GOOD, "all guarantees held")
@@ -53,31 +64,26 @@ public final class DemoCommand implements Callable<Integer> {
                 Style.BAD, "some guarantees were violated or could not be verified"));
     if (!held) {
       keep = true;
-      terminalOutput.line("broker data and logs were kept in " + demoBrokers.directory());
+      output.wrap("", Style.PLAIN, "broker data and logs were kept in " + demoBrokers.directory());
     }
     if (json) {
       TerminalOutput.standard()
-          .line(Json.write(Map.of("held", held, "promises", promiseResults.asList())));
+          .line(Json.write(Map.of("held", held, "promises", results.asList())));
     }
     return held ? 0 : 1;
   }
 
   private static boolean runDemo(
-      DemoBrokers demoBrokers, TerminalOutput terminalOutput, GuaranteeResults promiseResults)
+      DemoBrokers demoBrokers, DemoOutput output, GuaranteeResults results)
       throws InterruptedException {
     try {
-      new DemoScript(demoBrokers, terminalOutput, promiseResults).run();
+      new DemoScript(demoBrokers, output, results).run();
       return true;
     } catch (InterruptedException e) {
       throw e;
-    } catch (ExecutionException | RuntimeException | java.io.IOException e) {
-      Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-      String what = FailureText.message(cause);
-      terminalOutput.lines(terminalOutput.style(Style.BAD, "the demo failed: ") + what);
-      return false;
     } catch (Exception e) {
-      terminalOutput.lines(
-          terminalOutput.style(Style.BAD, "the demo failed: ") + FailureText.message(e));
+      Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+      output.wrap("", Style.BAD, "the demo failed: " + FailureText.message(cause));
       return false;
     }
   }

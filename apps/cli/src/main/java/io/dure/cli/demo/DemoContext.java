@@ -1,8 +1,6 @@
 package io.dure.cli.demo;
 
 import io.dure.cli.client.ClusterView;
-import io.dure.cli.terminal.TerminalOutput;
-import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,25 +16,24 @@ record DemoContext(
     DemoBrokers demoBrokers,
     Admin admin,
     Ledger ledger,
-    GuaranteeResults promiseResults,
-    TerminalOutput terminalOutput,
-    MachineSpeed machineSpeed,
-    long startedNs) {
+    GuaranteeResults results,
+    DemoOutput output) {
   static final String TOPIC = "order-topic";
   static final int PARTITIONS = 6;
   static final List<Integer> ALL_PARTITIONS = IntStream.range(0, PARTITIONS).boxed().toList();
   static final List<Integer> INITIAL_BROKERS = List.of(1, 2, 3);
 
-  /** Prints a line prefixed with the elapsed time in seconds. */
+  /** Prints a detail of the current step, if details are requested. */
   void log(String text) {
-    double seconds = (System.nanoTime() - startedNs) / 1e9;
-    terminalOutput.line(
-        terminalOutput.style(Style.DIM, String.format("[%5.1f s] ", seconds)) + text);
+    output.detail(text);
   }
 
   void beginStep(String title) {
-    terminalOutput.blank();
-    log(terminalOutput.style(Style.BOLD, title));
+    output.beginStep(title);
+  }
+
+  void check(int number, String promised, Observation observation) {
+    results.check(number, promised, observation);
   }
 
   List<ClusterView.Partition> partitions() throws ExecutionException, InterruptedException {
@@ -44,7 +41,7 @@ record DemoContext(
   }
 
   void drawPartitions(Set<Integer> dead) throws ExecutionException, InterruptedException {
-    PartitionDiagram.draw(terminalOutput, partitions(), INITIAL_BROKERS, dead);
+    PartitionDiagram.draw(output.terminal(), partitions(), INITIAL_BROKERS, dead);
   }
 
   int controller() throws ExecutionException, InterruptedException {

@@ -1,34 +1,23 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.terminal.TerminalOutput;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Runs the demo steps in order. */
 final class DemoScript {
   private final DemoBrokers demoBrokers;
-  private final TerminalOutput terminalOutput;
-  private final GuaranteeResults promiseResults;
+  private final DemoOutput output;
+  private final GuaranteeResults results;
 
-  DemoScript(
-      DemoBrokers demoBrokers, TerminalOutput terminalOutput, GuaranteeResults promiseResults) {
+  DemoScript(DemoBrokers demoBrokers, DemoOutput output, GuaranteeResults results) {
     this.demoBrokers = demoBrokers;
-    this.terminalOutput = terminalOutput;
-    this.promiseResults = promiseResults;
+    this.output = output;
+    this.results = results;
   }
 
   void run() throws Exception {
     var ledger = new Ledger();
-    long startedNs = System.nanoTime();
-    try (Admin admin = demoBrokers.admin(demoBrokers.bootstrap());
-        var pace = new MachineSpeed()) {
-      var demoContext =
-          new DemoContext(
-              demoBrokers, admin, ledger, promiseResults, terminalOutput, pace, startedNs);
-      if (GuaranteeResults.isCi()) {
-        demoContext.log("CI is set: time limits are tripled");
-      }
-      demoContext.log("broker data is stored in " + demoBrokers.directory());
+    try (Admin admin = demoBrokers.admin(demoBrokers.bootstrap())) {
+      var demoContext = new DemoContext(demoBrokers, admin, ledger, results, output);
       var setupSteps = new SetupSteps(demoContext);
       setupSteps.singleBroker();
       setupSteps.threeBrokers();
@@ -46,14 +35,13 @@ final class DemoScript {
         failureSteps.followerFrozen();
         failureSteps.majorityLost();
         failureSteps.allBrokersKilled();
-        demoContext.drawPartitions(Set.of());
         failureSteps.logsAreEqual();
       }
       var scalingSteps = new ScalingSteps(demoContext);
       scalingSteps.addFourthBroker();
       scalingSteps.decommissionFourthBroker();
       BackupSteps.run(demoContext);
-      demoContext.log("demo finished");
+      demoContext.log("the demo took " + output.elapsed());
     }
   }
 }

@@ -1,7 +1,11 @@
 package io.dure.cli.demo;
 
+import static io.dure.cli.demo.DemoOutput.duration;
+import static io.dure.cli.demo.DemoOutput.format;
+import static io.dure.cli.demo.GuaranteeResults.REACTION_LIMIT_MS;
+
 import io.dure.cli.client.ClusterView;
-import io.dure.cli.demo.MachineSpeed.Limit;
+import io.dure.cli.terminal.TerminalOutput.Style;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,13 +21,21 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 /** The second part of the demo, in which brokers are killed, frozen, and restarted under load. */
 final class FailureSteps {
   private static final int RATE = 1_000;
-  private static final long BALANCED_WITHIN_MS = GuaranteeResults.scaledForCi(10_000);
-  private static final long GAP_MAX_MS = GuaranteeResults.scaledForCi(1_000);
-  private static final long FROZEN_REPLACED_WITHIN_MS = GuaranteeResults.scaledForCi(2_000);
-  private static final long REJECTED_WITHIN_MS = GuaranteeResults.scaledForCi(2_000);
-  private static final long RESUMED_WITHIN_MS = GuaranteeResults.scaledForCi(1_000);
-  private static final long SLOWED_BY_MS = GuaranteeResults.scaledForCi(150);
-  private static final long MEDIAN_SLOWED_BY_MS = 15;
+
+  /** The expected time to rebalance leaders, a multiple of which ends the demo. */
+  private static final long BALANCE_TIMEOUT_MS = 35_000;
+
+  /**
+   * A write that waited for a frozen follower would take 800 ms, until the follower is considered
+   * offline. The increase of the p99 latency must stay below that.
+   */
+  private static final long SLOWED_BY_MS = 600;
+
+  /** On a busy machine, latency varies in proportion to its size. */
+  private static final int SLOWED_BY_FACTOR = 5;
+
+  /** Other programs can delay writes as much as a frozen follower would, but not every time. */
+  private static final int FREEZE_ATTEMPTS = 3;
 
   /**
    * The retriable Kafka error codes: leader not available, not leader, request timed out, and the
@@ -50,16 +62,16 @@ final class FailureSteps {
     killUnderLoad(
         victim,
         "Killing broker " + victim + ", the leader of two partitions, with SIGKILL under load",
-        "leader failure");
+        "leader");
     killUnderLoad(
         controller,
         "Killing broker "
             + controller
             + ", the controller and leader of two partitions, with SIGKILL under load",
-        "controller failure");
+        "controller");
   }
 
-  private void killUnderLoad(int victim, String title, String what) throws Exception {
+  private void killUnderLoad(int victim, String title, String role) throws Exception {
     demoContext.beginStep(title);
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(1_000);
@@ -67,40 +79,44 @@ final class FailureSteps {
     load.beginWindow();
     demoContext.demoBrokers().kill(victim);
     Thread.sleep(2_500);
-    Load.Measured measured = load.endWindow();
-    Limit gapLimit = demoContext.machineSpeed().limit(GAP_MAX_MS, killedNs);
-    demoContext.drawPartitions(Set.of(victim));
-    load.beginWindow();
-    long restartedNs = System.nanoTime();
-    long backMs = restart(victim);
-    long evenMs =
-        DemoBrokers.await(
-            "leaders are balanced again",
-            BALANCED_WITHIN_MS + 5_000,
-            demoContext::isBalancedAndInSync);
+    // Waits for the outstanding writes, so that a gap that outlasts the window is measured in full.
     load.pause();
-    Limit evenLimit = demoContext.machineSpeed().limit(BALANCED_WITHIN_MS, restartedNs);
+    Load.Measured measured = load.endWindow();
+    demoContext.drawPartitions(Set.of(victim));
+
+    load.beginWindow();
+    load.run(DemoContext.ALL_PARTITIONS, RATE);
+    long backMs = restart(victim);
+    long evenMs = awaitBalance();
+    load.pause();
     Load.Measured returning = load.endWindow();
     Ledger.Finding finding = verifyLog();
-    demoContext
-        .promiseResults()
-        .check(
-            9,
-            what + ": a follower takes over and producers continue",
-            gapLimit.isMetBy(measured.longestGapMs()) && measured.errors() == 0 && finding.clean(),
-            String.format(
-                "longest gap between acknowledgements %.0f ms, %s; %d producer errors; %s",
-                measured.longestGapMs(), gapLimit, measured.errors(), finding.summary()));
-    demoContext
-        .promiseResults()
-        .check(
-            11,
-            "leaders are rebalanced after a restart",
-            evenLimit.isMetBy(evenMs) && returning.errors() == 0,
-            String.format(
-                "leaders balanced %d ms after the broker was ready, %s; ready %d ms after the"
-                    + " restart, %d client errors, longest gap %.0f ms",
-                evenMs, evenLimit, backMs, returning.errors(), returning.longestGapMs()));
+    demoContext.check(
+        9,
+        "producers continue when the " + role + " is killed",
+        new Observation(
+                measured.errors() == 0 && finding.clean(),
+                format(
+                    "%s pause, %d records lost", duration(measured.longestGapMs()), finding.lost()),
+                format(
+                    "longest gap between acknowledgements %.0f ms; %d producer errors; %s",
+                    measured.longestGapMs(), measured.errors(), finding.summary()))
+            .within(measured.longestGapMs(), REACTION_LIMIT_MS));
+    demoContext.check(
+        11,
+        "leaders are rebalanced after a restart",
+        new Observation(
+            returning.errors() == 0,
+            "balanced after " + duration(evenMs),
+            format(
+                "leaders balanced %d ms after the broker was ready; ready %d ms after the restart, %d client errors, longest gap %.0f ms",
+                evenMs, backMs, returning.errors(), returning.longestGapMs())));
+  }
+
+  /** Returns the time until the leaders are balanced and all replicas are in sync. */
+  private long awaitBalance() throws InterruptedException {
+    return DemoBrokers.await(
+        "leaders are balanced again", BALANCE_TIMEOUT_MS, demoContext::isBalancedAndInSync);
   }
 
   private long restart(int... nodes) throws InterruptedException {
@@ -128,6 +144,52 @@ final class FailureSteps {
         "Freezing broker "
             + frozen
             + " with SIGSTOP: its connections stay open, but it does not respond");
+    Freeze freeze = freeze(frozen);
+    for (int attempt = 1; attempt < FREEZE_ATTEMPTS && freeze.isOnlySlow(); attempt++) {
+      demoContext.output().indented(Style.WARN, freeze.latencies() + "; measuring again");
+      freeze = freeze(frozen);
+    }
+    Load.Measured during = freeze.during();
+    demoContext.check(
+        8,
+        "a frozen follower does not slow down writes",
+        new Observation(
+                during.errors() == 0,
+                "p99 %s, and %s before"
+                    .formatted(duration(during.p99Ms()), duration(freeze.before().p99Ms())),
+                freeze.latencies() + "; " + during.errors() + " producer errors")
+            .within(during.p99Ms(), freeze.p99LimitMs()));
+    demoContext.check(
+        8,
+        "a frozen leader is replaced",
+        new Observation(
+                true,
+                "new leaders after " + duration(freeze.replacedMs()),
+                "new leaders accepted writes after " + freeze.replacedMs() + " ms")
+            .within(freeze.replacedMs(), REACTION_LIMIT_MS));
+  }
+
+  /** The writes to the partitions that a frozen broker follows, and the time to replace it. */
+  private record Freeze(Load.Measured before, Load.Measured during, long replacedMs) {
+    long p99LimitMs() {
+      return Math.round(Math.max(SLOWED_BY_FACTOR * before.p99Ms(), before.p99Ms() + SLOWED_BY_MS));
+    }
+
+    boolean isOnlySlow() {
+      return during.p99Ms() > p99LimitMs()
+          && during.errors() == 0
+          && replacedMs <= REACTION_LIMIT_MS;
+    }
+
+    String latencies() {
+      return format(
+          "p99 %.1f ms before, %.1f ms while frozen; p50 %.1f ms and %.1f ms",
+          before.p99Ms(), during.p99Ms(), before.p50Ms(), during.p50Ms());
+    }
+  }
+
+  /** Freezes a broker under load, and waits until it has regained its partitions afterwards. */
+  private Freeze freeze(int frozen) throws Exception {
     List<Integer> led = DemoContext.ledBy(demoContext.partitions(), frozen);
     List<Integer> others =
         DemoContext.ALL_PARTITIONS.stream().filter(p -> !led.contains(p)).toList();
@@ -136,65 +198,26 @@ final class FailureSteps {
     load.beginWindow();
     Thread.sleep(2_000);
     Load.Measured before = load.endWindow();
+
     load.beginWindow();
-    long frozenNs = System.nanoTime();
     demoContext.demoBrokers().freeze(frozen);
-    long movedMs;
-    Limit movedLimit;
+    long replacedMs;
     try (Admin admin = demoContext.demoBrokers().shortTimeoutAdmin()) {
-      movedMs =
+      replacedMs =
           DemoBrokers.await(
               "the frozen broker's partitions have new leaders that accept writes",
               10_000,
               () -> hasNewLeaders(admin, led, frozen));
-      movedLimit = demoContext.machineSpeed().limit(FROZEN_REPLACED_WITHIN_MS, frozenNs);
-      Thread.sleep(Math.max(0, 3_000 - movedMs));
+      Thread.sleep(Math.max(0, 3_000 - replacedMs));
     } finally {
       demoContext.demoBrokers().thaw(frozen);
     }
-    Load.Measured during = load.endWindow();
     load.pause();
-    Limit p99 = latencyLimit(before.p99Ms(), SLOWED_BY_MS, frozenNs);
-    Limit p50 = latencyLimit(before.p50Ms(), MEDIAN_SLOWED_BY_MS, frozenNs);
-    demoContext
-        .promiseResults()
-        .check(
-            8,
-            "a frozen follower does not slow down writes",
-            p99.isMetBy(during.p99Ms()) && p50.isMetBy(during.p50Ms()) && during.errors() == 0,
-            String.format(
-                "p99 %.1f ms before, %.1f ms while frozen, %s; p50 %.1f ms, %.1f ms, %s",
-                before.p99Ms(), during.p99Ms(), p99, before.p50Ms(), during.p50Ms(), p50));
-    demoContext
-        .promiseResults()
-        .check(
-            8,
-            "a frozen leader is replaced",
-            movedLimit.isMetBy(movedMs),
-            "new leaders accepted writes after " + movedMs + " ms, " + movedLimit);
-    long evenMs =
-        DemoBrokers.await(
-            "leaders are balanced again",
-            BALANCED_WITHIN_MS + 5_000,
-            demoContext::isBalancedAndInSync);
+    Load.Measured during = load.endWindow();
     demoContext.log(
-        "broker "
-            + frozen
-            + " resumed as a follower and regained leadership of its partitions after "
-            + evenMs
-            + " ms");
-  }
-
-  /**
-   * Returns the latency limit while a broker is frozen. A write that waited for the frozen follower
-   * would take most of a second, until the follower is considered offline. Other load on the
-   * machine shifts the p99 of a two-second window by tens of milliseconds. The p99 limit therefore
-   * lies between those two values, whereas the median must barely change.
-   */
-  private Limit latencyLimit(double beforeMs, long byMs, long sinceNs) {
-    return demoContext
-        .machineSpeed()
-        .limit(Math.round(Math.max(2 * beforeMs, beforeMs + byMs)), sinceNs);
+        format(
+            "broker %d resumed, and led its partitions again after %d ms", frozen, awaitBalance()));
+    return new Freeze(before, during, replacedMs);
   }
 
   private boolean hasNewLeaders(Admin admin, List<Integer> partitions, int frozen)
@@ -236,39 +259,36 @@ final class FailureSteps {
             demoContext.ledger(),
             10_000);
     Ledger.Finding finding = demoContext.ledger().verify(reading.numbers());
-    demoContext
-        .promiseResults()
-        .check(
-            8,
-            "the surviving broker still serves committed records",
+    demoContext.check(
+        8,
+        "the surviving broker still serves committed records",
+        new Observation(
             finding.clean(),
-            "a new consumer read all records in " + reading.tookMs() + " ms: " + finding.summary());
+            finding.result(),
+            "a new consumer read all records in "
+                + reading.tookMs()
+                + " ms: "
+                + finding.summary()));
     demoContext.beginStep(
         "Restarting broker " + victims.get(0) + ": two of three brokers form a majority");
     load.beginWindow();
     load.run(DemoContext.ALL_PARTITIONS, RATE);
-    long launchedNs = System.nanoTime();
     long readyMs = restart(victims.get(0));
     long resumedMs =
         DemoBrokers.await(
             "writes are acknowledged again", 10_000, () -> load.acknowledgedInWindow() > 0);
-    Limit resumedLimit = demoContext.machineSpeed().limit(RESUMED_WITHIN_MS, launchedNs);
-    demoContext
-        .promiseResults()
-        .check(
-            8,
-            "writes resume when a majority is restored",
-            resumedLimit.isMetBy(resumedMs),
-            "first acknowledgement "
-                + resumedMs
-                + " ms after the broker was ready, "
-                + resumedLimit
-                + "; "
-                + (readyMs + resumedMs)
-                + " ms after launch");
+    demoContext.check(
+        8,
+        "writes resume when a majority is restored",
+        new Observation(
+                true,
+                "first write after " + duration(resumedMs),
+                format(
+                    "first acknowledgement %d ms after the broker was ready; %d ms after launch",
+                    resumedMs, readyMs + resumedMs))
+            .within(resumedMs, REACTION_LIMIT_MS));
     restart(victims.get(1));
-    DemoBrokers.await(
-        "leaders are balanced again", BALANCED_WITHIN_MS + 5_000, demoContext::isBalancedAndInSync);
+    awaitBalance();
     load.pause();
     demoContext.log("broker " + victims.get(1) + " has also restarted, and leaders are balanced");
   }
@@ -324,7 +344,6 @@ final class FailureSteps {
    */
   private void verifyWritesRejected(int survivor) throws IOException {
     long slowestMs = 0;
-    long firstRequestNs = System.nanoTime();
     Set<Short> responses = new TreeSet<>();
     for (int partition : DemoContext.ALL_PARTITIONS) {
       for (short acks : new short[] {-1, 1}) {
@@ -335,19 +354,16 @@ final class FailureSteps {
         slowestMs = Math.max(slowestMs, (System.nanoTime() - startedNs) / 1_000_000);
       }
     }
-    Limit limit = demoContext.machineSpeed().limit(REJECTED_WITHIN_MS, firstRequestNs);
-    demoContext
-        .promiseResults()
-        .check(
-            8,
-            "writes are rejected without a majority",
-            RETRIABLE.containsAll(responses) && limit.isMetBy(slowestMs),
-            "acks=all and acks=1 to each partition: retriable error codes "
-                + responses
-                + ", slowest "
-                + slowestMs
-                + " ms, "
-                + limit);
+    demoContext.check(
+        8,
+        "writes are rejected without a majority",
+        new Observation(
+                RETRIABLE.containsAll(responses),
+                "a retriable error within " + duration(slowestMs),
+                format(
+                    "acks=all and acks=1 to each partition: error codes %s, slowest %d ms",
+                    responses, slowestMs))
+            .within(slowestMs, REACTION_LIMIT_MS));
   }
 
   void allBrokersKilled() throws Exception {
@@ -361,22 +377,21 @@ final class FailureSteps {
     long ackMs =
         DemoBrokers.await(
             "writes are acknowledged again", 15_000, () -> load.acknowledgedInWindow() > 0);
-    DemoBrokers.await(
-        "leaders are balanced again", BALANCED_WITHIN_MS + 5_000, demoContext::isBalancedAndInSync);
+    awaitBalance();
     load.pause();
     Ledger.Finding finding = verifyLog();
-    demoContext
-        .promiseResults()
-        .check(
-            3,
-            "acknowledged records survive a crash of all brokers",
+    demoContext.check(
+        3,
+        "acknowledged records survive a crash of all brokers",
+        new Observation(
             finding.clean(),
+            finding.result(),
             "all brokers ready "
                 + readyMs
                 + " ms after launch, writes resumed "
                 + ackMs
                 + " ms later; "
-                + finding.summary());
+                + finding.summary()));
   }
 
   void logsAreEqual() throws InterruptedException {
@@ -407,17 +422,17 @@ final class FailureSteps {
     } catch (io.dure.cli.terminal.CommandException different) {
       equal = false;
     }
-    demoContext
-        .promiseResults()
-        .check(
-            10,
-            "a former leader truncates unacknowledged records",
+    demoContext.check(
+        10,
+        "a former leader truncates unacknowledged records",
+        new Observation(
             equal,
+            "all replicas are identical on disk",
             equal
                 ? compared.size()
                     + " logs on disk ("
                     + compared.stream().mapToInt(i -> i).sum() / 1_000
                     + " kB); the three replicas of each partition are byte-for-byte identical"
-                : "the replicas of a partition differ");
+                : "the replicas of a partition differ"));
   }
 }

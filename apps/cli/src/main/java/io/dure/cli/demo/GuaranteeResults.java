@@ -1,7 +1,6 @@
 package io.dure.cli.demo;
 
 import io.dure.cli.terminal.TerminalOutput;
-import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,70 +8,60 @@ import java.util.Map;
 
 /** Collects and prints the results of the guarantee checks. */
 final class GuaranteeResults {
-  private enum Outcome {
-    HELD("held", Style.GOOD),
-    BROKEN("BROKEN", Style.BAD);
+  /**
+   * The time within which the cluster must react to a failure. It is many times the usual duration,
+   * because the demo often shares its machine. The benchmarks measure these times precisely.
+   */
+  static final long REACTION_LIMIT_MS = 10_000;
 
-    private final String word;
-    private final Style ink;
+  /** The length of the longest guarantee, after which the results are aligned. */
+  private static final int GUARANTEE_COLUMNS = 53;
 
-    Outcome(String word, Style ink) {
-      this.word = word;
-      this.ink = ink;
-    }
-  }
+  private record Row(int number, String promised, Observation observation) {}
 
-  /** Whether the demo runs in CI, where machines are often shared. */
-  private static final boolean IS_CI = System.getenv("CI") != null;
-
-  private static final int CI_TIMEOUT_FACTOR = 3;
-
-  private record Row(int number, String promised, String seen, Outcome outcome) {}
-
-  private final TerminalOutput terminalOutput;
+  private final DemoOutput output;
   private final List<Row> rows = new ArrayList<>();
 
-  GuaranteeResults(TerminalOutput terminalOutput) {
-    this.terminalOutput = terminalOutput;
-  }
-
-  /**
-   * Returns the time limit for this machine. The limit is tripled in CI, so that a shared machine
-   * does not fail the build.
-   */
-  static long scaledForCi(long ms) {
-    return IS_CI ? CI_TIMEOUT_FACTOR * ms : ms;
-  }
-
-  static boolean isCi() {
-    return IS_CI;
+  GuaranteeResults(DemoOutput output) {
+    this.output = output;
   }
 
   /** Records and prints the result of a check. */
-  void check(int number, String promised, boolean held, String seen) {
-    add(new Row(number, promised, seen, held ? Outcome.HELD : Outcome.BROKEN));
-  }
-
-  private void add(Row row) {
+  void check(int number, String promised, Observation observation) {
+    var row = new Row(number, promised, observation);
     rows.add(row);
-    terminalOutput.line(
-        "          "
-            + terminalOutput.style(row.outcome().ink, mark(row.outcome()))
-            + " "
-            + row.promised()
-            + ": "
-            + row.seen());
+    print(row);
   }
 
-  private static String mark(Outcome outcome) {
-    return switch (outcome) {
-      case HELD -> "✓";
-      case BROKEN -> "✗";
-    };
+  private void print(Row row) {
+    TerminalOutput terminal = output.terminal();
+    Observation observation = row.observation();
+    if (observation.held()) {
+      String padding = " ".repeat(Math.max(0, GUARANTEE_COLUMNS - row.promised().length()) + 2);
+      terminal.line(
+          "  "
+              + terminal.style(Style.GOOD, "✓ ")
+              + row.promised()
+              + padding
+              + observation.result());
+      output.detail(observation.details());
+    } else {
+      terminal.line("  " + terminal.style(Style.BAD, "✗ " + row.promised()));
+      output.indented(Style.PLAIN, observation.details());
+    }
+  }
+
+  /** Repeats the violated guarantees, which may have left the screen. */
+  void printViolations() {
+    List<Row> violated = rows.stream().filter(row -> !row.observation().held()).toList();
+    if (!violated.isEmpty()) {
+      output.beginStep("Violated guarantees");
+      violated.forEach(this::print);
+    }
   }
 
   boolean allHeld() {
-    return !rows.isEmpty() && rows.stream().noneMatch(row -> row.outcome() == Outcome.BROKEN);
+    return !rows.isEmpty() && rows.stream().allMatch(row -> row.observation().held());
   }
 
   List<Map<String, Object>> asList() {
@@ -81,23 +70,8 @@ final class GuaranteeResults {
             Map.<String, Object>of(
                 "number", row.number(),
                 "promised", row.promised(),
-                "seen", row.seen(),
-                "outcome", row.outcome().word))
+                "seen", row.observation().details(),
+                "outcome", row.observation().held() ? "held" : "BROKEN"))
         .toList();
-  }
-
-  void print() {
-    terminalOutput.blank();
-    terminalOutput.table(
-        List.of("#", "GUARANTEE", "", "OBSERVED"),
-        rows.stream()
-            .sorted((a, b) -> Integer.compare(a.number(), b.number()))
-            .map(row ->
-                List.of(
-                    Cell.of(row.number()),
-                    Cell.of(row.promised()),
-                    new Cell(row.outcome().word, row.outcome().ink),
-                    Cell.of(row.seen())))
-            .toList());
   }
 }

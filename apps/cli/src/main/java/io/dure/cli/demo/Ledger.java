@@ -23,6 +23,10 @@ final class Ledger {
       return lost == 0 && duplicated == 0 && reordered == 0;
     }
 
+    String result() {
+      return DemoOutput.format("%,d records, %d lost", acknowledged, lost);
+    }
+
     String summary() {
       return acknowledged
           + " acknowledged, "

@@ -19,12 +19,12 @@ final class PartitionDiagram {
       Collection<Integer> brokers,
       Set<Integer> dead) {
     var heads = new ArrayList<String>();
-    heads.add("         ");
+    heads.add("");
     brokers.forEach(id -> heads.add("broker " + id));
     var rows = new ArrayList<List<Cell>>();
     for (ClusterView.Partition p : partitions) {
       var row = new ArrayList<Cell>();
-      row.add(Cell.of("         " + p.topic() + "-" + p.index()));
+      row.add(Cell.of("    " + p.topic() + "-" + p.index()));
       for (int id : brokers) {
         row.add(cell(p, id, dead));
       }

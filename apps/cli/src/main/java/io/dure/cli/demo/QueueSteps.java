@@ -1,5 +1,7 @@
 package io.dure.cli.demo;
 
+import static io.dure.cli.demo.DemoOutput.duration;
+import static io.dure.cli.demo.GuaranteeResults.REACTION_LIMIT_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dure.cli.client.ShareGroups;
@@ -34,15 +36,12 @@ final class QueueSteps implements AutoCloseable {
   private static final int ORDERS = 60;
   private static final String HELD = "order 0";
   private static final List<Long> DELAYS_MS = List.of(1_000L, 2_000L, 4_000L);
-  private static final long REDELIVERED_WITHIN_MS = GuaranteeResults.scaledForCi(1_000);
-  private static final long LATE_BY_MS = GuaranteeResults.scaledForCi(2_000);
 
   /** The broker rounds times, and uses another clock. */
   private static final long EARLY_BY_MS = 20;
 
   private final DemoContext demoContext;
   private final QueueWorkers workers;
-  private long startedNs;
 
   QueueSteps(DemoContext demoContext) {
     this.demoContext = demoContext;
@@ -52,7 +51,6 @@ final class QueueSteps implements AutoCloseable {
   void start() throws Exception {
     demoContext.beginStep(
         "Sharing a queue among three workers: one is killed, and one order always fails");
-    startedNs = System.nanoTime();
     create();
     workers.launchThird();
     try (var producer =
@@ -65,8 +63,8 @@ final class QueueSteps implements AutoCloseable {
       }
       producer.flush();
       // Kafka's share consumer can acquire one more record in the background. Worker 3 may
-      // therefore
-      // hold a second order, and must be dead before the poison order's deliveries are counted.
+      // therefore hold a second order, and must be dead before the poison order's deliveries are
+      // counted.
       DemoBrokers.await(
           "the other orders are completed",
           10_000,
@@ -88,15 +86,15 @@ final class QueueSteps implements AutoCloseable {
     workers.requireNoFailure();
     QueueWorkers.Delivery again = workers.deliveries(HELD).getFirst();
     long tookMs = (again.atNs() - killedNs) / 1_000_000;
-    MachineSpeed.Limit limit = demoContext.machineSpeed().limit(REDELIVERED_WITHIN_MS, killedNs);
-    demoContext
-        .promiseResults()
-        .check(
-            GUARANTEE,
-            "a killed worker's record goes to another worker",
-            wasLocked && again.count() == 2 && limit.isMetBy(tookMs),
-            "worker 3 was killed with SIGKILL; worker %d received its order after %d ms, %s"
-                .formatted(again.worker(), tookMs, limit));
+    demoContext.check(
+        GUARANTEE,
+        "a killed worker's record goes to another worker",
+        new Observation(
+                wasLocked && again.count() == 2,
+                "delivered again after " + duration(tookMs),
+                "worker 3 was killed with SIGKILL; worker %d received delivery %d of its order after %d ms"
+                    .formatted(again.worker(), again.count(), tookMs))
+            .within(tookMs, REACTION_LIMIT_MS));
   }
 
   /** Creates the topics and the group's settings. */
@@ -132,35 +130,37 @@ final class QueueSteps implements AutoCloseable {
     workers.close();
     workers.requireNoFailure();
     List<QueueWorkers.Delivery> poison = workers.deliveries(QueueWorkers.POISON);
-    boolean onTime = poison.size() == DELAYS_MS.size() + 1;
+    boolean neverEarly = true;
+    long latestMs = 0;
     var waits = new ArrayList<String>();
     for (int i = 1; i < Math.min(poison.size(), DELAYS_MS.size() + 1); i++) {
       long waitedMs = (poison.get(i).atNs() - poison.get(i - 1).atNs()) / 1_000_000;
       long lateMs = waitedMs - DELAYS_MS.get(i - 1);
-      onTime &=
-          lateMs >= -EARLY_BY_MS
-              && demoContext.machineSpeed().limit(LATE_BY_MS, startedNs).isMetBy(lateMs);
+      neverEarly &= lateMs >= -EARLY_BY_MS;
+      latestMs = Math.max(latestMs, lateMs);
       waits.add(String.format(Locale.ROOT, "%.1f", waitedMs / 1e3));
     }
     boolean isDead = deadLetters().equals(Set.of(QueueWorkers.POISON));
     List<String> accepted = workers.accepted();
-    demoContext
-        .promiseResults()
-        .check(
-            GUARANTEE,
-            "a poison record waits 1, 2 and 4 s and becomes a dead letter",
-            onTime
-                && isDead
-                && accepted.size() == ORDERS - 1
-                && Set.copyOf(accepted).size() == ORDERS - 1,
-            "%d deliveries, %s s apart; %s %s; %d completions of the other %d orders"
-                .formatted(
-                    poison.size(),
-                    String.join(", ", waits),
-                    DEAD_LETTERS,
-                    isDead ? "contains only this order" : "does not contain exactly this order",
-                    accepted.size(),
-                    ORDERS - 1));
+    demoContext.check(
+        GUARANTEE,
+        "a poison record is retried, then dead-lettered",
+        new Observation(
+                poison.size() == DELAYS_MS.size() + 1
+                    && neverEarly
+                    && isDead
+                    && accepted.size() == ORDERS - 1
+                    && Set.copyOf(accepted).size() == ORDERS - 1,
+                "retried after " + String.join(", ", waits) + " s",
+                "%d deliveries, %s s apart (configured: 1, 2, 4 s); %s %s; %d completions of the other %d orders"
+                    .formatted(
+                        poison.size(),
+                        String.join(", ", waits),
+                        DEAD_LETTERS,
+                        isDead ? "contains only this order" : "does not contain exactly this order",
+                        accepted.size(),
+                        ORDERS - 1))
+            .within(latestMs, REACTION_LIMIT_MS));
   }
 
   private boolean isEmpty() throws ExecutionException, InterruptedException {

@@ -17,7 +17,7 @@ final class RawRequests {
   static final String PROBE = "probe";
 
   private static final String CLIENT_ID = "dure-demo-raw";
-  private static final int TIMEOUT_MS = 10_000;
+  private static final int TIMEOUT_MS = 30_000;
 
   private RawRequests() {}
 

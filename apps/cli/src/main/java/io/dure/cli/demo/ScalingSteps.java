@@ -1,5 +1,7 @@
 package io.dure.cli.demo;
 
+import static io.dure.cli.demo.DemoOutput.duration;
+
 import io.dure.cli.client.ClusterView;
 import io.dure.cli.client.DureAdmin;
 import io.dure.cli.cluster.BalanceView;
@@ -33,18 +35,16 @@ final class ScalingSteps {
         () -> demoContext.admin().describeCluster().nodes().get().size() == 4);
     demoContext.log("broker 4 joined after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
     boolean filled = becomesTrue(() -> isBalanced(ALL));
-    PartitionDiagram.draw(demoContext.terminalOutput(), demoContext.partitions(), ALL, Set.of());
-    demoContext
-        .promiseResults()
-        .check(
-            12,
-            "a new broker receives partitions automatically",
+    long filledMs = (System.nanoTime() - startedNs) / 1_000_000;
+    PartitionDiagram.draw(demoContext.output().terminal(), demoContext.partitions(), ALL, Set.of());
+    demoContext.check(
+        12,
+        "a new broker receives partitions automatically",
+        new Observation(
             filled,
+            "balanced " + duration(filledMs) + " after its start",
             "no manual reassignment; %d ms after launch: replicas %s, leaders %s"
-                .formatted(
-                    (System.nanoTime() - startedNs) / 1_000_000,
-                    describeReplicas(),
-                    describeLeaders()));
+                .formatted(filledMs, describeReplicas(), describeLeaders())));
     newTopic();
   }
 
@@ -57,13 +57,13 @@ final class ScalingSteps {
             DemoBrokers.partitions(demoContext.admin(), "new-orders").stream()
                 .allMatch(p -> p.leader().isPresent() && !p.isUnderReplicated()));
     List<ClusterView.Partition> fresh = DemoBrokers.partitions(demoContext.admin(), "new-orders");
-    demoContext
-        .promiseResults()
-        .check(
-            12,
-            "a new broker receives its share of new topics",
+    demoContext.check(
+        12,
+        "a new broker receives its share of new topics",
+        new Observation(
             DemoContext.ledBy(fresh, DemoBrokers.JOINING_BROKER).size() == 2,
-            DemoContext.describeLeaders(fresh, ALL));
+            "it leads 2 of 8 new partitions",
+            DemoContext.describeLeaders(fresh, ALL)));
   }
 
   void decommissionFourthBroker() throws Exception {
@@ -81,14 +81,14 @@ final class ScalingSteps {
         becomesTrue(
             () -> !BalanceView.read(balancer).brokers().containsKey(DemoBrokers.JOINING_BROKER));
     boolean even = becomesTrue(() -> isBalanced(DemoContext.INITIAL_BROKERS));
-    demoContext
-        .promiseResults()
-        .check(
-            12,
-            "a decommissioned broker hands over its replicas first",
+    demoContext.check(
+        12,
+        "a decommissioned broker hands over its replicas first",
+        new Observation(
             empty && status == 0 && unregistered && even,
+            "empty after " + duration(emptyMs),
             "empty after %d ms, exited with status %d, unregistered; replicas %s, leaders %s"
-                .formatted(emptyMs, status, describeReplicas(), describeLeaders()));
+                .formatted(emptyMs, status, describeReplicas(), describeLeaders())));
   }
 
   private static boolean becomesTrue(Callable<Boolean> condition) throws InterruptedException {

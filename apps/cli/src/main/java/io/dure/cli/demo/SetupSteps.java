@@ -1,5 +1,7 @@
 package io.dure.cli.demo;
 
+import static io.dure.cli.demo.DemoOutput.format;
+
 import io.dure.cli.client.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,17 +51,17 @@ final class SetupSteps {
       }
       producer.flush();
       long read = readGroup(address, "notes", "readers", 100);
-      demoContext
-          .promiseResults()
-          .check(
-              2,
-              "a single broker is fully functional",
+      demoContext.check(
+          2,
+          "a single broker is fully functional",
+          new Observation(
               read == 100,
+              "a group read " + read + " of 100 records",
               "first record acknowledged "
                   + firstAckMs
                   + " ms after launch; a consumer group read "
                   + read
-                  + " of 100 records");
+                  + " of 100 records"));
     }
     demoContext.demoBrokers().kill(DemoBrokers.STANDALONE_BROKER);
   }
@@ -91,13 +93,13 @@ final class SetupSteps {
                 + cluster.controller().get().id());
       }
     }
-    demoContext
-        .promiseResults()
-        .check(
-            1,
-            "every server is a full broker with no special role",
+    demoContext.check(
+        1,
+        "every server is a full broker with no special role",
+        new Observation(
             responses.size() == 1,
-            "all three brokers were queried: " + String.join(" / ", responses));
+            "all 3 describe the same cluster",
+            "all three brokers were queried: " + String.join(" / ", responses)));
   }
 
   private static List<Integer> ids(Iterable<Node> nodes) {
@@ -123,13 +125,13 @@ final class SetupSteps {
     DemoBrokers.await("all replicas are in sync", 10_000, demoContext::isBalancedAndInSync);
     List<ClusterView.Partition> partitions = demoContext.partitions();
     demoContext.drawPartitions(Set.of());
-    demoContext
-        .promiseResults()
-        .check(
-            4,
-            "each partition is replicated to three brokers",
+    demoContext.check(
+        4,
+        "each partition is replicated to three brokers",
+        new Observation(
             partitions.stream().allMatch(p -> Set.copyOf(p.replicas()).size() == 3),
-            "replicas of partition 0: " + partitions.getFirst().replicas());
+            partitions.size() + " partitions with 3 replicas each",
+            "replicas of partition 0: " + partitions.getFirst().replicas()));
     boolean rotated = true;
     for (int i = 0; i < partitions.size(); i++) {
       List<Integer> here = partitions.get(i).replicas();
@@ -137,23 +139,23 @@ final class SetupSteps {
       rotated &= next.equals(List.of(here.get(1), here.get(2), here.get(0)));
       rotated &= partitions.get(i).leader().equals(Optional.of(here.getFirst()));
     }
-    demoContext
-        .promiseResults()
-        .check(
-            5,
-            "leaders are spread evenly and replicas are rotated",
+    demoContext.check(
+        5,
+        "leaders are spread evenly and replicas are rotated",
+        new Observation(
             rotated,
+            "each broker leads " + DemoContext.ledBy(partitions, 1).size() + " partitions",
             DemoContext.describeLeaders(partitions, DemoContext.INITIAL_BROKERS)
                 + "; replicas "
                 + partitions.stream()
                     .limit(4)
                     .map(p -> p.replicas().toString())
-                    .collect(Collectors.joining(" ")));
+                    .collect(Collectors.joining(" "))));
   }
 
   void produceAndConsume(Load load) throws Exception {
     demoContext.beginStep(
-        "Producing " + ORDERS + " orders and consuming them with a consumer group");
+        format("Producing %,d orders and consuming them with a consumer group", ORDERS));
     load.beginWindow();
     load.run(DemoContext.ALL_PARTITIONS, 2_000);
     DemoBrokers.await(
@@ -161,7 +163,7 @@ final class SetupSteps {
     load.pause();
     Load.Measured measured = load.endWindow();
     demoContext.log(
-        String.format(
+        format(
             "%d records acknowledged, p50 %.1f ms, p99 %.1f ms (including warm-up in the"
                 + " first second)",
             measured.count(), measured.p50Ms(), measured.p99Ms()));
@@ -175,19 +177,19 @@ final class SetupSteps {
     long more = demoContext.ledger().acknowledgedCount() - written;
     long second =
         readGroup(demoContext.demoBrokers().bootstrap(), DemoContext.TOPIC, "order-readers", more);
-    demoContext
-        .promiseResults()
-        .check(
-            3,
-            "brokers store and serve records, and groups resume",
+    demoContext.check(
+        3,
+        "brokers store and serve records, and groups resume",
+        new Observation(
             first == written && second == more,
+            format("%,d read, then only the %,d new ones", first, second),
             "two members read "
                 + first
                 + " of "
                 + written
                 + " records and committed; after rejoining, the group read only the "
                 + second
-                + " new records");
+                + " new records"));
   }
 
   /** Reads with two members of a group until {@code wanted} records have arrived, and commits. */
@@ -222,12 +224,12 @@ final class SetupSteps {
             demoContext.demoBrokers().port(follower), DemoContext.TOPIC, 0, (short) -1);
     short fetch = RawRequests.fetch(demoContext.demoBrokers().port(follower), DemoContext.TOPIC, 0);
     long appended = endOf(partition.index()) - before;
-    demoContext
-        .promiseResults()
-        .check(
-            6,
-            "only the leader serves clients; followers replicate",
+    demoContext.check(
+        6,
+        "only the leader serves clients; followers replicate",
+        new Observation(
             produce == RawRequests.NOT_LEADER && fetch == RawRequests.NOT_LEADER && appended == 0,
+            "the follower rejected a write and a read",
             "broker "
                 + follower
                 + " rejected Produce with error "
@@ -235,7 +237,7 @@ final class SetupSteps {
                 + " and Fetch with error "
                 + fetch
                 + "; records appended: "
-                + appended);
+                + appended));
   }
 
   private long endOf(int partition) {
@@ -259,15 +261,15 @@ final class SetupSteps {
     double least = bytes.values().stream().mapToDouble(Double::doubleValue).min().orElse(0);
     String summary =
         bytes.entrySet().stream()
-            .map(e -> String.format("broker %d %.0f kB", e.getKey(), e.getValue() / 1_000))
+            .map(e -> format("broker %d %.0f kB", e.getKey(), e.getValue() / 1_000))
             .collect(Collectors.joining(", "));
-    demoContext
-        .promiseResults()
-        .check(
-            7,
-            "consumer load is spread across all leaders",
+    demoContext.check(
+        7,
+        "consumer load is spread across all leaders",
+        new Observation(
             bytes.size() == DemoBrokers.INITIAL_BROKERS && least > 0.9 * most,
-            summary);
+            format("%.0f to %.0f kB from each broker", least / 1_000, most / 1_000),
+            summary));
   }
 
   static KafkaProducer<String, String> stringProducer(String bootstrap, Map<String, ?> more) {
