@@ -45,17 +45,17 @@ make_program() {
   rm -rf "$to"
   mkdir -p "$to/app/lib" "$to/bin" "$to/licences" "$to/share"
   say 'linking the Java runtime'
-  "$JDK/bin/jlink" --add-modules "$MODULES" --strip-debug --no-header-files --no-man-pages --output "$to/runtime"
+  make_runtime "$to/runtime"
   if command -v strip > /dev/null; then
     find "$to/runtime/lib" -name '*.so' -exec strip --strip-unneeded {} +
   fi
   say 'packing Dure and its libraries'
-  repack "$ROOT/target/app/dure.jar" "$to/app/dure.jar"
+  repack "$to/app" "$ROOT/target/app/dure.jar"
   add_commit "$to/app/dure.jar"
   for jar in "$ROOT"/target/app/lib/*.jar; do
     has_licence "${jar##*/}" || die "packaging/licences/third-party.txt does not list ${jar##*/}"
-    repack "$jar" "$to/app/lib/${jar##*/}"
   done
+  repack "$to/app/lib" "$ROOT"/target/app/lib/*.jar
   unzip_notice "$to/licences/kafka-clients.NOTICE"
   cp "$ROOT/LICENSE" "$ROOT"/packaging/licences/*.txt "$to/licences/"
   copy_manual "$to/share/doc"
@@ -70,6 +70,24 @@ make_program() {
   "$to/bin/dure" completion > "$to/share/dure.bash"
   manual_page "$to/bin/dure" > "$to/share/dure.1"
   find "$to" -exec touch -h -d "$BUILD_TIMESTAMP" {} +
+}
+
+# make_runtime DIRECTORY: links a Java runtime with the required modules. A JDK from conda-forge cannot do that, so it is
+# copied with all its modules, and with the libraries of its environment that it needs.
+make_runtime() {
+  local libraries="$JDK/.." name
+  if [[ ! -d "$JDK/../../conda-meta" || -d "$JDK/jmods" ]]; then
+    "$JDK/bin/jlink" --add-modules "$MODULES" --strip-debug --no-header-files --no-man-pages --output "$1"
+    return
+  fi
+  say 'a JDK from conda-forge cannot link a smaller runtime; copying all its modules'
+  mkdir -p "$1/bin"
+  cp -RL "$JDK"/{conf,legal,lib,release} "$1/"
+  cp "$JDK"/bin/{java,keytool} "$1/bin/"
+  rm -f "$1"/lib/{src.zip,ct.sym}
+  for name in libz.so.1 libstdc++.so.6 libgcc_s.so.1; do
+    [[ ! -e "$libraries/$name" ]] || cp -L "$libraries/$name" "$1/lib/"
+  done
 }
 
 # copy_manual DIRECTORY: copies the manual with the layout of the checkout, so that its links work.
@@ -93,20 +111,9 @@ unzip_notice() {
   rm -rf "$work"
 }
 
-# Repacks a jar without native libraries for other platforms, and uncompressed because the enclosing archive is
-# compressed.
+# repack DIRECTORY JAR…: copies jars without the native libraries of other platforms.
 repack() {
-  local work list
-  work="$(mktemp -d)"
-  (
-    cd "$work"
-    "$JDK/bin/jar" xf "$1"
-    find . -type f | grep -E '\.(so|dll|dylib|jnilib|a)$' | grep -Ev "/[Ll]inux/($NATIVE)/" | xargs -r rm || true
-    list="$(find . -type f ! -path './META-INF/MANIFEST.MF' | sed 's:^\./::' | LC_ALL=C sort)"
-    printf '%s\n' "$list" > "$work.files"
-    "$JDK/bin/jar" --create --no-compress --date "$BUILD_TIMESTAMP" --manifest META-INF/MANIFEST.MF --file "$2" "@$work.files"
-  )
-  rm -rf "$work" "$work.files"
+  "$JDK/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$ROOT/scripts/Repack.java" "$NATIVE" "$BUILD_TIMESTAMP" "$@"
 }
 
 launcher() {
