@@ -1,33 +1,14 @@
-# Functions shared by ./dure and ./dev for finding a JDK and rebuilding after changes. Source this file; do not run
-# it. It must also work with the bash 3.2 and the BSD tools of macOS; scripts/check-portability tests this.
-
-readonly MIN_JAVA=25
+# Functions shared by ./dure and ./dev for rebuilding after changes. Source this file; do not run it.
+# It must also work with the bash 3.2 and the BSD tools of macOS; scripts/check-portability tests this.
 
 # shellcheck source=scripts/collector.sh
 source "$ROOT/scripts/collector.sh"
+# shellcheck source=scripts/tools.sh
+source "$ROOT/scripts/tools.sh"
 
 die() {
   printf '%s\n' "$*" >&2
   exit 1
-}
-
-# Sets JAVA_MAJOR from the JDK's release file. Starts no JVM or other process, because every command calls this.
-java_major() {
-  local release="$1/release" line version
-  [[ -x "$1/bin/java" && -r "$release" ]] || return 1
-  while IFS= read -r line; do
-    case "$line" in
-      JAVA_VERSION=*)
-        version="${line#JAVA_VERSION=}"
-        version="${version//\"/}"
-        version="${version%%[.+-]*}"
-        [[ "$version" =~ ^[0-9]+$ ]] || return 1
-        JAVA_MAJOR="$version"
-        return 0
-        ;;
-    esac
-  done < "$release"
-  return 1
 }
 
 # Prints the physical path of a file, like GNU readlink -f.
@@ -39,46 +20,6 @@ real_path() {
     path="$link"
   done
   printf '%s/%s\n' "$(CDPATH='' cd -P -- "$(dirname "$path")" && pwd)" "${path##*/}"
-}
-
-# Sets JDK to the first suitable candidate: DURE_JAVA_HOME, JAVA_HOME, the JDK that built Dure (the startup caches
-# work with no other), java on the PATH, then the usual installation directories.
-find_jdk() {
-  local candidate built path_java seen=""
-  if [[ -n "${DURE_JAVA_HOME:-}" ]]; then
-    java_major "$DURE_JAVA_HOME" || die "DURE_JAVA_HOME=$DURE_JAVA_HOME is not a JDK (bin/java or the release file is missing)."
-    ((JAVA_MAJOR >= MIN_JAVA)) || die "DURE_JAVA_HOME=$DURE_JAVA_HOME is Java $JAVA_MAJOR; Dure requires $MIN_JAVA or newer."
-    JDK="$DURE_JAVA_HOME"
-    return 0
-  fi
-  if [[ -r "$ROOT/target/app/jdk" ]] && read -r built < "$ROOT/target/app/jdk"; then
-    for candidate in "${JAVA_HOME:-}" "$built"; do
-      if [[ -n "$candidate" ]] && java_major "$candidate" && ((JAVA_MAJOR >= MIN_JAVA)) \
-        && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
-        JDK="$candidate"
-        return 0
-      fi
-    done
-  fi
-  path_java="$(command -v java || true)"
-  if [[ -n "$path_java" ]]; then
-    path_java="$(real_path "$path_java")"
-    path_java="${path_java%/bin/java}"
-  fi
-  for candidate in "${JAVA_HOME:-}" "$path_java" /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \
-    "$HOME"/.sdkman/candidates/java/* {"$HOME",}/Library/Java/JavaVirtualMachines/*/Contents/Home \
-    {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
-    [[ -n "$candidate" ]] || continue
-    java_major "$candidate" || continue
-    if ((JAVA_MAJOR >= MIN_JAVA)) && [[ -z "${1:-}" || -x "$candidate/bin/javac" ]]; then
-      JDK="$candidate"
-      return 0
-    fi
-    seen+="  Java $JAVA_MAJOR in $candidate"$'\n'
-  done
-  die "Dure requires JDK $MIN_JAVA or newer, but none was found.
-${seen:+Checked:
-$seen}Install one (for example Temurin $MIN_JAVA, https://adoptium.net) or set DURE_JAVA_HOME to an existing one."
 }
 
 # The JVM decodes arguments and file names according to the locale. In containers and cron jobs the locale is often
@@ -105,11 +46,6 @@ source_commit() {
   printf '%s\n' "$commit"
 }
 
-find_maven() {
-  command -v mvn > /dev/null || die "Building Dure requires Maven 3.8.6 or newer, but mvn is not on the PATH.
-On Debian or Ubuntu: apt-get install maven"
-}
-
 # The compiler runs in Maven's JVM. The optimizing JIT compiler would occupy a second CPU without making it faster, and
 # a small initial heap causes hundreds of collections.
 MAVEN_FLAGS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -Xms512m'
@@ -117,10 +53,11 @@ MAVEN_FLAGS+=' --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-
 [[ "$OSTYPE" != linux* ]] || MAVEN_FLAGS+=' -XX:+UseTransparentHugePages'
 readonly MAVEN_FLAGS
 
-# maven DIRECTORY [ARGS…]: runs Maven on the selected JDK. Resumable downloads are disabled, because concurrent builds
+# maven DIRECTORY [ARGS…]: runs Maven after find_maven. Resumable downloads are disabled, because concurrent builds
 # with Maven 3.8 would share their partial files.
 maven() {
-  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:-$MAVEN_FLAGS}" mvn -B -Daether.connector.resumeDownloads=false -f "$1/pom.xml" "${@:2}"
+  JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:-$MAVEN_FLAGS}" "$MVN" -B -Daether.connector.resumeDownloads=false \
+    ${MVN_SETTINGS[@]+"${MVN_SETTINGS[@]}"} -f "$1/pom.xml" "${@:2}"
 }
 
 # maven_modules [ARGS…]: runs Maven on this checkout, and builds independent modules in parallel. All builds run up to
@@ -175,11 +112,18 @@ app_is_current() {
   is_current "$ROOT/target/app/dure.jar" "${PRODUCT_SOURCES[@]}"
 }
 
-# Waits for other builds, and holds the lock until the calling subshell exits. Without flock, the lock is a symbolic
-# link to the PID of its owner, so that the lock of a killed build can be recognized.
+require_writable_target() {
+  mkdir -p "$ROOT/target" 2> /dev/null && [[ -w "$ROOT/target" ]] \
+    || die "Building Dure requires write access to $ROOT/target. Use a checkout that belongs to you."
+}
+
+# Waits for other builds and installations, and holds the lock until the calling subshell exits. Without flock, the lock
+# is a symbolic link to the PID of its owner, so that the lock of a killed build can be recognized.
 lock_build() {
   local lock="$ROOT/target/.build.owner" owner
   if command -v flock > /dev/null; then
+    flock -n 9 && return
+    printf 'waiting for another build of this checkout\n' >&2
     flock 9
     return
   fi
@@ -198,9 +142,9 @@ lock_build() {
 # wait.
 build_app() {
   app_is_current && return 0
+  require_writable_target
   find_jdk with-compiler
   find_maven
-  mkdir -p "$ROOT/target"
   (
     lock_build
     app_is_current && exit 0
