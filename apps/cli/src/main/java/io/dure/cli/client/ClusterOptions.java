@@ -429,8 +429,12 @@ public final class ClusterOptions {
     }
     if (closed.isPresent()) {
       throw new CommandException(
-          "%s%nThe broker's log shows the cause. To recover from a lockout, see docs/quotas.md."
-              .formatted(closed.get()));
+          "%s%nThe broker's log shows the cause. To recover from a lockout, see docs/quotas.md.%s"
+              .formatted(
+                  closed.get(),
+                  LocalBrokers.adviceToUseOthers(bootstrap())
+                      .map(it -> System.lineSeparator() + it)
+                      .orElse("")));
     }
     if (nonKafkaAddress.isPresent()) {
       throw new CommandException(

@@ -20,11 +20,16 @@ final class LocalBrokers {
 
   /** Returns the hint to print when no broker is reachable at the address. */
   static String advice(String address) {
-    return others(address)
-        .map(running ->
-            "Other brokers of the same cluster are running on this machine. Use -b " + running)
+    return adviceToUseOthers(address)
         .orElse(
             "Start a local cluster with " + DURE + " up, or specify a broker with -b HOST:PORT.");
+  }
+
+  /** Returns a hint if other brokers of the cluster at this address are running. */
+  static Optional<String> adviceToUseOthers(String address) {
+    return others(address)
+        .map(running ->
+            "Other brokers of the same cluster are running on this machine. Use -b " + running);
   }
 
   /**
