@@ -75,7 +75,6 @@ final class FailureSteps {
     demoContext.beginStep(title);
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(1_000);
-    long killedNs = System.nanoTime();
     load.beginWindow();
     demoContext.demoBrokers().kill(victim);
     Thread.sleep(2_500);
@@ -109,7 +108,8 @@ final class FailureSteps {
             returning.errors() == 0,
             "balanced after " + duration(evenMs),
             format(
-                "leaders balanced %d ms after the broker was ready; ready %d ms after the restart, %d client errors, longest gap %.0f ms",
+                "leaders balanced %d ms after the broker was ready; ready %d ms after the restart,"
+                    + " %d client errors, longest gap %.0f ms",
                 evenMs, backMs, returning.errors(), returning.longestGapMs())));
   }
 
