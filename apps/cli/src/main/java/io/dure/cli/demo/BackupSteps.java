@@ -70,7 +70,7 @@ record BackupSteps(String address, DureAdmin admin) {
 
   private BackupStatus await(String what, Predicate<BackupStatus> condition) throws Exception {
     var describe = new BackupAdminRequest.DescribeBackup();
-    DemoBrokers.await(what, 15_000, () -> condition.test(admin.call(describe)));
+    DemoBrokers.await(what, () -> condition.test(admin.call(describe)));
     return admin.call(describe);
   }
 
@@ -81,7 +81,6 @@ record BackupSteps(String address, DureAdmin admin) {
       reader.assign(List.of(partition));
       DemoBrokers.await(
           topic + " is read",
-          15_000,
           () -> {
             reader
                 .poll(Duration.ofMillis(50))

@@ -31,17 +31,15 @@ import org.apache.kafka.clients.admin.Admin;
 final class DemoBrokers implements AutoCloseable {
   static final int INITIAL_BROKERS = 3;
   static final int JOINING_BROKER = 4;
-  private static final long STOP_TIMEOUT_MS = 15_000;
   static final int STANDALONE_BROKER = 9;
 
-  private static final long READY_TIMEOUT_MS = 60_000;
   private static final long POLL_INTERVAL_MS = 20;
 
   /**
-   * The multiple of the expected duration after which a wait times out. This lets the demo continue
-   * on a busy machine; the caller decides whether a step took too long.
+   * The time after which any wait ends the demo. It lets the demo continue on an overloaded
+   * machine; the caller decides whether a step took too long.
    */
-  private static final int TIMEOUT_FACTOR = 4;
+  static final int TIMEOUT_MS = 180_000;
 
   private final Path directory;
   private final Map<Integer, Integer> ports = new TreeMap<>();
@@ -125,7 +123,7 @@ final class DemoBrokers implements AutoCloseable {
   }
 
   void awaitReady(int node) throws InterruptedException {
-    broker(node).awaitReady(READY_TIMEOUT_MS);
+    broker(node).awaitReady(TIMEOUT_MS);
   }
 
   void start(int... nodes) throws InterruptedException {
@@ -141,9 +139,8 @@ final class DemoBrokers implements AutoCloseable {
   int stop(int node) throws InterruptedException {
     BrokerProcess broker = broker(node);
     broker.stop();
-    if (!broker.awaitExit(STOP_TIMEOUT_MS)) {
-      throw new CommandException(
-          "broker " + node + " did not exit within " + STOP_TIMEOUT_MS + " ms");
+    if (!broker.awaitExit(TIMEOUT_MS)) {
+      throw new CommandException("broker " + node + " did not exit within " + TIMEOUT_MS + " ms");
     }
     return broker.exitStatus();
   }
@@ -182,7 +179,7 @@ final class DemoBrokers implements AutoCloseable {
     settings.put("bootstrap.servers", bootstrap);
     settings.put("client.id", "dure-demo");
     settings.put("request.timeout.ms", requestTimeoutMs);
-    settings.put("default.api.timeout.ms", 15_000);
+    settings.put("default.api.timeout.ms", 60_000);
     settings.put("reconnect.backoff.max.ms", 200);
     settings.put("enable.metrics.push", false);
     return Admin.create(settings);
@@ -198,8 +195,7 @@ final class DemoBrokers implements AutoCloseable {
    * Waits until the condition is true and returns the elapsed time in milliseconds. Throws on
    * timeout. A client error is treated as if the condition were false.
    */
-  static long await(String what, long timeoutMs, Callable<Boolean> condition)
-      throws InterruptedException {
+  static long await(String what, Callable<Boolean> condition) throws InterruptedException {
     long startedNs = System.nanoTime();
     while (true) {
       try {
@@ -211,9 +207,9 @@ final class DemoBrokers implements AutoCloseable {
       } catch (Exception notYet) {
         // Retry until the timeout.
       }
-      long limitMs = TIMEOUT_FACTOR * timeoutMs;
-      if (System.nanoTime() - startedNs > TimeUnit.MILLISECONDS.toNanos(limitMs)) {
-        throw new CommandException("timed out after " + limitMs + " ms waiting until " + what);
+      if (System.nanoTime() - startedNs > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)) {
+        throw new CommandException(
+            "timed out after " + TIMEOUT_MS / 1_000 + " s waiting until " + what);
       }
       Thread.sleep(POLL_INTERVAL_MS);
     }

@@ -22,9 +22,6 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 final class FailureSteps {
   private static final int RATE = 1_000;
 
-  /** The expected time to rebalance leaders, a multiple of which ends the demo. */
-  private static final long BALANCE_TIMEOUT_MS = 35_000;
-
   /**
    * A write that waited for a frozen follower would take 800 ms, until the follower is considered
    * offline. The increase of the p99 latency must stay below that.
@@ -115,8 +112,7 @@ final class FailureSteps {
 
   /** Returns the time until the leaders are balanced and all replicas are in sync. */
   private long awaitBalance() throws InterruptedException {
-    return DemoBrokers.await(
-        "leaders are balanced again", BALANCE_TIMEOUT_MS, demoContext::isBalancedAndInSync);
+    return DemoBrokers.await("leaders are balanced again", demoContext::isBalancedAndInSync);
   }
 
   private long restart(int... nodes) throws InterruptedException {
@@ -131,8 +127,7 @@ final class FailureSteps {
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
-            demoContext.ledger(),
-            15_000);
+            demoContext.ledger());
     return demoContext.ledger().verify(reading.numbers());
   }
 
@@ -206,7 +201,6 @@ final class FailureSteps {
       replacedMs =
           DemoBrokers.await(
               "the frozen broker's partitions have new leaders that accept writes",
-              10_000,
               () -> hasNewLeaders(admin, led, frozen));
       Thread.sleep(Math.max(0, 3_000 - replacedMs));
     } finally {
@@ -256,8 +250,7 @@ final class FailureSteps {
             demoContext.demoBrokers().address(survivor),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
-            demoContext.ledger(),
-            10_000);
+            demoContext.ledger());
     Ledger.Finding finding = demoContext.ledger().verify(reading.numbers());
     demoContext.check(
         8,
@@ -275,8 +268,7 @@ final class FailureSteps {
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     long readyMs = restart(victims.get(0));
     long resumedMs =
-        DemoBrokers.await(
-            "writes are acknowledged again", 10_000, () -> load.acknowledgedInWindow() > 0);
+        DemoBrokers.await("writes are acknowledged again", () -> load.acknowledgedInWindow() > 0);
     demoContext.check(
         8,
         "writes resume when a majority is restored",
@@ -300,8 +292,8 @@ final class FailureSteps {
    * record is enough to propagate it.
    */
   private void awaitHighWatermarkPropagation() throws InterruptedException {
-    DemoBrokers.await("each partition accepts one more record", 10_000, this::probeEachPartition);
-    DemoBrokers.await("all replicas have the same size", 10_000, this::replicasHaveSameSize);
+    DemoBrokers.await("each partition accepts one more record", this::probeEachPartition);
+    DemoBrokers.await("all replicas have the same size", this::replicasHaveSameSize);
   }
 
   private boolean probeEachPartition() throws Exception {
@@ -375,8 +367,7 @@ final class FailureSteps {
     load.beginWindow();
     long readyMs = restart(1, 2, 3);
     long ackMs =
-        DemoBrokers.await(
-            "writes are acknowledged again", 15_000, () -> load.acknowledgedInWindow() > 0);
+        DemoBrokers.await("writes are acknowledged again", () -> load.acknowledgedInWindow() > 0);
     awaitBalance();
     load.pause();
     Ledger.Finding finding = verifyLog();
@@ -401,7 +392,6 @@ final class FailureSteps {
     try {
       DemoBrokers.await(
           "all replicas are identical",
-          8_000,
           () -> {
             compared.clear();
             for (int partition : DemoContext.ALL_PARTITIONS) {

@@ -67,7 +67,6 @@ final class QueueSteps implements AutoCloseable {
       // counted.
       DemoBrokers.await(
           "the other orders are completed",
-          10_000,
           () -> workers.hasFailed() || Set.copyOf(workers.accepted()).size() >= ORDERS - 3);
       killThirdWorker();
       producer.send(new ProducerRecord<>(TOPIC, 1, "1", QueueWorkers.POISON)).get();
@@ -81,7 +80,6 @@ final class QueueSteps implements AutoCloseable {
     workers.killThird();
     DemoBrokers.await(
         "the order of the killed worker is completed",
-        10_000,
         () -> workers.hasFailed() || workers.accepted().contains(HELD));
     workers.requireNoFailure();
     QueueWorkers.Delivery again = workers.deliveries(HELD).getFirst();
@@ -120,13 +118,12 @@ final class QueueSteps implements AutoCloseable {
     admin.incrementalAlterConfigs(Map.of(group, settings)).all().get();
     DemoBrokers.await(
         "the queue's partitions have leaders",
-        10_000,
         () -> DemoBrokers.partitions(admin, TOPIC).stream().allMatch(p -> p.leader().isPresent()));
   }
 
   void finish() throws Exception {
     demoContext.beginStep("Following the poison order to the dead-letter topic");
-    DemoBrokers.await("the queue is empty", 10_000, () -> workers.hasFailed() || isEmpty());
+    DemoBrokers.await("the queue is empty", () -> workers.hasFailed() || isEmpty());
     workers.close();
     workers.requireNoFailure();
     List<QueueWorkers.Delivery> poison = workers.deliveries(QueueWorkers.POISON);
@@ -181,7 +178,6 @@ final class QueueSteps implements AutoCloseable {
       Map<TopicPartition, Long> ends = consumer.endOffsets(all);
       DemoBrokers.await(
           "the dead letters are read",
-          5_000,
           () -> {
             for (var record : consumer.poll(Duration.ofMillis(50))) {
               values.add(record.value() == null ? "" : new String(record.value(), UTF_8));

@@ -70,7 +70,6 @@ final class QueueWorkers implements AutoCloseable {
     Process process = third.orElseThrow();
     DemoBrokers.await(
         "worker 3 receives an order",
-        15_000,
         () -> !process.isAlive() || process.getInputStream().available() > 0);
     if (!process.isAlive()) {
       throw new CommandException("worker 3 exited; see " + log());

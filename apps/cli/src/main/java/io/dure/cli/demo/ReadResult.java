@@ -31,8 +31,7 @@ record ReadResult(
    * Reads until all acknowledged records have been found and no more arrive, or until the timeout
    * expires.
    */
-  static ReadResult all(
-      String bootstrap, String topic, int partitions, Ledger ledger, long timeoutMs) {
+  static ReadResult all(String bootstrap, String topic, int partitions, Ledger ledger) {
     var numbers = new TreeMap<Integer, List<Integer>>();
     long startedNs = System.nanoTime();
     try (var consumer = consumer(bootstrap, Map.of())) {
@@ -41,7 +40,8 @@ record ReadResult(
       consumer.assign(all);
       consumer.seekToBeginning(all);
       int quiet = 0;
-      while (quiet < QUIET_POLLS && System.nanoTime() - startedNs < timeoutMs * 1_000_000L) {
+      while (quiet < QUIET_POLLS
+          && System.nanoTime() - startedNs < DemoBrokers.TIMEOUT_MS * 1_000_000L) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
         records.forEach(record -> note(record, numbers));
         quiet = records.isEmpty() && ledger.covers(numbers) ? quiet + 1 : 0;

@@ -17,7 +17,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 /** The part of the demo in which a broker joins the cluster and is then decommissioned. */
 final class ScalingSteps {
   private static final List<Integer> ALL = List.of(1, 2, 3, DemoBrokers.JOINING_BROKER);
-  private static final long MOVED_WITHIN_MS = 60_000;
 
   private final DemoContext demoContext;
 
@@ -31,7 +30,6 @@ final class ScalingSteps {
     demoContext.demoBrokers().start(DemoBrokers.JOINING_BROKER);
     DemoBrokers.await(
         "the cluster lists four brokers",
-        10_000,
         () -> demoContext.admin().describeCluster().nodes().get().size() == 4);
     demoContext.log("broker 4 joined after " + (System.nanoTime() - startedNs) / 1_000_000 + " ms");
     boolean filled = becomesTrue(() -> isBalanced(ALL));
@@ -52,7 +50,6 @@ final class ScalingSteps {
     demoContext.admin().createTopics(List.of(new NewTopic("new-orders", 8, (short) 3))).all().get();
     DemoBrokers.await(
         "all partitions of the new topic have a leader and are in sync",
-        10_000,
         () ->
             DemoBrokers.partitions(demoContext.admin(), "new-orders").stream()
                 .allMatch(p -> p.leader().isPresent() && !p.isUnderReplicated()));
@@ -76,7 +73,7 @@ final class ScalingSteps {
     long emptyMs = (System.nanoTime() - startedNs) / 1_000_000;
     int status = demoContext.demoBrokers().stop(DemoBrokers.JOINING_BROKER);
     DureAdmin balancer =
-        DureAdmin.of(Map.of("bootstrap.servers", demoContext.demoBrokers().bootstrap()), 10_000);
+        DureAdmin.of(Map.of("bootstrap.servers", demoContext.demoBrokers().bootstrap()), 60_000);
     boolean unregistered =
         becomesTrue(
             () -> !BalanceView.read(balancer).brokers().containsKey(DemoBrokers.JOINING_BROKER));
@@ -93,7 +90,7 @@ final class ScalingSteps {
 
   private static boolean becomesTrue(Callable<Boolean> condition) throws InterruptedException {
     try {
-      DemoBrokers.await("", MOVED_WITHIN_MS, condition);
+      DemoBrokers.await("", condition);
       return true;
     } catch (CommandException late) {
       return false;

@@ -30,7 +30,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 final class SetupSteps {
   private static final int ORDERS = 3_000;
-  private static final long GROUP_TIMEOUT_MS = 20_000;
 
   private final DemoContext demoContext;
 
@@ -76,7 +75,6 @@ final class SetupSteps {
             + " ms");
     DemoBrokers.await(
         "the cluster lists three brokers",
-        15_000,
         () ->
             demoContext.admin().describeCluster().nodes().get().size()
                 == DemoBrokers.INITIAL_BROKERS);
@@ -120,9 +118,8 @@ final class SetupSteps {
         .get();
     DemoBrokers.await(
         "every partition has a leader",
-        10_000,
         () -> demoContext.partitions().stream().allMatch(p -> p.leader().isPresent()));
-    DemoBrokers.await("all replicas are in sync", 10_000, demoContext::isBalancedAndInSync);
+    DemoBrokers.await("all replicas are in sync", demoContext::isBalancedAndInSync);
     List<ClusterView.Partition> partitions = demoContext.partitions();
     demoContext.drawPartitions(Set.of());
     demoContext.check(
@@ -159,7 +156,7 @@ final class SetupSteps {
     load.beginWindow();
     load.run(DemoContext.ALL_PARTITIONS, 2_000);
     DemoBrokers.await(
-        ORDERS + " records are acknowledged", 20_000, () -> load.acknowledgedInWindow() >= ORDERS);
+        ORDERS + " records are acknowledged", () -> load.acknowledgedInWindow() >= ORDERS);
     load.pause();
     Load.Measured measured = load.endWindow();
     demoContext.log(
@@ -196,7 +193,7 @@ final class SetupSteps {
   private static long readGroup(String bootstrap, String topic, String group, long wanted) {
     Map<String, Object> membership = Map.of("group.id", group, "group.protocol", "classic");
     long read = 0;
-    long deadlineNs = System.nanoTime() + GROUP_TIMEOUT_MS * 1_000_000;
+    long deadlineNs = System.nanoTime() + DemoBrokers.TIMEOUT_MS * 1_000_000L;
     try (KafkaConsumer<byte[], byte[]> one = ReadResult.consumer(bootstrap, membership);
         KafkaConsumer<byte[], byte[]> two = ReadResult.consumer(bootstrap, membership)) {
       one.subscribe(List.of(topic));
@@ -254,8 +251,7 @@ final class SetupSteps {
             demoContext.demoBrokers().bootstrap(),
             DemoContext.TOPIC,
             DemoContext.PARTITIONS,
-            demoContext.ledger(),
-            GROUP_TIMEOUT_MS);
+            demoContext.ledger());
     Map<Integer, Double> bytes = new TreeMap<>(reading.bytesFrom());
     double most = bytes.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
     double least = bytes.values().stream().mapToDouble(Double::doubleValue).min().orElse(0);
