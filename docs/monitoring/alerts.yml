@@ -57,6 +57,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has less than 10% free disk space"
           what_to_do: "Reduce the retention of the largest topics, delete unused topics, or add disk space."
+      - alert: DureTopicFillsDisk
+        expr: deriv(dure_topic_size_bytes[1h]) * 6 * 3600 > on (job, instance) group_left dure_disk_free_bytes
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "topic {{ $labels.topic }} will fill the disk of {{ $labels.instance }} within six hours if it keeps growing"
+          what_to_do: "Unless its retention applies before then, limit it with ./dure config set topic {{ $labels.topic }} retention.bytes=SIZE, or add disk space. ./dure topic producers {{ $labels.topic }} shows its clients."
       - alert: DureCommitSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(dure_commit_seconds_bucket[5m]))) > 0.5
         for: 5m
@@ -78,6 +85,13 @@ groups:
         annotations:
           summary: "group {{ $labels.group }} is not making progress: its oldest unconsumed record is {{ $value }} s old"
           what_to_do: "The group has no active members, or a member is stuck on a record. ./dure group describe {{ $labels.group }} shows the assignments."
+      - alert: DureGroupFallingBehind
+        expr: dure_topic_lag_seconds > 600 and delta(dure_topic_lag_records[10m]) > 0 and delta(dure_topic_lag_seconds[10m]) > 0 < 540
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "group {{ $labels.group }} reads topic {{ $labels.topic }} more slowly than it is written, and is {{ $value }} s behind"
+          what_to_do: "Add members to the group, or make their processing faster. A consumer group uses at most one member for each partition."
       - alert: DureDeadLettersStuck
         expr: max by (group) (dure_queue_archiving_records) > 0
         for: 10m

@@ -541,3 +541,30 @@ tests:
         eval_time: 1m10s
         exp_samples:
           - {labels: '{alertname="DureLinkBroken"}', value: 2}
+  - name: one topic grows fast enough to fill the disk
+    interval: 1m
+    input_series:
+      - {series: 'dure_disk_free_bytes{job="dure", instance="a"}', values: '1000x60'}
+      - {series: 'dure_topic_size_bytes{job="dure", instance="a", topic="fast"}', values: '0+5x60'}
+      - {series: 'dure_topic_size_bytes{job="dure", instance="a", topic="slow"}', values: '0+2x60'}
+      - {series: 'dure_topic_size_bytes{job="dure", instance="a", topic="large"}', values: '90000x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="DureTopicFillsDisk", topic="fast"}', value: 1}]
+  - name: one group falls behind, one catches up, and one has stopped
+    interval: 1m
+    input_series:
+      - {series: 'dure_topic_lag_records{instance="a", group="slow", topic="t"}', values: '100+50x60'}
+      - {series: 'dure_topic_lag_seconds{instance="a", group="slow", topic="t"}', values: '700+20x60'}
+      - {series: 'dure_topic_lag_records{instance="a", group="recovering", topic="t"}', values: '9000-50x60'}
+      - {series: 'dure_topic_lag_seconds{instance="a", group="recovering", topic="t"}', values: '3000-20x60'}
+      - {series: 'dure_topic_lag_records{instance="a", group="stopped", topic="t"}', values: '100+90x60'}
+      - {series: 'dure_topic_lag_seconds{instance="a", group="stopped", topic="t"}', values: '700+60x60'}
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="DureGroupFallingBehind", group="slow"}', value: 1}]

@@ -11,6 +11,7 @@ import io.dure.console.http.ConsoleSettings;
 import io.dure.console.http.ConsoleSettings.Write;
 import io.dure.console.http.OriginCheck;
 import io.dure.console.node.GroupReader;
+import io.dure.console.node.LocalNode;
 import io.dure.console.records.LocalRecordReader;
 import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.doctor.SampleBackup;
@@ -278,7 +279,7 @@ class ConsolePagesTest {
   }
 
   @Test
-  void metricsAreInPrometheusFormatAndDoNotGrowWithTopics() throws Exception {
+  void metricsAreInPrometheusFormatAndDoNotGrowWithPartitions() throws Exception {
     node.brokers(3);
     node.topic("orders", 6, 3);
     String few = get("/metrics").body();
@@ -312,6 +313,7 @@ class ConsolePagesTest {
     var queue = new GroupReader.Group("workers", "share", "Empty", "share", node.self());
     node.groups = List.of(node.groups.getFirst(), queue);
     node.mirror("orders", MirrorPhase.FOLLOWING);
+    node.replicas = List.of(new LocalNode.LocalReplica(FakeNode.partition("orders", 0), 300, 0));
     node.backup = new SampleBackup().withPoint(1_000).reported();
     node.apply(
         new MetadataRecord.TopicConfigured(

@@ -37,6 +37,7 @@ import io.dure.model.BackupStatus;
 import io.dure.model.MirrorPhase;
 import io.dure.model.MirrorSource;
 import io.dure.model.QueueProblem;
+import io.dure.model.Traffic;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.BackupAdminRequest;
@@ -98,6 +99,7 @@ public final class FakeNode
 
   public volatile long consumeWaitMs;
   public volatile List<LocalReplica> replicas = List.of();
+  public volatile Map<TopicId, Traffic> traffic = Map.of();
   public volatile Security security =
       new Security(false, Optional.of(new Authorizer(Set.of("User:root"), false)), true);
   public volatile MirrorReport mirror =
@@ -313,6 +315,11 @@ public final class FakeNode
   @Override
   public List<LocalReplica> replicas() {
     return replicas;
+  }
+
+  @Override
+  public Map<TopicId, Traffic> traffic() {
+    return traffic;
   }
 
   @Override

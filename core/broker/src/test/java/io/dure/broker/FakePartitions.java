@@ -2,12 +2,14 @@ package io.dure.broker;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.log.format.LogPosition;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.model.Traffic;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
 import io.dure.runtime.partition.api.BackupLog;
@@ -48,6 +50,7 @@ import java.util.function.Consumer;
  * as the leader. Responses are delivered on the caller's event loop.
  */
 public class FakePartitions implements Partitions {
+  private final Map<TopicId, Traffic> traffic = new HashMap<>();
   static final int BATCH_BYTES = 10;
 
   final Map<PartitionId, Long> ends = new HashMap<>();
@@ -355,6 +358,16 @@ public class FakePartitions implements Partitions {
         Optional.ofNullable(ends.get(partition))
             .map(end -> new LogSummary(5, 4, 1, end, 10 * end, Optional.empty()));
     caller.execute(() -> done.accept(holding));
+  }
+
+  @Override
+  public void countFetched(PartitionId partition, long bytes) {
+    traffic.merge(partition.topic(), new Traffic(0, 0, bytes), Traffic::plus);
+  }
+
+  @Override
+  public Map<TopicId, Traffic> traffic() {
+    return traffic;
   }
 
   @Override

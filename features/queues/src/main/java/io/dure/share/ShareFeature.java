@@ -56,7 +56,13 @@ public final class ShareFeature implements BrokerFeature {
     Cluster cluster = broker.cluster();
     groups.addTo(table);
     new ShareFetchApis(
-            cluster, partitions, defaults, broker.settings(), broker.memory(), broker.home())
+            cluster,
+            partitions,
+            broker.partitions()::countFetched,
+            defaults,
+            broker.settings(),
+            broker.memory(),
+            broker.home())
         .addTo(table);
     table.read(
         ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,

@@ -34,9 +34,8 @@ import java.util.regex.Pattern;
 
 /**
  * Serves {@code /metrics}, the metrics of this broker in the Prometheus text format. They are
- * computed on request. The number of series is independent of topics and partitions, and grows with
- * the number of groups up to {@value #MAX_GROUPS} of each kind. See docs/monitoring.md for the
- * list.
+ * computed on request. The number of series is independent of partitions, and grows with the number
+ * of topics and groups only up to a limit. See docs/monitoring.md for the list.
  */
 public final class MetricsPage implements Page {
   private static final int MAX_GROUPS = 200;
@@ -75,7 +74,9 @@ public final class MetricsPage implements Page {
       partitions(page, nodeView.image());
       metadata(page);
       links(page, nodeView.links());
-      machine(page);
+      List<LocalNode.LocalReplica> replicas = nodeView.replicas();
+      machine(page, replicas);
+      TopicMetrics.add(page, nodeView.image(), replicas, nodeView.traffic());
       BackupMetrics.addTiers(page, nodeView);
       groups(page);
       controller(page);
@@ -227,7 +228,7 @@ public final class MetricsPage implements Page {
         });
   }
 
-  private void machine(Series page) {
+  private void machine(Series page, List<LocalNode.LocalReplica> replicas) {
     LocalNode.Disk disk = nodeView.disk();
     page.gauge(
         "dure_disk_total_bytes",
@@ -255,7 +256,7 @@ public final class MetricsPage implements Page {
     page.gauge(
         "dure_logs_bytes",
         "Total size of the replicas on this broker",
-        nodeView.replicas().stream().mapToLong(LocalNode.LocalReplica::sizeBytes).sum());
+        replicas.stream().mapToLong(LocalNode.LocalReplica::sizeBytes).sum());
     Runtime jvm = Runtime.getRuntime();
     page.gauge("dure_jvm_heap_bytes", "Used JVM heap", jvm.totalMemory() - jvm.freeMemory());
     page.gauge("dure_jvm_heap_max_bytes", "Maximum JVM heap size", jvm.maxMemory());
@@ -345,6 +346,7 @@ public final class MetricsPage implements Page {
             "dure_group_lag_seconds",
             "Age of a group's oldest unconsumed record, reported by its coordinator",
             "group");
+    var byTopic = new TopicLags();
     long untilMs = nodeView.wallMs() + GROUP_LAG_TIMEOUT_MS;
     for (GroupReader.Group group :
         here.stream().filter(it -> !it.isShare()).limit(MAX_GROUPS).toList()) {
@@ -357,6 +359,7 @@ public final class MetricsPage implements Page {
       } catch (ClusterClient.Rejected e) {
         continue; // the coordinator has moved, or the group was deleted
       }
+      byTopic.addGroup(group.id(), lags);
       List<GroupLag.Lag> known = lags.stream().filter(each -> each.records() >= 0).toList();
       if (!known.isEmpty()) {
         sums.set(group.id(), known.stream().mapToLong(GroupLag.Lag::records).sum());
@@ -372,6 +375,8 @@ public final class MetricsPage implements Page {
         page,
         lag.reader(),
         here.stream().filter(GroupReader.Group::isShare).limit(MAX_GROUPS).toList(),
+        byTopic,
         () -> nodeView.wallMs() <= untilMs);
+    byTopic.addTo(page);
   }
 }

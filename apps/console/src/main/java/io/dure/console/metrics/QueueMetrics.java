@@ -18,7 +18,12 @@ final class QueueMetrics {
    * that depends on a leader that did not respond is omitted, so that a total never appears to
    * decrease.
    */
-  static void add(Series page, GroupReader reader, List<Group> groups, BooleanSupplier hasTime) {
+  static void add(
+      Series page,
+      GroupReader reader,
+      List<Group> groups,
+      TopicLags byTopic,
+      BooleanSupplier hasTime) {
     var members = gauge(page, "dure_queue_members", "Members of a share group");
     var lag = gauge(page, "dure_queue_lag_records", "Records that a share group has not completed");
     var inFlight =
@@ -55,6 +60,7 @@ final class QueueMetrics {
       try {
         var partitions = reader.queueWithAges(id).partitions();
         totals = QueueTotals.of(partitions);
+        byTopic.addQueue(id, partitions);
         QueueTotals.oldestWaitingMs(partitions).ifPresent(ms -> oldest.set(id, ms / 1000.0));
         members.set(id, reader.members(groups.get(i)).size());
       } catch (ClusterClient.Rejected e) {

@@ -25,20 +25,24 @@ final class Series {
   private final MetricSnapshots.Builder all = MetricSnapshots.builder();
   private final List<Labelled> labelled = new ArrayList<>();
 
-  /** A gauge with one label, whose values are added one by one. */
+  /** A gauge with labels, whose values are added one by one. */
   static final class Labelled {
     private final GaugeSnapshot.Builder gauge;
-    private final String label;
+    private final List<String> labels;
 
-    private Labelled(GaugeSnapshot.Builder gauge, String label) {
+    private Labelled(GaugeSnapshot.Builder gauge, List<String> labels) {
       this.gauge = gauge;
-      this.label = label;
+      this.labels = labels;
     }
 
     void set(String labelValue, double value) {
+      set(List.of(labelValue), value);
+    }
+
+    void set(List<String> labelValues, double value) {
       gauge.dataPoint(
           GaugeDataPointSnapshot.builder()
-              .labels(Labels.of(label, labelValue))
+              .labels(Labels.of(labels, labelValues))
               .value(value)
               .build());
     }
@@ -140,8 +144,8 @@ final class Series {
     all.metricSnapshot(counter.build());
   }
 
-  Labelled labelled(String name, String help, String label) {
-    var fresh = new Labelled(GaugeSnapshot.builder().name(name).help(help), label);
+  Labelled labelled(String name, String help, String... labels) {
+    var fresh = new Labelled(GaugeSnapshot.builder().name(name).help(help), List.of(labels));
     labelled.add(fresh);
     return fresh;
   }

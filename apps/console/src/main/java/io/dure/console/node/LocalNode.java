@@ -1,7 +1,9 @@
 package io.dure.console.node;
 
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.memory.MemoryUse;
+import io.dure.model.Traffic;
 import io.dure.rpc.Denial;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,9 @@ public interface LocalNode extends NodeView {
    * @param lag the number of committed records that the replica is known to be missing
    */
   record LocalReplica(PartitionId partition, long sizeBytes, long lag) {}
+
+  /** Returns the traffic of each topic on this node. It may include topics that were deleted. */
+  Map<TopicId, Traffic> traffic();
 
   /**
    * Returns the clients that push metrics to this broker (KIP-714), newest first. Waits for an

@@ -137,6 +137,7 @@ class QueueApiTest {
         .contains(
             "dure_queue_members{group=\"workers\"} 1.0",
             "dure_queue_lag_records{group=\"workers\"} 30.0",
+            "dure_topic_lag_records{group=\"workers\",topic=\"orders\"} 30.0",
             "dure_queue_in_flight_records{group=\"workers\"} 4.0",
             "dure_queue_delayed_records{group=\"workers\"} 2.0",
             "dure_queue_blocked_records{group=\"workers\"} 3.0",

@@ -3,6 +3,7 @@ package io.dure.server.console;
 import io.dure.base.Clock;
 import io.dure.base.Latencies;
 import io.dure.base.NodeId;
+import io.dure.base.TopicId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.DeniedOperation;
@@ -15,6 +16,7 @@ import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.model.Traffic;
 import io.dure.net.RequestMetrics;
 import io.dure.net.SocketLoop;
 import io.dure.net.peer.LinkState;
@@ -251,10 +253,10 @@ public final class InProcessNodeView implements LocalNode {
         requestMetrics.rejectedConnections(),
         requestMetrics.delayedConnections(),
         partitions.replicas(),
-        partitions.records(),
-        partitions.bytes(),
+        partitions.traffic().records(),
+        partitions.traffic().appendedBytes(),
         partitions.rejected(),
-        partitions.readBytes(),
+        partitions.traffic().fetchedBytes(),
         new NodeMetrics.Scrub(
             partitions.scrub().readBytes(),
             partitions.scrub().damages(),
@@ -318,6 +320,11 @@ public final class InProcessNodeView implements LocalNode {
         .stream()
         .map(each -> new LocalReplica(each.partition(), each.sizeBytes(), each.lag()))
         .toList();
+  }
+
+  @Override
+  public Map<TopicId, Traffic> traffic() {
+    return node.get().map(here -> here.partitions().traffic()).orElse(Map.of());
   }
 
   @Override

@@ -1,16 +1,20 @@
 package io.dure.broker.fetch;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.base.Rng;
+import io.dure.base.TopicId;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.Handler;
+import io.dure.broker.request.Ids;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicAccess;
 import io.dure.memory.MemoryBudgets;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
@@ -19,6 +23,7 @@ import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -96,12 +101,26 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
       FetchResponseBuilder builder) {
     Allowance allowance = context.allowance();
     boolean sent = !allowance.isLimited() || allowance.tryCountFetch(recordBytes(found));
+    if (sent) {
+      found.forEach(this::count);
+    }
     FetchResponseData response =
         sent
             ? response(
                 plan, MetadataRefreshPrompt.addIfDue(found, cluster, context, builder), builder)
             : throttledResponse(plan, sessions, builder);
     return response.setThrottleTimeMs(allowance.waitMs());
+  }
+
+  private void count(FetchItem.Key key, PartitionData data) {
+    int bytes = FetchResponse.recordsSize(data);
+    if (bytes > 0) {
+      Optional<TopicId> topic =
+          key.topic().isEmpty()
+              ? Optional.of(Ids.topic(key.topicId()))
+              : cluster.image().topic(key.topic()).map(TopicImage::id);
+      topic.ifPresent(it -> partitions.countFetched(new PartitionId(it, key.partition()), bytes));
+    }
   }
 
   private static long recordBytes(Map<FetchItem.Key, PartitionData> found) {

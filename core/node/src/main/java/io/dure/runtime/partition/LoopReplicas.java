@@ -21,6 +21,7 @@ import io.dure.runtime.partition.replica.FenceRequest;
 import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.runtime.partition.replica.ReplicaServices;
+import io.dure.runtime.partition.replica.TopicTraffic;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Collection;
@@ -100,6 +101,10 @@ public final class LoopReplicas {
 
   public PartitionMetrics metrics() {
     return services.metrics();
+  }
+
+  TopicTraffic traffic() {
+    return services.traffic();
   }
 
   CoordinatorListeners listeners() {

@@ -2,9 +2,11 @@ package io.dure.runtime.partition;
 
 import io.dure.base.JoinedEpoch;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
+import io.dure.model.Traffic;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.MetadataRecovery.LogSummary;
@@ -41,7 +43,9 @@ import io.dure.runtime.partition.replica.ReplicaInbox;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -251,6 +255,18 @@ public final class PartitionRouter implements Partitions {
         done);
   }
 
+  @Override
+  public void countFetched(PartitionId partition, long bytes) {
+    ownerOf(partition).traffic().fetched(partition.topic(), bytes);
+  }
+
+  @Override
+  public Map<TopicId, Traffic> traffic() {
+    Map<TopicId, Traffic> sum = new HashMap<>();
+    replicasByLoop.forEach(it -> it.traffic().addTo(sum));
+    return sum;
+  }
+
   private static LocalReplica localReplica(ReplicaHost host) {
     long lag = Math.max(0, host.partition().highWatermark() - host.log().endOffset());
     return new LocalReplica(host.id(), host.log().sizeBytes(), lag);
@@ -345,17 +361,9 @@ public final class PartitionRouter implements Partitions {
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
     onServedReplica(
         partition,
-        (loop, host) ->
+        (_, host) ->
             PartitionReads.read(
-                host,
-                metadata.isMinority(),
-                request,
-                outcome -> {
-                  if (outcome instanceof ReadOutcome.Found found) {
-                    loop.metrics().read(found.slice().sizeBytes());
-                  }
-                  Loop.reply(caller, done, outcome);
-                }),
+                host, metadata.isMinority(), request, outcome -> Loop.reply(caller, done, outcome)),
         () ->
             Loop.reply(
                 caller,
@@ -477,6 +485,7 @@ public final class PartitionRouter implements Partitions {
     loopReplicas
         .loop()
         .execute(() -> {
+          loopReplicas.metrics().setTraffic(loopReplicas.traffic().total());
           loopReplicas.metrics().setReplicaCount(loopReplicas.hosts().size());
           sum.add(loopReplicas.metrics());
           addMetrics(index + 1, sum, caller, done);

@@ -1,5 +1,6 @@
 package io.dure.share.api;
 
+import java.util.function.ObjLongConsumer;
 import static io.dure.broker.operation.Permission.group;
 import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.READ;
@@ -46,23 +47,27 @@ public final class ShareFetchApis {
 
   private final Cluster cluster;
   private final Deliveries deliveries;
+  private final ObjLongConsumer<PartitionId> countFetched;
   private final ShareDefaults defaults;
   private final BrokerSettings settings;
   private final ShareSessions sessions;
   private final MemoryBudget responseMemory;
 
   /**
+   * @param countFetched receives the size of each partition's records in a response
    * @param home the event loop that removes idle sessions
    */
   public ShareFetchApis(
       Cluster cluster,
       Deliveries deliveries,
+      ObjLongConsumer<PartitionId> countFetched,
       ShareDefaults defaults,
       BrokerSettings settings,
       MemoryBudgets memory,
       Loop home) {
     this.cluster = cluster;
     this.deliveries = deliveries;
+    this.countFetched = countFetched;
     this.defaults = defaults;
     this.settings = settings;
     this.responseMemory = memory.of(Budget.RESPONSES);
@@ -161,6 +166,10 @@ public final class ShareFetchApis {
     if (sessions.isCurrent(request.session())
         && tryCountRecords(request.context().allowance(), results)) {
       sessions.startNextFetchAt(request.session(), request.nextFetchStart());
+      request
+          .results()
+          .forEach((id, result) ->
+              result.records.ifPresent(_ -> countFetched.accept(id, result.recordBytes())));
     } else {
       results.forEach(PartitionResult::abandonRecords);
     }

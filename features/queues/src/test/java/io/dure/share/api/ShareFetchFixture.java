@@ -1,5 +1,6 @@
 package io.dure.share.api;
 
+import io.dure.base.PartitionId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
@@ -43,10 +44,12 @@ abstract class ShareFetchFixture {
   final Uuid orders = Ids.wire(cluster.topic("orders", 7));
   final Connection connection = new Connection();
   final MemoryBudgets memory = SmallBudgets.of(Budget.FETCH_SESSIONS, 20_000);
+  final Map<PartitionId, Long> fetchedBytes = new HashMap<>();
   private final ShareFetchApis apis =
       new ShareFetchApis(
           cluster,
           deliveries,
+          (id, bytes) -> fetchedBytes.merge(id, bytes, Long::sum),
           new ShareDefaults(
               Map.of("group.share.max.share.sessions", Integer.toString(MAX_SESSIONS))),
           BrokerSettings.DEFAULT,

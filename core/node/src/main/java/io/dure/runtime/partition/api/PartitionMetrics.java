@@ -1,6 +1,7 @@
 package io.dure.runtime.partition.api;
 
 import io.dure.base.Latencies;
+import io.dure.model.Traffic;
 import io.dure.runtime.host.ScrubMetrics;
 
 /**
@@ -11,10 +12,8 @@ public final class PartitionMetrics {
   private final Latencies commits = new Latencies();
   private final ScrubMetrics scrub = new ScrubMetrics();
   private int replicas;
-  private long records;
-  private long bytes;
+  private Traffic traffic = Traffic.NONE;
   private long rejected;
-  private long readBytes;
 
   public PartitionMetrics() {}
 
@@ -23,19 +22,13 @@ public final class PartitionMetrics {
     return new PartitionMetrics();
   }
 
-  /** Counts a produced batch that was appended as leader. */
-  public void appended(long newRecords, int sizeBytes) {
-    records += newRecords;
-    bytes += sizeBytes;
-  }
-
   /** Counts a produced batch that was rejected. */
   public void countRejection() {
     rejected++;
   }
 
-  public void read(int sizeBytes) {
-    readBytes += sizeBytes;
+  public void setTraffic(Traffic total) {
+    traffic = total;
   }
 
   public void setReplicaCount(int count) {
@@ -46,10 +39,8 @@ public final class PartitionMetrics {
     commits.add(other.commits);
     scrub.add(other.scrub);
     replicas += other.replicas;
-    records += other.records;
-    bytes += other.bytes;
+    traffic = traffic.plus(other.traffic);
     rejected += other.rejected;
-    readBytes += other.readBytes;
   }
 
   /** Returns the append-to-commit latencies of producer and coordinator batches. */
@@ -67,23 +58,12 @@ public final class PartitionMetrics {
     return replicas;
   }
 
-  /** Returns the number of produced records appended as leader. */
-  public long records() {
-    return records;
-  }
-
-  /** Returns the bytes of produced batches appended as leader. */
-  public long bytes() {
-    return bytes;
+  public Traffic traffic() {
+    return traffic;
   }
 
   /** Returns the number of produced batches that were rejected. */
   public long rejected() {
     return rejected;
-  }
-
-  /** Returns the bytes of records returned by fetches. */
-  public long readBytes() {
-    return readBytes;
   }
 }

@@ -2,16 +2,19 @@ package io.dure.runtime.partition.api;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.log.format.LogPosition;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
+import io.dure.model.Traffic;
 import io.dure.runtime.loop.Loop;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -123,6 +126,12 @@ public interface Partitions {
    * @param lag the number of records that it knows to be committed but has not yet replicated
    */
   record LocalReplica(PartitionId partition, long sizeBytes, long lag) {}
+
+  /** Counts the batches of a response that is sent to a consumer. */
+  void countFetched(PartitionId partition, long bytes);
+
+  /** Returns the traffic of each topic on this node. It may include topics that were deleted. */
+  Map<TopicId, Traffic> traffic();
 
   /**
    * Lists the replicas on this node that are offline after a disk failure or are missing records.

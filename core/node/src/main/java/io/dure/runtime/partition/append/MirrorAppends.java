@@ -76,8 +76,9 @@ public final class MirrorAppends {
       return Optional.of(appends.rejected(e).reason());
     }
     host.services()
-        .metrics()
-        .appended(info.endOffset() - info.baseOffset(), info.records().sizeBytes());
+        .traffic()
+        .appended(
+            host.id().topic(), info.endOffset() - info.baseOffset(), info.records().sizeBytes());
     // A target beyond the log could later delete the records of producers.
     host.start().moveTo(Math.min(start, info.endOffset()));
     appends.awaitCommit(

@@ -111,8 +111,10 @@ public final class PartitionAppends {
     }
     int sizeBytes = batches.remaining();
     appendNow(batches, deadlineMs, caller, done)
-        .ifPresent(
-            info -> services.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
+        .ifPresent(info ->
+            services
+                .traffic()
+                .appended(host.id().topic(), info.endOffset() - info.baseOffset(), sizeBytes));
   }
 
   /**

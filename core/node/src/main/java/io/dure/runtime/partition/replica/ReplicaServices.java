@@ -37,6 +37,7 @@ public final class ReplicaServices {
   private final MemoryBudget waitingBytes;
   private final FirstWriteQueue<LogDirectory> firstWrites;
   private final PartitionMetrics metrics = new PartitionMetrics();
+  private final TopicTraffic traffic;
   private Optional<RemoteLogs> remoteLogs = Optional.empty();
 
   /**
@@ -60,6 +61,7 @@ public final class ReplicaServices {
       Supplier<ClusterImage> appliedImage) {
     this.context = context;
     this.metadata = metadata;
+    this.traffic = new TopicTraffic(id -> metadata.image().topic(id).isPresent());
     this.replicaSettings = replicaSettings;
     this.brokerRequests = brokerRequests;
     this.appliedImage = appliedImage;
@@ -99,6 +101,10 @@ public final class ReplicaServices {
 
   public PartitionMetrics metrics() {
     return metrics;
+  }
+
+  public TopicTraffic traffic() {
+    return traffic;
   }
 
   FirstWriteQueue<LogDirectory> firstWrites() {

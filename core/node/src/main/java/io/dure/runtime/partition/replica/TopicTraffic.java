@@ -1,0 +1,75 @@
+package io.dure.runtime.partition.replica;
+
+import io.dure.base.TopicId;
+import io.dure.model.Traffic;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/**
+ * Counts the traffic of one event loop's partitions by topic. A topic's counters outlast its
+ * replicas, because a sum that decreased when a replica moves would look like a restart.
+ * Thread-safe.
+ */
+public final class TopicTraffic {
+  private static final int MIN_TOPICS = 64;
+
+  private static final class Counters {
+    final LongAdder records = new LongAdder();
+    final LongAdder appendedBytes = new LongAdder();
+    final LongAdder fetchedBytes = new LongAdder();
+
+    void appended(long count, long bytes) {
+      records.add(count);
+      appendedBytes.add(bytes);
+    }
+
+    Traffic read() {
+      return new Traffic(records.sum(), appendedBytes.sum(), fetchedBytes.sum());
+    }
+  }
+
+  private final Predicate<TopicId> exists;
+  private final Counters total = new Counters();
+  private final Map<TopicId, Counters> topics = new ConcurrentHashMap<>();
+
+  /** The number of topics at which those that no longer exist are removed. */
+  private volatile int cleanupSize = MIN_TOPICS;
+
+  TopicTraffic(Predicate<TopicId> exists) {
+    this.exists = exists;
+  }
+
+  public void appended(TopicId topic, long records, long bytes) {
+    total.appended(records, bytes);
+    of(topic).appended(records, bytes);
+  }
+
+  public void fetched(TopicId topic, long bytes) {
+    total.fetchedBytes.add(bytes);
+    of(topic).fetchedBytes.add(bytes);
+  }
+
+  private Counters of(TopicId topic) {
+    Counters known = topics.get(topic);
+    if (known != null) {
+      return known;
+    }
+    if (topics.size() >= cleanupSize) {
+      topics.keySet().removeIf(exists.negate());
+      cleanupSize = 2 * topics.size() + MIN_TOPICS;
+    }
+    return topics.computeIfAbsent(topic, _ -> new Counters());
+  }
+
+  /** Returns the traffic of all topics, including those that no longer exist. */
+  public Traffic total() {
+    return total.read();
+  }
+
+  /** Adds the traffic of each topic to a sum. */
+  public void addTo(Map<TopicId, Traffic> sum) {
+    topics.forEach((topic, counters) -> sum.merge(topic, counters.read(), Traffic::plus));
+  }
+}
