@@ -6,6 +6,7 @@ import io.dure.cli.client.RequiredAccess;
 import io.dure.cli.cluster.BrokerCommand;
 import io.dure.cli.cluster.DoctorCommand;
 import io.dure.cli.cluster.StatusCommand;
+import io.dure.cli.cluster.UpgradeCommand;
 import io.dure.cli.config.ConfigCommand;
 import io.dure.cli.config.QuotaCommand;
 import io.dure.cli.demo.DemoCommand;
@@ -67,6 +68,7 @@ public final class DureCommand {
     COMMANDS.put("audit", AuditCommand.class);
     COMMANDS.put("quota", QuotaCommand.class);
     COMMANDS.put("broker", BrokerCommand.class);
+    COMMANDS.put("upgrade", UpgradeCommand.class);
     COMMANDS.put("config", ConfigCommand.class);
     COMMANDS.put("profile", ProfileCommand.class);
     COMMANDS.put("recover-metadata", RecoverMetadataCommand.class);

@@ -411,6 +411,10 @@ final class EnglishFindings {
       case BACKUP_UNKNOWN ->
           new FindingText(
               "The backup was not checked, because its status could not be read.", SEE_BACKUP);
+      case UPGRADE_NOT_FINALIZED ->
+          new FindingText(
+              "All brokers are upgraded, but the upgrade is not finalized, so the features of their release are disabled.",
+              "Once you no longer need a downgrade, run: " + DURE + " upgrade finalize");
       case TIERS_UNKNOWN ->
           new FindingText(
               "The tiered storage of {count} {count:partition|partitions} was not checked.",

@@ -105,6 +105,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_UNKNOWN,
     TIERS_FAILING,
     TIERS_UNKNOWN,
+    UPGRADE_NOT_FINALIZED,
     FINDING_UNKNOWN,
     FINDINGS_OMITTED
   }

@@ -348,6 +348,10 @@ final class KoreanFindings {
           new FindingText("백업에 사용자가 포함되지 않습니다.", "모든 브로커에 backup.secret을 설정하세요.");
       case BACKUP_SETTINGS_DIFFER -> new FindingText("브로커마다 백업 설정이 다를 수 있습니다.", "{detail}");
       case BACKUP_UNKNOWN -> new FindingText("상태를 읽을 수 없어 백업을 검사하지 못했습니다.", SEE_BACKUP);
+      case UPGRADE_NOT_FINALIZED ->
+          new FindingText(
+              "모든 브로커를 업그레이드했지만 업그레이드를 확정하지 않아 새 릴리스의 기능이 꺼져 있습니다.",
+              "다운그레이드가 더 이상 필요하지 않으면 다음을 실행하세요: " + DURE + " upgrade finalize");
       case TIERS_UNKNOWN ->
           new FindingText(
               "파티션 {count}개의 계층형 스토리지를 검사하지 못했습니다.", "리더가 없거나 응답하지 않았습니다. 다른 문제를 해결한 뒤 다시 검사하세요.");

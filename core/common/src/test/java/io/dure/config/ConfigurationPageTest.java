@@ -137,8 +137,8 @@ class ConfigurationPageTest {
       case NODE, BROKER -> "";
       case TOPIC -> TOPICS;
       case GROUP, CLIENT_METRICS ->
-          "Set these with `kafka-configs --entity-type %s`.\n\n"
-              .formatted(scope == Scope.GROUP ? "groups" : "client-metrics");
+          "Set these with `dure config set %s NAME KEY=VALUE`.\n\n"
+              .formatted(scope == Scope.GROUP ? "group" : "client-metrics");
     };
   }
 

@@ -136,10 +136,13 @@ public enum FeatureLevel {
       return Optional.empty();
     }
     if (!feature.isRaisedOnFirstUse()) {
+      String level = feature.featureName() + "=" + feature.max();
+      // The first level of dure.version comes with all others that an operator raises.
+      boolean needsFinalizing = feature == Feature.DURE_VERSION || !RELEASE_0_2.isReached(image);
       return Optional.of(
-          ("This cluster has not enabled %s. After all brokers are upgraded, run: kafka-features.sh"
-                  + " --bootstrap-server HOST:PORT upgrade --feature %s=%d")
-              .formatted(enables, feature.featureName(), feature.max()));
+          "This cluster has not enabled %s (%s). After all brokers are upgraded, run: %s upgrade %s"
+              .formatted(
+                  enables, level, DURE, needsFinalizing ? "finalize" : "set-level " + level));
     }
     return image.brokers().stream()
         .filter(it -> !isSupportedBy(it))

@@ -4,6 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
 import io.dure.config.Feature;
+import io.dure.text.ProgramName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,9 +69,8 @@ public record FeatureMismatch(int level, FeatureRange supportedRange) {
             .map(known -> known.range().has(wanted) && (wanted > level || known.isDowngradable()))
             .orElse(true);
     return possible
-        ? (", or change the feature level of the cluster first: kafka-features.sh"
-                + " --bootstrap-server HOST:PORT %s --feature %s=%d")
-            .formatted(level > wanted ? "downgrade" : "upgrade", supportedRange.feature(), wanted)
+        ? ", or change the feature level of the cluster first: %s upgrade set-level %s=%d"
+            .formatted(ProgramName.DURE, supportedRange.feature(), wanted)
         : "";
   }
 }

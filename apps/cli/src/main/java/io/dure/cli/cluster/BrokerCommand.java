@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import picocli.CommandLine.Command;
@@ -42,10 +44,11 @@ import picocli.CommandLine.Parameters;
       BrokerCommand.Undrain.class,
       BrokerCommand.Decommission.class,
       BrokerCommand.Remove.class,
-      RecoverCommand.class
+      RecoverCommand.class,
+      LogLevelCommand.class
     },
     synopsisSubcommandLabel =
-        "(list | balance | drain | undrain | decommission | remove | recover)")
+        "(list | balance | drain | undrain | decommission | remove | recover | log-level)")
 public final class BrokerCommand {
   private BrokerCommand() {}
 
@@ -62,6 +65,7 @@ public final class BrokerCommand {
         ClusterView view = ClusterView.read(admin, true);
         BalanceReport balance = BalanceView.read(cluster.dureAdmin());
         Map<Integer, String> states = balance.brokers();
+        List<Integer> voters = voters(admin);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
           terminalOutput.line(
@@ -69,20 +73,33 @@ public final class BrokerCommand {
                   states.entrySet().stream()
                       .map(e ->
                           object(
-                              "id", e.getKey(),
-                              "address", broker(view, e.getKey()).map(ClusterView.Broker::address),
-                              "rack", broker(view, e.getKey()).flatMap(ClusterView.Broker::rack),
-                              "leads", view.leaderCount(e.getKey()),
-                              "copies", view.replicaCount(e.getKey()),
-                              "bytes", load(balance, e.getKey()).map(Load::bytes),
-                              "bytesPerSecond", load(balance, e.getKey()).map(Load::bytesPerSecond),
-                              "state", e.getValue()))
+                              "id",
+                              e.getKey(),
+                              "address",
+                              broker(view, e.getKey()).map(ClusterView.Broker::address),
+                              "rack",
+                              broker(view, e.getKey()).flatMap(ClusterView.Broker::rack),
+                              "leads",
+                              view.leaderCount(e.getKey()),
+                              "copies",
+                              view.replicaCount(e.getKey()),
+                              "bytes",
+                              load(balance, e.getKey()).map(Load::bytes),
+                              "bytesPerSecond",
+                              load(balance, e.getKey()).map(Load::bytesPerSecond),
+                              "state",
+                              e.getValue(),
+                              "voter",
+                              voters.contains(e.getKey())))
                       .toList()));
         } else {
           terminalOutput.table(
               List.of(
                   "BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "DISK", "BYTES IN", "STATE"),
               rows(view, balance));
+          terminalOutput.line(
+              "metadata voters: "
+                  + voters.stream().map(String::valueOf).collect(Collectors.joining(", ")));
         }
         return 0;
       }
@@ -130,6 +147,13 @@ public final class BrokerCommand {
     private static Optional<ClusterView.Broker> broker(ClusterView view, int id) {
       return view.brokers().stream().filter(broker -> broker.id() == id).findFirst();
     }
+  }
+
+  private static List<Integer> voters(Admin admin) throws ExecutionException, InterruptedException {
+    return admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
+        .map(QuorumInfo.ReplicaState::replicaId)
+        .sorted()
+        .toList();
   }
 
   /** The base class of the commands that operate on a single broker. */
@@ -269,8 +293,7 @@ public final class BrokerCommand {
      * could leave the quorum without a majority.
      */
     private boolean isVoter(Admin admin) throws Exception {
-      return admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
-          .anyMatch(voter -> voter.replicaId() == broker);
+      return voters(admin).contains(broker);
     }
 
     private void warnIfTooFewBrokers(

@@ -85,8 +85,8 @@ record StreamsView(
           "unequal partition counts in %s\nTopics that are joined need the same count. Add partitions with %s topic add-partitions, or repartition in the application."
               .formatted(list, DURE);
       case WRONG_PARTITION_COUNTS ->
-          "wrong partition count in internal %s\nThis usually follows the growth of a source. Stop the application. When the group is empty, reset it with kafka-streams-application-reset.sh, and delete its local state. It then reads its input again."
-              .formatted(list);
+          "wrong partition count in internal %s\nThis usually follows the growth of a source. Stop the application. When the group is empty, delete its internal topics and its local state, and run %s group reset --to earliest for it. It then reads its input again."
+              .formatted(list, DURE);
       case MISSING_INTERNAL_TOPICS ->
           "missing internal %s\nThe broker creates them once the other topics are correct. If they stay missing, the application's log has the reason, such as a missing CREATE permission."
               .formatted(list);

@@ -1,6 +1,5 @@
 package io.dure.console.metrics;
 
-import java.util.HashSet;
 import io.dure.base.TopicId;
 import io.dure.console.node.LocalNode.LocalReplica;
 import io.dure.metadata.ClusterImage;
@@ -9,6 +8,7 @@ import io.dure.model.Traffic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +51,9 @@ final class TopicMetrics {
     var size =
         page.labelled(
             "dure_topic_size_bytes", "Size of a topic's replicas on this broker", "topic");
-    selected.stream().filter(Usage::hasReplicas).forEach(it -> size.set(it.topic(), (double) it.sizeBytes()));
+    selected.stream()
+        .filter(Usage::hasReplicas)
+        .forEach(it -> size.set(it.topic(), (double) it.sizeBytes()));
     page.counters(
         "dure_topic_records_appended",
         "Records appended to a topic as leader",

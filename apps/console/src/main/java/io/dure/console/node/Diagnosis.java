@@ -2,6 +2,7 @@ package io.dure.console.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.Feature;
 import io.dure.config.TopicKeys;
 import io.dure.doctor.BackupCheck;
 import io.dure.doctor.Checkup;
@@ -13,6 +14,8 @@ import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reachability;
 import io.dure.memory.MemoryUse;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.model.BackupStatus;
@@ -58,6 +61,9 @@ final class Diagnosis {
     findings.addAll(lag());
     findings.addAll(backup());
     findings.addAll(tiers());
+    if (canFinalize(survey.image())) {
+      findings.add(Finding.of(Code.UPGRADE_NOT_FINALIZED, Severity.LOW));
+    }
     if (survey.mirrors().isEmpty()) {
       findings.add(Finding.of(Code.MIRRORS_UNKNOWN, Severity.MEDIUM));
     }
@@ -66,6 +72,15 @@ final class Diagnosis {
         observations.brokers().size() - observations.nodes().controllerOnly().size(),
         observations.partitions().size(),
         visibleBackup());
+  }
+
+  private static boolean canFinalize(ClusterImage image) {
+    Feature feature = Feature.DURE_VERSION;
+    return !image.brokers().isEmpty()
+        && image.level(feature) < feature.max()
+        && image.brokers().stream()
+            .allMatch(it ->
+                FeatureMismatch.range(it.features(), feature.featureName()).has(feature.max()));
   }
 
   private Optional<BackupStatus> visibleBackup() {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.config.Feature;
 import io.dure.console.FakeNode;
 import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.SampleBackup;
+import io.dure.metadata.BrokerImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.InSyncChanged;
 import io.dure.model.LagProblem;
@@ -52,6 +54,29 @@ class DoctorTest {
 
   private List<Code> codes() {
     return findings().stream().map(Finding::code).toList();
+  }
+
+  @Test
+  void upgradeIsMentionedOnceAllBrokersSupportItAndUntilItIsFinalized() {
+    for (int id = 1; id <= 3; id++) {
+      assertThat(codes()).doesNotContain(Code.UPGRADE_NOT_FINALIZED);
+      BrokerImage old = node.image().broker(NodeId.of(id)).orElseThrow();
+      node.apply(
+          new MetadataRecord.BrokerRegistered(
+              old.node(),
+              old.process(),
+              new Incarnation(10 + id),
+              old.endpoint(),
+              old.rack(),
+              Feature.supported(),
+              false,
+              false));
+    }
+    assertThat(codes()).contains(Code.UPGRADE_NOT_FINALIZED);
+
+    node.apply(new MetadataRecord.FeatureLevelSet("dure.version", Feature.DURE_VERSION.max()));
+
+    assertThat(codes()).doesNotContain(Code.UPGRADE_NOT_FINALIZED);
   }
 
   private Map<String, String> facts(Code code) {

@@ -184,7 +184,7 @@ class ShareSettingChangesTest {
     cluster.configure(new MetadataRecord.FeatureLevelSet("dure.version", 0));
 
     assertDone(set(GROUP, LOCK, "60000", DELIVERIES, "10"));
-    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "dure.version=2");
+    assertInvalid(set(GROUP, LOCK, "60001"), LOCK + " cannot exceed 60000", "upgrade finalize");
     assertInvalid(set(GROUP, DELIVERIES, "11"), DELIVERIES + " cannot exceed 10");
   }
 
@@ -317,7 +317,7 @@ class ShareSettingChangesTest {
   void settingsAreRejectedUntilAnOperatorRaisesTheLevel() {
     assertThat(cluster.image.level(Feature.SHARE_VERSION)).isEqualTo(2);
     assertDone(setLevel(0));
-    String remedy = "upgrade --feature share.version=2";
+    String remedy = "upgrade set-level share.version=2";
 
     assertInvalid(set(GROUP, "share.ordering", "key"), remedy);
     assertInvalid(create("t", Map.of(LATER, "false")), remedy);

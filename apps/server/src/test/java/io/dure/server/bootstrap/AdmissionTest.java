@@ -90,7 +90,7 @@ class AdmissionTest {
         .contains(
             "is at level 1 of group.version",
             "broker 4 at h4:9092 supports no level of this feature")
-        .contains("the same release as the other brokers", "downgrade --feature group.version=0");
+        .contains("the same release as the other brokers", "upgrade set-level group.version=0");
   }
 
   @Test
@@ -103,7 +103,7 @@ class AdmissionTest {
 
     assertThat(rejection(later, earlier).orElseThrow())
         .contains("supports only 30-32")
-        .doesNotContain("kafka-features");
+        .doesNotContain("set-level");
   }
 
   @Test

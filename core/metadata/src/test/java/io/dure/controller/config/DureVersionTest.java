@@ -74,7 +74,7 @@ class DureVersionTest {
     for (String key :
         List.of("max.connections.per.ip", "listener.name.a.max.connection.creation.rate")) {
       assertThat(set(key, "5").toString())
-          .contains(WireError.INVALID_CONFIG.name(), "upgrade --feature dure.version=2");
+          .contains(WireError.INVALID_CONFIG.name(), "upgrade finalize");
     }
     assertThat(cluster.image.level(Feature.DURE_VERSION)).isZero();
 

@@ -1,6 +1,5 @@
 package io.dure.share.api;
 
-import java.util.function.ObjLongConsumer;
 import static io.dure.broker.operation.Permission.group;
 import static io.dure.broker.operation.Permission.topic;
 import static io.dure.security.AclOperation.READ;
@@ -29,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;

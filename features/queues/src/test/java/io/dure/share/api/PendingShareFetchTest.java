@@ -255,5 +255,6 @@ class PendingShareFetchTest extends ShareFetchFixture {
     assertThat(summary(waiting)).containsExactly("0: 0");
     assertThat(waiting.get().throttleTimeMs()).isPositive();
     assertThat(deliveries.calls).endsWith("acquire 0", "abandon 0");
+    assertThat(fetchedBytes.keySet()).extracting(it -> it.index()).containsExactly(3);
   }
 }

@@ -3,7 +3,6 @@ package io.dure.acceptance.combined;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dure.acceptance.Await;
 import io.dure.acceptance.Checks;
-import io.dure.acceptance.Child;
 import io.dure.acceptance.Scenario;
 import io.dure.acceptance.ScenarioContext;
 import io.dure.acceptance.streams.StreamsLoad;
@@ -18,7 +17,6 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.tools.FeatureCommand;
 
 /**
  * Runs an exactly-once Streams application and a key-ordered queue on the tiered topics of a secure
@@ -162,21 +160,12 @@ public final class CombinedScenario implements Scenario {
         awaitProgress();
       }
       primary.awaitHealthy();
-      List<String> arguments =
-          List.of(
-              "--bootstrap-server",
-              primary.bootstrap(),
-              "--command-config",
-              primary.adminFile().toString(),
-              "upgrade",
-              "--feature",
-              "dure.version=2");
-      Child tool =
-          context.register(
-              Child.start(
-                  context.directory(), "features", _ -> {}, FeatureCommand.class, arguments));
-      int status = tool.awaitExit((int) TIMEOUT.toSeconds());
-      checks.check(status == 0, "the upgrade is finalized", tool.errorTail());
+      primary.run("upgrade finalize --yes");
+      JsonNode upgrade = primary.json("upgrade status");
+      checks.check(
+          upgrade.path("stage").asText().equals("finalized"),
+          "the upgrade is finalized",
+          upgrade.toString());
       awaitProgress();
       queue.checkDeliveries();
       retryMs = retryMs(primary);

@@ -1,0 +1,68 @@
+package io.dure.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.cli.cluster.UpgradeState.Stage;
+import io.dure.config.Feature;
+import io.dure.text.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UpgradeStateTest {
+  /**
+   * @param releases those of the brokers 1 to n, with a dash for one that does not respond
+   */
+  private static UpgradeState state(int level, String releases) {
+    List<UpgradeState.Node> nodes = new ArrayList<>();
+    for (String release : releases.split(" ", -1)) {
+      Optional<String> version = Optional.of(release).filter(it -> !it.equals("-"));
+      nodes.add(new UpgradeState.Node(nodes.size() + 1, Optional.empty(), version));
+    }
+    return new UpgradeState(Map.of("dure.version", level), nodes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 0.2.0 0.2.0, FINALIZED, 1, all features of release 0.2.0",
+    "0, 0.2.0 0.2.0, READY, 1, All brokers run 0.2.0",
+    "1, 0.3.0 0.2.0 0.2.0, ROLLING, 2, 'Upgrade brokers 2, 3'",
+    "0, 0.1 0.2.0 -, ROLLING, 1, Upgrade broker 1",
+    "1, 0.3.0 0.3.1 -, UNKNOWN, 2, release of broker 3 is unknown",
+    "1, 0.2.0 -, UNKNOWN, 1, release of broker 2 is unknown",
+    "1, 0.3.0 0.3.0, READY, 2, upgrade finalize",
+    "2, 0.3.0 -, FINALIZED, 2, all features of release 0.3.0"
+  })
+  void stageFollowsFromTheReleasesAndTheLevel(
+      int level, String releases, Stage stage, int target, String summary) {
+    UpgradeState state = state(level, releases);
+
+    assertThat(state.stage()).isEqualTo(stage);
+    assertThat(state.target()).isEqualTo(target);
+    assertThat(state.summary()).contains(summary);
+  }
+
+  @Test
+  void skippedLevelIsEnabledToo() {
+    assertThat(state(0, "0.3.0").enables())
+        .containsAll(state(0, "0.2.0").enables())
+        .containsAll(state(1, "0.3.0").enables());
+    assertThat(state(1, "0.3.0").enables()).isNotEmpty().noneMatch(it -> it.contains("streams"));
+  }
+
+  @Test
+  void laterReleaseNeedsItsOwnCommand() {
+    assertThatThrownBy(state(2, "0.3.0 0.10.0")::requireKnownReleases)
+        .hasMessageContaining("broker 2 runs release 0.10.0");
+  }
+
+  @Test
+  void thisReleaseHasTheHighestLevel() {
+    assertThat(Release.levelOf(Version.TEXT)).isEqualTo(Feature.DURE_VERSION.max());
+  }
+}
