@@ -27,7 +27,7 @@ addWords({
       'Topics that are joined need the same count. Add partitions, or repartition in the application.',
     st_WRONG_PARTITION_COUNTS: 'Internal topics with a wrong partition count',
     sthint_WRONG_PARTITION_COUNTS:
-      'This usually follows the growth of a source. Stop the application. When the group is empty, reset it with kafka-streams-application-reset.sh, and delete its local state. It then reads its input again.',
+      'This usually follows the growth of a source. Stop the application. When the group is empty, delete its internal topics and its local state, and reset its offsets to the earliest. It then reads its input again.',
     st_MISSING_INTERNAL_TOPICS: 'Missing internal topics',
     sthint_MISSING_INTERNAL_TOPICS:
       'The broker creates them once the other topics are correct. If they stay missing, the log of the application has the reason, such as a missing CREATE permission.',
@@ -53,7 +53,7 @@ addWords({
       '조인하는 토픽은 파티션 수가 같아야 합니다. 파티션을 추가하거나 애플리케이션에서 리파티션하세요.',
     st_WRONG_PARTITION_COUNTS: '파티션 수가 잘못된 내부 토픽',
     sthint_WRONG_PARTITION_COUNTS:
-      '주로 소스 토픽의 파티션을 늘린 뒤에 발생합니다. 애플리케이션을 중지하고 그룹이 비면 kafka-streams-application-reset.sh로 초기화한 다음 로컬 상태를 삭제하세요. 그러면 입력을 처음부터 다시 읽습니다.',
+      '주로 소스 토픽의 파티션을 늘린 뒤에 발생합니다. 애플리케이션을 중지하고 그룹이 비면 내부 토픽과 로컬 상태를 삭제한 다음 오프셋을 처음으로 재설정하세요. 그러면 입력을 처음부터 다시 읽습니다.',
     st_MISSING_INTERNAL_TOPICS: '내부 토픽 없음',
     sthint_MISSING_INTERNAL_TOPICS:
       '다른 토픽에 문제가 없으면 브로커가 생성합니다. 계속 생성되지 않으면 애플리케이션 로그에서 CREATE 권한 부족 등의 원인을 확인하세요.',
