@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import io.dure.base.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -9,11 +10,13 @@ import java.util.List;
  * An accepted socket.
  *
  * @param sockets the event loop that owns it
+ * @param arrivedAt the address of this broker that the client connected to
  * @param rates the rates against which the connection must still be counted if it is from a client
  */
 public record Accepted(
     SocketChannel socket,
     SocketLoop sockets,
+    Endpoint arrivedAt,
     InboundConnections inbound,
     ListenerSecurity security,
     ConnectionSlots.Slot slot,
@@ -23,7 +26,7 @@ public record Accepted(
    * clients.
    */
   public Accepted inPlaintext() {
-    return new Accepted(socket, sockets, inbound, security.plaintext(), slot, rates);
+    return new Accepted(socket, sockets, arrivedAt, inbound, security.plaintext(), slot, rates);
   }
 
   public InetSocketAddress remote() throws IOException {

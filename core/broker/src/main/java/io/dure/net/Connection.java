@@ -1,6 +1,5 @@
 package io.dure.net;
 
-import io.dure.base.Endpoint;
 import io.dure.net.listener.IncomingHandshake;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TrustWatch;
@@ -97,8 +96,6 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
     this.sockets = accepted.sockets();
     this.inbound = accepted.inbound();
     this.remote = accepted.remote();
-    var local = (InetSocketAddress) accepted.socket().getLocalAddress();
-    var arrivedAt = new Endpoint(local.getAddress().getHostAddress(), local.getPort());
     this.lastTrafficMs = inbound.nowMs();
     this.transport =
         transport.apply(sockets.register(accepted.socket(), SelectionKey.OP_READ, this));
@@ -119,7 +116,8 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
         new InboundFrames(this.transport, sockets, this, ClientAdmission.firstLimits(accepted));
     this.admission = new ClientAdmission(accepted, remote.getAddress(), frames, () -> close(""));
     this.requests =
-        new RequestPipeline(remote, arrivedAt, sockets, inbound, unsent, this::afterResponses);
+        new RequestPipeline(
+            remote, accepted.arrivedAt(), sockets, inbound, unsent, this::afterResponses);
     sockets.traffic().connected(1);
   }
 

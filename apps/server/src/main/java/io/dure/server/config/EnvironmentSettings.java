@@ -26,6 +26,12 @@ public final class EnvironmentSettings {
    */
   public static final String READY_FILE = "DURE_READY_FILE";
 
+  /**
+   * The variable that lists the addresses and networks from which connections through a published
+   * port arrive.
+   */
+  public static final String LOCALHOST_CLIENTS = "DURE_LOCALHOST_CLIENTS";
+
   private static final String DURE_PREFIX = "DURE_";
   private static final String KAFKA = "KAFKA_";
   private static final String BITNAMI = "KAFKA_CFG_";
@@ -43,6 +49,7 @@ public final class EnvironmentSettings {
           "DURE_LAUNCHER",
           "DURE_PROFILE",
           ImageVariables.ROOT,
+          LOCALHOST_CLIENTS,
           READY_FILE,
           "KAFKA_DEBUG",
           "KAFKA_ENABLE_KRAFT",

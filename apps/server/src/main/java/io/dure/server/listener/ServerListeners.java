@@ -40,6 +40,7 @@ public final class ServerListeners {
   private final List<ListenerSecurity> securities = new ArrayList<>();
   private final BrokerSecurity brokers;
   private final UserPasswords passwords;
+  private final LocalhostClients localhostClients;
 
   /** TLS contexts by settings, shared among listeners with the same settings. */
   private final Map<TlsSettings, Tls> interBrokerTls = new HashMap<>();
@@ -58,6 +59,7 @@ public final class ServerListeners {
   public ServerListeners(Config config, NodeUsers users, Clock clock) throws ConfigException {
     this.config = config;
     configs = config.listeners();
+    localhostClients = LocalhostClients.of(config, System.getenv());
     for (ListenerConfig each : configs) {
       securities.add(security(each, users, clock, securities.isEmpty()));
     }
@@ -186,6 +188,9 @@ public final class ServerListeners {
             ("cannot listen on %s: %s; choose another address with --listen, or stop the"
                     + " process that is using it")
                 .formatted(address, e.getMessage()));
+      }
+      if (AdvertisedAddress.followsClient(configs.get(i))) {
+        open.getLast().setLocalhostClients(localhostClients::contains);
       }
     }
     limits = Optional.of(new ClientLimits(config, open));

@@ -20,6 +20,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class Listener implements SocketLoop.Channel {
   private final InboundConnections inboundConnections;
   private final ListenerSecurity security;
   private volatile List<ConnectionRate> rates = List.of();
+  private volatile Predicate<InetAddress> localhostClients = _ -> false;
   private int next;
   private boolean acceptFailing;
 
@@ -114,6 +116,11 @@ public final class Listener implements SocketLoop.Channel {
   /** Sets the rates that new client connections of this listener are counted against. */
   public void setRates(List<ConnectionRate> limits) {
     rates = List.copyOf(limits);
+  }
+
+  /** Sets the clients that connect to {@code localhost}, from where a proxy forwards them here. */
+  public void setLocalhostClients(Predicate<InetAddress> clients) {
+    localhostClients = clients;
   }
 
   /** Disconnects the clients of all listeners, even if their event loops are blocked. */
@@ -206,7 +213,9 @@ public final class Listener implements SocketLoop.Channel {
       socket.configureBlocking(false);
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      var accepted = new Accepted(socket, sockets, inboundConnections, security, slot, uncounted);
+      var accepted =
+          new Accepted(
+              socket, sockets, arrivedAt(socket), inboundConnections, security, slot, uncounted);
       if (security.tls().isPresent()) {
         IncomingHandshake.adopt(accepted, security.tls().get());
       } else {
@@ -216,6 +225,13 @@ public final class Listener implements SocketLoop.Channel {
       log.debug("a connection was closed before it could be set up", e);
       abandon(socket, slot);
     }
+  }
+
+  private Endpoint arrivedAt(SocketChannel socket) throws IOException {
+    var local = (InetSocketAddress) socket.getLocalAddress();
+    boolean isForwarded = localhostClients.test(socket.socket().getInetAddress());
+    return new Endpoint(
+        isForwarded ? "localhost" : local.getAddress().getHostAddress(), local.getPort());
   }
 
   /** Ends the stream for both sides. The owner of the socket then closes it. */
