@@ -5,9 +5,15 @@ import io.dure.config.ConfigException;
 import io.dure.server.config.Arguments;
 import io.dure.server.config.Config;
 import io.dure.server.config.SecureSettings;
+import io.dure.server.config.UnusedVolumes;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -29,6 +35,8 @@ public final class Main {
    */
   private static final String DNS_STALE_TTL_SECONDS = "3600";
 
+  private static final Pattern READY = Pattern.compile("^ready node=(\\d+)");
+
   private Main() {}
 
   public static void main(String[] args) throws InterruptedException {
@@ -43,11 +51,17 @@ public final class Main {
     }
     LogSetup.toStandardError();
     try {
-      Config config =
-          Config.of(
-              SecureSettings.complete(
-                  Arguments.settings(arguments, System.getenv()), System.getenv()));
-      new Server(config, ReadyFile.writer(config, System.getenv()).andThen(Main::print)).run();
+      Map<String, String> variables = System.getenv();
+      Map<String, String> settings =
+          SecureSettings.complete(Arguments.settings(arguments, variables), variables);
+      Config config = Config.of(settings);
+      Consumer<String> output = ReadyFile.writer(config, variables).andThen(Main::print);
+      if (UnusedVolumes.isInImage(variables)) {
+        UnusedVolumes.warnings(settings, variables)
+            .forEach(warning -> LoggerFactory.getLogger(Main.class).warn("{}", warning));
+        output = output.andThen(line -> kafkaReadyLine(line).ifPresent(Main::print));
+      }
+      new Server(config, output).run();
     } catch (ConfigException | DiskException e) {
       LogSetup.haltWith(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
@@ -55,6 +69,19 @@ public final class Main {
           .error("fatal error, stopping the broker: the main thread failed", e);
       LogSetup.halt(1); // running event loops would keep the process alive
     }
+  }
+
+  /**
+   * Returns the line that follows the ready line in the container image. It has the phrases of
+   * Kafka's log for which Testcontainers and scripts wait.
+   */
+  private static Optional<String> kafkaReadyLine(String line) {
+    return Optional.of(READY.matcher(line))
+        .filter(Matcher::find)
+        .map(ready ->
+            ("for tools that wait for Kafka's log: Transitioning from RECOVERY to RUNNING;"
+                    + " [KafkaServer id=%s] started (kafka.server.KafkaServer); Kafka Server started")
+                .formatted(ready.group(1)));
   }
 
   /** Prints a line on standard output, after the log lines that precede it. */
