@@ -118,6 +118,7 @@ class ArchitectureTest {
               "mirror",
               "security",
               "config",
+              "container",
               "demo"),
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),

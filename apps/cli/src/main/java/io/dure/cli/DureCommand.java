@@ -9,6 +9,7 @@ import io.dure.cli.cluster.StatusCommand;
 import io.dure.cli.cluster.UpgradeCommand;
 import io.dure.cli.config.ConfigCommand;
 import io.dure.cli.config.QuotaCommand;
+import io.dure.cli.container.KubernetesCommand;
 import io.dure.cli.demo.DemoCommand;
 import io.dure.cli.group.GroupCommand;
 import io.dure.cli.group.TransactionCommand;
@@ -73,6 +74,8 @@ public final class DureCommand {
     COMMANDS.put("profile", ProfileCommand.class);
     COMMANDS.put("recover-metadata", RecoverMetadataCommand.class);
     COMMANDS.put("exercise", WarmUpCommand.class);
+    COMMANDS.put("kafka-tool", KafkaToolCommand.class);
+    COMMANDS.put("kubernetes", KubernetesCommand.class);
     COMMANDS.put("completion", CompletionCommand.class);
     COMMANDS.put("version", VersionCommand.class);
     COMMANDS.put("help", CommandLine.HelpCommand.class);
