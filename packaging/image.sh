@@ -1,8 +1,12 @@
+# shellcheck shell=bash
 # Builds the container image without a container engine, as an archive for docker load, podman load or skopeo.
 # Sourced by packaging/build.
 
-# The system packages that the Java runtime requires, plus a shell for the entry point.
-readonly IMAGE_SYSTEM=(libc6 busybox-static)
+# The system packages that the Java runtime requires, and the programs that init containers and health checks use.
+readonly IMAGE_SYSTEM=(libc6 libc-bin busybox-static bash libtinfo6 netcat-openbsd libbsd0 libmd0)
+
+# The directories that the broker's user owns. A new volume inherits the owner of its mount point.
+readonly IMAGE_WRITABLE=(var/lib/dure var/lib/kafka bitnami kafka tmp/kafka-logs tmp/kraft-combined-logs etc/confluent/docker)
 
 # The broker's user ID. It is numeric so that Kubernetes can verify that it is not root.
 readonly IMAGE_USER=1000
@@ -10,17 +14,20 @@ readonly IMAGE_USER=1000
 # make_image FILE
 make_image() {
   local work base program blobs
-  command -v dpkg-deb > /dev/null && command -v apt-get > /dev/null \
-    || die 'the image must be built on Debian or Ubuntu, whose packages provide its system libraries'
+  if ! command -v dpkg-deb > /dev/null || ! command -v apt-get > /dev/null; then
+    die 'the image must be built on Debian or Ubuntu, whose packages provide its system libraries'
+  fi
   work="$(mktemp -d)"
   base="$work/base" program="$work/program" blobs="$work/image/blobs/sha256"
   mkdir -p "$base" "$program/opt" "$program/usr/bin" "$blobs"
   say 'downloading the base system'
   install_base_system "$base" "$work"
+  # shellcheck disable=SC2153 # packaging/build sets PROGRAM
   cp -a "$PROGRAM" "$program/opt/dure"
   ln -s /opt/dure/bin/dure "$program/usr/bin/dure"
-  cp "$ROOT"/packaging/image/{entrypoint,healthy,kafka-probe} "$program/opt/dure/bin/"
+  cp "$ROOT"/packaging/image/{entrypoint,healthy,kafka-tool} "$program/opt/dure/bin/"
   link_kafka_tools "$program"
+  add_start_scripts "$base"
   chmod 755 "$program"/opt/dure/bin/*
   mkdir -p "$program/etc/dure"
   cp "$ROOT/packaging/image/dure.properties" "$program/etc/dure/"
@@ -31,15 +38,37 @@ make_image() {
   rm -rf "$work"
 }
 
-# link_kafka_tools DIRECTORY: links the tools that health checks call at the same paths as in Kafka images.
+# link_kafka_tools DIRECTORY: links Kafka's tools at the same paths as in Kafka images.
 link_kafka_tools() {
-  local tool path
+  local tools tool path
   mkdir -p "$1/opt/kafka/bin" "$1/opt/bitnami/kafka/bin"
-  for tool in kafka-topics kafka-broker-api-versions; do
+  tools="$("$PROGRAM/bin/dure" kafka-tool)"
+  for tool in $tools; do
     for path in "usr/bin/$tool" {usr,opt/kafka,opt/bitnami/kafka}"/bin/$tool.sh"; do
-      ln -s /opt/dure/bin/kafka-probe "$1/$path"
+      ln -s /opt/dure/bin/kafka-tool "$1/$path"
     done
   done
+}
+
+# add_start_scripts DIRECTORY: adds the scripts with which Testcontainers and custom commands start the broker of a
+# Kafka image. Testcontainers edits those of Confluent's image, and appends calls of kafka-storage to configure.
+add_start_scripts() {
+  local confluent=etc/confluent/docker path
+  mkdir -p "$1"/{"$confluent",etc/kafka/docker,etc/kafka/secrets,opt/bitnami/scripts/kafka}
+  for path in etc/kafka/docker/run "$confluent/launch" opt/bitnami/scripts/kafka/run.sh usr/bin/start-kafka.sh; do
+    write_script "$1/$path" 'exec /opt/dure/bin/entrypoint start'
+  done
+  write_script "$1/$confluent/run" "/$confluent/configure && exec /$confluent/launch"
+  for path in bash-config configure ensure; do
+    write_script "$1/$confluent/$path" '# Dure needs no preparation.'
+  done
+  install -m 755 "$ROOT/packaging/image/zookeeper-server-start" "$1/usr/bin/"
+}
+
+# write_script FILE LINE
+write_script() {
+  printf '#!/bin/sh\n%s\n' "$2" > "$1"
+  chmod 755 "$1"
 }
 
 fetch_packages() {
@@ -48,19 +77,26 @@ fetch_packages() {
 
 # install_base_system DIRECTORY WORK
 install_base_system() {
-  local directory="$1" package
+  local directory="$1" package name
   mkdir -p "$2/debs"
   (cd "$2/debs" && { fetch_packages || { apt-get -q update && fetch_packages; }; }) > /dev/null 2>&1 \
     || die 'apt-get could not download the system libraries'
   for package in "$2"/debs/*.deb; do
     dpkg-deb -x "$package" "$directory"
   done
-  rm -rf "$directory/usr/share/man" "$directory/usr/share/lintian" "$directory"/usr/lib/*-linux-gnu/gconv
-  mkdir -p "$directory"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka,kafka}
+  rm -rf "$directory"/usr/share/{man,lintian,locale,info,menu} "$directory"/usr/lib/*-linux-gnu/gconv "$directory"/etc/skel
+  find "$directory/usr/share/doc" -type f ! -name copyright -delete
+  mkdir -p "$directory"/{etc,proc,sys,dev,opt,usr/bin,usr/sbin,var/lib/dure,var/lib/kafka/data,bitnami/kafka/data,kafka} \
+    "$directory"/tmp/{kafka-logs,kraft-combined-logs}
   [[ -x "$directory/bin/busybox" ]] || die 'the busybox package does not contain /bin/busybox'
-  local name
-  for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail rm nc hostname awk cut tr nproc; do
-    ln -sf busybox "$directory/bin/$name"
+  # BusyBox's shell would prefer its own nc, which lacks the option -z that health checks use.
+  ln -s bash "$directory/bin/sh"
+  ln -s nc.openbsd "$directory/bin/nc"
+  for name in $("$directory/bin/busybox" --list); do
+    [[ -e "$directory/bin/$name" ]] || ln -s busybox "$directory/bin/$name"
+  done
+  for name in env sh bash; do
+    ln -s "/bin/$name" "$directory/usr/bin/$name"
   done
   printf 'root:x:0:0:root:/:/bin/sh\ndure:x:%d:%d:dure:/var/lib/dure:/bin/sh\n' "$IMAGE_USER" "$IMAGE_USER" > "$directory/etc/passwd"
   printf 'root:x:0:\ndure:x:%d:\n' "$IMAGE_USER" > "$directory/etc/group"
@@ -68,18 +104,16 @@ install_base_system() {
   chmod 1777 "$directory/tmp"
 }
 
-# layer DIRECTORY BLOBS: packs a layer and prints "DIGEST SIZE DIFF-ID". The data directories are owned by the
-# broker's user.
+# layer DIRECTORY BLOBS: packs a layer and prints "DIGEST SIZE DIFF-ID". The writable directories also belong to
+# group 0, of which a user ID that the platform assigns is a member.
 layer() {
   local file diff digest
   file="$(mktemp -p "$2")"
-  {
-    tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$BUILD_TIMESTAMP" --exclude=./var/lib/dure --exclude=./var/lib/kafka \
-      --exclude=./bitnami --exclude=./kafka -C "$1" .
-  } > "$file.tar"
+  tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$BUILD_TIMESTAMP" "${IMAGE_WRITABLE[@]/#/--exclude=./}" \
+    -f "$file.tar" -C "$1" .
   if [[ -d "$1/bitnami" ]]; then
-    tar -r --owner="$IMAGE_USER" --group="$IMAGE_USER" --numeric-owner --sort=name "--mtime=$BUILD_TIMESTAMP" -f "$file.tar" -C "$1" \
-      ./var/lib/dure ./var/lib/kafka ./bitnami ./kafka
+    tar -r --owner="$IMAGE_USER" --group=0 --mode=g=u --numeric-owner --sort=name "--mtime=$BUILD_TIMESTAMP" \
+      -f "$file.tar" -C "$1" "${IMAGE_WRITABLE[@]/#/./}"
   fi
   diff="$(sha256sum < "$file.tar" | cut -d' ' -f1)"
   gzip -n -9 < "$file.tar" > "$file"

@@ -58,11 +58,11 @@ final class CorpusContainer {
   }
 
   private void installImage() throws IOException {
-    for (String script : List.of("entrypoint", "healthy", "kafka-probe")) {
+    for (String script : List.of("entrypoint", "healthy", "kafka-tool")) {
       executable("/opt/dure/bin/" + script, Files.readString(IMAGE.resolve(script)));
     }
     for (String tool : List.of("kafka-topics", "kafka-topics.sh", "kafka-broker-api-versions")) {
-      Files.createSymbolicLink(path("/opt/dure/bin/" + tool), Path.of("kafka-probe"));
+      Files.createSymbolicLink(path("/opt/dure/bin/" + tool), Path.of("kafka-tool"));
     }
     executable(
         "/opt/dure/bin/dure",
@@ -91,6 +91,9 @@ final class CorpusContainer {
         service.all("volume").stream()
             .map(volume -> "90 80 8:1 /volumes/data " + volume + " rw - ext4 /dev/sda1 rw\n")
             .collect(Collectors.joining()));
+    for (String volume : service.all("volume")) {
+      Files.createDirectories(path(volume));
+    }
     Files.createDirectories(path("/tmp"));
     Files.createDirectories(path("/var/lib/dure"));
   }
