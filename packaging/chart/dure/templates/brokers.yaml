@@ -1,3 +1,5 @@
+{{- $values := include "dure.values" . | fromYaml }}
+{{- $external := $values.externalAccess }}
 {{- $domain := printf "%s.svc" .Release.Namespace }}
 {{- $founders := int .Values.founders }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
@@ -29,22 +31,38 @@ spec:
     matchLabels: *labels
   template:
     metadata:
-      labels: *labels
+      labels:
+        {{- merge (include "dure.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      {{- /* kubectl would otherwise print a notice of the init container with every command. */}}
+      {{- $annotations := dict "kubectl.kubernetes.io/default-container" "broker" }}
+      {{- if $values.metrics.annotations }}
+      {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9080" "prometheus.io/path" "/metrics" "prometheus.io/scheme" (lower $scheme)) }}
+      {{- end }}
+      annotations:
+        {{- mergeOverwrite $annotations (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       enableServiceLinks: false
-      automountServiceAccountToken: false
+      {{- with $values.account }}
+      serviceAccountName: {{ . }}
+      {{- end }}
+      automountServiceAccountToken: {{ $values.serviceAccount.automountToken | default false }}
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ if kindIs "string" . }}{{ . }}{{ else }}{{ .name }}{{ end }}
+        {{- end }}
+      {{- end }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . }}
+      {{- end }}
       # On shutdown the broker transfers its partition leaderships, which takes up to five seconds.
       terminationGracePeriodSeconds: 60
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        # Otherwise every start would change the owner of every file.
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "dure.podSecurityContext" . | nindent 8 }}
       affinity:
+        {{- with .Values.affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -52,10 +70,48 @@ spec:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: *labels
+        {{- end }}
+      {{- if $values.racks.enabled }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: {{ $values.racks.nodeLabel }}
+          whenUnsatisfiable: {{ $values.racks.whenUnsatisfiable }}
+          labelSelector:
+            matchLabels: *labels
+      {{- end }}
+      {{- if $values.readsApi }}
+      initContainers:
+        # Only this container receives the token of the service account.
+        - name: discover
+          {{- include "dure.image" . | nindent 10 }}
+          command:
+            - sh
+            - -ec
+            - |
+              {{- if $values.racks.enabled }}
+              dure kubernetes node-label "$NODE_NAME" {{ squote $values.racks.nodeLabel }} > /tmp/rack
+              {{- end }}
+              {{- if $values.readsServices }}
+              dure kubernetes load-balancer {{ .Release.Namespace }} "$HOSTNAME-external" > /tmp/external-host
+              {{- end }}
+          env:
+            - name: NODE_NAME
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            {{- include "dure.containerSecurityContext" . | nindent 12 }}
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+            - name: api-access
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+      {{- end }}
       containers:
         - name: broker
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "dure.image" . | nindent 10 }}
           command:
             - sh
             - -c
@@ -67,6 +123,25 @@ spec:
               else
                 export DURE_JOIN="$MEMBERS"
               fi
+              {{- if $values.racks.enabled }}
+              export DURE_BROKER_RACK="$(cat /tmp/rack)"
+              {{- end }}
+              {{- if $external.enabled }}
+              {{- $protocol := empty .Values.secure | ternary "PLAINTEXT" "SASL_SSL" }}
+              {{- if $external.host }}
+              host="{{ replace "{ordinal}" "${ordinal}" $external.host }}"
+              {{- else if $values.readsServices }}
+              host="$(cat /tmp/external-host)"
+              {{- else }}
+              host="$NODE_ADDRESS"
+              {{- end }}
+              case "$host" in *:*) host="[$host]" ;; esac
+              port={{ if eq $external.type "NodePort" }}"$(({{ $external.firstNodePort }} + ordinal))"{{ else }}{{ $external.port }}{{ end }}
+              # The first listener keeps its name, so that external access can be enabled in a running cluster.
+              export DURE_LISTENERS={{ $protocol }}://0.0.0.0:9092,EXTERNAL://0.0.0.0:9094
+              export DURE_ADVERTISED_LISTENERS="{{ $protocol }}://$DURE_ADVERTISED_LISTENERS,EXTERNAL://$host:$port"
+              export DURE_LISTENER_SECURITY_PROTOCOL_MAP=EXTERNAL:{{ $protocol }}
+              {{- end }}
               # An -Xmx in DURE_JVM_OPTS overrides this.
               [ -n "${KAFKA_HEAP_OPTS:-}" ] || export DURE_JVM_OPTS="-XX:MaxRAMPercentage={{ .Values.heapPercent | default 40 }} ${DURE_JVM_OPTS:-}"
               {{- if .Values.secure }}
@@ -81,7 +156,8 @@ spec:
                 cat /etc/dure-security/ca.key > "$authority/ca.key"
               ) fi
               {{- end }}
-              exec /opt/dure/bin/entrypoint start "$@"
+              # Without this default, a further volume at one of Kafka's paths would become the data directory.
+              exec /opt/dure/bin/entrypoint start --default log.dirs=/var/lib/dure/data "$@"
             - broker
           args:
             {{- range $key, $value := .Values.settings }}
@@ -95,14 +171,30 @@ spec:
                 {{- range $i := until $founders }}
                 {{- if $i }},{{ end }}{{ $.Release.Name }}-{{ $i }}.{{ $domain }}:9092
                 {{- end }}"
+            {{- if $external.enabled }}
+            - name: NODE_ADDRESS
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- end }}
+            {{- if $values.ingress.enabled }}
+            - name: DURE_CONSOLE_PUBLIC_URLS
+              value: {{ include "dure.consoleUrl" . | quote }}
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - name: kafka
               containerPort: 9092
             - name: console
               containerPort: 9080
+            {{- if $external.enabled }}
+            - name: external
+              containerPort: 9094
+            {{- end }}
           readinessProbe:
             httpGet:
               path: /health/ready
@@ -121,10 +213,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- include "dure.containerSecurityContext" . | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /var/lib/dure
@@ -135,6 +224,9 @@ spec:
               mountPath: /etc/dure-security
               readOnly: true
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         {{- if .Values.secure }}
         - name: security
@@ -143,6 +235,16 @@ spec:
         {{- end }}
         - name: tmp
           emptyDir: {}
+        {{- if $values.readsApi }}
+        - name: api-access
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}

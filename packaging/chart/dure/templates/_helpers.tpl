@@ -1,0 +1,55 @@
+{{- define "dure.labels" -}}
+app.kubernetes.io/name: dure
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}
+
+{{- /*
+The defaults of the sections that release 0.2.0 did not have. They repeat values.yaml, which helm upgrade
+--reuse-values does not read.
+*/}}
+{{- define "dure.defaults" -}}
+serviceAccount: {}
+racks: {nodeLabel: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}
+externalAccess: {type: NodePort, port: 9094, firstNodePort: 30094}
+ingress: {path: /}
+metrics: {podMonitor: {}}
+{{- end }}
+
+{{- /* The values with those defaults, and with the conclusions that several templates need. */}}
+{{- define "dure.values" -}}
+{{- $values := mergeOverwrite (include "dure.defaults" . | fromYaml) (deepCopy .Values) }}
+{{- $external := $values.externalAccess }}
+{{- $readsServices := and $external.enabled (eq $external.type "LoadBalancer") (not $external.host) }}
+{{- $readsApi := or $values.racks.enabled $readsServices }}
+{{- $createsAccount := or $values.serviceAccount.create (and $readsApi (not $values.serviceAccount.name)) }}
+{{- $_ := set $values "readsServices" $readsServices }}
+{{- $_ = set $values "readsApi" $readsApi }}
+{{- $_ = set $values "createsAccount" $createsAccount }}
+{{- $_ = set $values "account" (or $values.serviceAccount.name (and $createsAccount .Release.Name)) }}
+{{- toYaml $values }}
+{{- end }}
+
+{{- define "dure.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}
+
+{{- /* Both security contexts satisfy the restricted pod security standard, unless the values override them. */}}
+{{- define "dure.podSecurityContext" -}}
+{{- /* Without OnRootMismatch, every start would change the owner of every file. */}}
+{{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not .Values.platformAssignsUser }}
+{{- $context = merge $context (dict "runAsUser" 1000 "runAsGroup" 1000 "fsGroup" 1000) }}
+{{- end }}
+{{- mergeOverwrite $context (.Values.podSecurityContext | default dict) | toYaml }}
+{{- end }}
+
+{{- define "dure.containerSecurityContext" -}}
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+{{- mergeOverwrite $context (.Values.containerSecurityContext | default dict) | toYaml }}
+{{- end }}
+
+{{- define "dure.consoleUrl" -}}
+{{- $ingress := (include "dure.values" . | fromYaml).ingress }}
+{{- printf "%s://%s%s/" (empty $ingress.tlsSecret | and (not $ingress.https) | ternary "http" "https") $ingress.host (trimSuffix "/" $ingress.path) }}
+{{- end }}

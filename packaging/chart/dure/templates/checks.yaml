@@ -1,0 +1,40 @@
+{{- /* Rejects the combinations of values that values.schema.json cannot explain well. */}}
+{{- $values := include "dure.values" . | fromYaml }}
+{{- $settings := .Values.settings | default dict }}
+{{- $external := $values.externalAccess }}
+{{- range $key, $value := $settings }}
+{{- if kindIs "map" $value }}
+{{- fail (printf "settings.%s is a map; with --set, escape the dots of a setting, as in --set 'settings.num\\.partitions=6'" $key) }}
+{{- end }}
+{{- end }}
+{{- if and $values.racks.enabled (hasKey $settings "broker.rack") }}
+{{- fail "racks.enabled=true sets broker.rack for each broker; remove it from settings" }}
+{{- end }}
+{{- if $external.enabled }}
+{{- range list "listeners" "advertised.listeners" "listener.security.protocol.map" }}
+{{- if hasKey $settings . }}
+{{- fail (printf "externalAccess.enabled=true sets %s for each broker; remove it from settings" .) }}
+{{- end }}
+{{- end }}
+{{- if eq $external.type "LoadBalancer" }}
+{{- if and $external.host (not (contains "{ordinal}" $external.host)) }}
+{{- fail "each broker has its own load balancer, so externalAccess.host must contain {ordinal}, as in kafka-{ordinal}.example.com" }}
+{{- end }}
+{{- if not (or .Values.secure $external.sourceRanges) }}
+{{- fail "a load balancer could open this cluster to the Internet without authentication; install with secure=true, or list the clients' networks in externalAccess.sourceRanges" }}
+{{- end }}
+{{- else if $external.sourceRanges }}
+{{- fail "externalAccess.sourceRanges applies only to externalAccess.type=LoadBalancer" }}
+{{- end }}
+{{- end }}
+{{- if and $values.ingress.enabled (not $values.ingress.host) }}
+{{- fail "ingress.enabled=true requires ingress.host, the name by which browsers reach the console" }}
+{{- end }}
+{{- if and $values.serviceAccount.annotations (not $values.createsAccount) }}
+{{- fail "serviceAccount.annotations requires serviceAccount.create=true" }}
+{{- end }}
+{{- if and .Values.secure $values.metrics.podMonitor.enabled (not $values.metrics.podMonitor.basicAuthSecret) }}
+{{- if ne (get $settings "console.metrics.login" | toString) "false" }}
+{{- fail "the metrics of a secure cluster require a login; set metrics.podMonitor.basicAuthSecret, or the setting console.metrics.login=false" }}
+{{- end }}
+{{- end }}
