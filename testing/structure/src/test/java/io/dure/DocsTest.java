@@ -58,6 +58,11 @@ class DocsTest {
           "Impl",
           "Manager",
           "Util",
+          "ConfluentKafkaContainer",
+          "KafkaContainer",
+          "LoadBalancer",
+          "NodePort",
+          "ServersTransport",
           "KafkaShareConsumer",
           "KafkaStreams.start",
           "admin.env",
@@ -445,7 +450,23 @@ class DocsTest {
     names.addAll(ConsumerConfig.configNames());
     names.addAll(AdminClientConfig.configNames());
     Arrays.stream(ApiKeys.values()).map(api -> api.name).forEach(names::add);
+    names.addAll(chartValues());
     return names;
+  }
+
+  /** Returns the paths of the Helm chart's values, such as {@code ingress.host}. */
+  private static List<String> chartValues() {
+    List<String> paths = new ArrayList<>();
+    List<String> parents = new ArrayList<>();
+    Matcher key =
+        Pattern.compile("(?m)^( *)(\\w+):")
+            .matcher(text(List.of(Path.of("packaging/chart/dure/values.yaml"))));
+    while (key.find()) {
+      parents.subList(key.group(1).length() / 2, parents.size()).clear();
+      parents.add(key.group(2));
+      paths.add(String.join(".", parents));
+    }
+    return paths;
   }
 
   /** Returns the unknown metrics. Prometheus appends a suffix to counter names. */

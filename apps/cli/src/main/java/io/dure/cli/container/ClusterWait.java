@@ -36,9 +36,11 @@ public final class ClusterWait {
 
   public ClusterWait(Translation.Online call) {
     this.call = call;
-    cluster =
-        CommandLine.populateCommand(new Options(), call.connection().toArray(String[]::new))
-            .cluster;
+    var options = new Options();
+    new CommandLine(options)
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .parseArgs(call.connection().toArray(String[]::new));
+    cluster = options.cluster;
     boolean hasTimeout =
         cluster.connection().containsKey(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG);
     Duration timeout =

@@ -120,5 +120,12 @@ class KafkaToolsTest {
 
     assertThat(call.brokers()).isEqualTo(3);
     assertThat(call.timeout()).contains(Duration.ofSeconds(20));
+    assertThat(new ClusterWait(call).timeoutMs()).isEqualTo(20_000);
+  }
+
+  @Test
+  void otherCallsWaitAsLongAsKafkasTools() throws Exception {
+    assertThat(new ClusterWait(online("kafka-topics --list" + SERVER)).timeoutMs())
+        .isEqualTo(60_000);
   }
 }
