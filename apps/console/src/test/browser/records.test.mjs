@@ -272,8 +272,9 @@ async function writing({page, broker, api, sees, check, capture}) {
   await page.locator('#language').selectOption('en');
 
   await broker.dure(['topic', 'create', 'rec-state', '--partitions', '4', '-c', 'cleanup.policy=compact']);
-  await api.post('messages', {topic: 'rec-state', partition: 1, key: 'k', value: 'old'});
-  await api.post('messages', {topic: 'rec-state', partition: 3, key: 'k', value: 'new'});
+  for (const [partition, value] of [[1, 'old'], [3, 'new']]) {
+    await page.request.post(broker.url + '/api/messages', {form: {topic: 'rec-state', partition, key: 'k', value}, headers: {'X-Dure-Console': '1'}});
+  }
   await page.goto(broker.url + '/#/topics/rec-state');
   await page.reload();
   await page.getByRole('button', {name: 'Write a record'}).click();
