@@ -79,7 +79,7 @@ public interface Cluster {
   /** See {@link io.dure.runtime.Node#unresponsiveSinceMs}. */
   OptionalLong unresponsiveSinceMs();
 
-  /** See {@link io.dure.runtime.Node#acknowledgesUnflushed}. */
+  /** Returns true if local replicas of the topic acknowledge records before flushing them. */
   boolean acknowledgesUnflushed(TopicImage topic);
 
   /** Returns the monotonic time in milliseconds, for deadlines. */

@@ -63,12 +63,14 @@ public final class QueueReports {
 
   /** Rejects a change of single records in a mirror's copy, which the next copy would undo. */
   static Optional<Denial> mirrored(ClusterImage image, String topic) {
-    String text =
-        "Topic '%s' is a read-only copy, and its mirror would undo this change. Make the change in the source cluster, or after a promotion or failover.";
     return image
         .topic(topic)
         .filter(it -> image.mirrors().isReadOnly(it.id()))
-        .map(it -> new Denial(WireError.POLICY_VIOLATION, text.formatted(it.name())));
+        .map(it ->
+            new Denial(
+                WireError.POLICY_VIOLATION,
+                "Topic '%s' is a read-only copy, and its mirror would undo this change. Make the change in the source cluster, or after a promotion or failover."
+                    .formatted(it.name())));
   }
 
   /**
