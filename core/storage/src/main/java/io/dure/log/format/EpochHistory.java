@@ -82,6 +82,16 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return new EpochHistory(longer, start, newEnd);
   }
 
+  /** Returns this history with the later offsets of another, which must continue it. */
+  public EpochHistory extendedBy(EpochHistory later) {
+    EpochHistory all = this;
+    for (Entry entry : later.entries) {
+      long entryEnd = later.endOf(entry.epoch()).end();
+      all = entryEnd > all.end ? all.append(entry.epoch(), entryEnd) : all;
+    }
+    return all;
+  }
+
   /**
    * Returns the history after truncating the log to {@code newEnd} (exclusive), or this history if
    * the log is already shorter.

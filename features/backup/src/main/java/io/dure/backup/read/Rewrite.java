@@ -136,11 +136,6 @@ public final class Rewrite {
       throw BackupException.retriable(
           "The leader epoch of offset %d is no longer known.".formatted(start - 1));
     }
-    EpochHistory joined = earlier.truncateTo(start);
-    for (EpochHistory.Entry entry : later.entries()) {
-      long entryEnd = later.endOf(entry.epoch()).end();
-      joined = entryEnd > joined.end() ? joined.append(entry.epoch(), entryEnd) : joined;
-    }
-    return joined;
+    return earlier.truncateTo(start).extendedBy(later);
   }
 }

@@ -86,7 +86,7 @@ record ChunkPlan(
         tip.map(Tip::state)
             .map(it ->
                 new SeriesState(
-                    extended(it.history(), local), it.purgedEnd(), it.bytes(), it.records()))
+                    it.history().extendedBy(local), it.purgedEnd(), it.bytes(), it.records()))
             .orElse(new SeriesState(local, view.purgedEnd(), 0, Optional.of(0L)));
     List<LogView.Extent> extents = view.extents(from, target.end(), chunkBytes, usesIndex);
     if (extents.isEmpty()) {
@@ -109,15 +109,6 @@ record ChunkPlan(
     SeriesState state = tip.state();
     return new SeriesRules.Tip(
         tip.chunk(), state.history().start(), state.purgedEnd(), state.bytes());
-  }
-
-  private static EpochHistory extended(EpochHistory uploaded, EpochHistory local) {
-    EpochHistory all = uploaded;
-    for (EpochHistory.Entry entry : local.entries()) {
-      long end = local.endOf(entry.epoch()).end();
-      all = end > all.end() ? all.append(entry.epoch(), end) : all;
-    }
-    return all;
   }
 
   /** Returns the size of the extents, which may extend beyond the target. */
