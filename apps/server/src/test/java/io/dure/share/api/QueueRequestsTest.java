@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.admin.QueueTotals;
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.operation.Operations;
@@ -232,20 +231,28 @@ class QueueRequestsTest {
             new MirroredTopic(id, "jobs", new UUID(1, 1), EARLIER, phase)));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void deadLetterOfARecordThatWasNotCopiedIsReplaced(boolean isRestored) {
-    PartitionId id = fixture.partition(1);
-    fixture.earlierTopics.put(id, List.of(EARLIER));
-    if (isRestored) {
-      var topic = new RestoredTopic(id.topic(), EARLIER, new UUID(1, 1), 0, List.of(0L, 7L, 0L));
-      cluster.write(new MetadataRecord.TopicRestoredFromBackup(topic));
-    } else {
-      mirror(MirrorPhase.FAILED_OVER);
-      var seal = new CopySeal(1, 0, 7, Optional.empty(), -1, List.of(), 0, true);
-      cluster.write(
-          new MetadataRecord.MirroredPartitionChanged(id, MirroredPartition.INITIAL.with(seal)));
-    }
+  @Test
+  void deadLetterOfARecordThatWasNotCopiedIsReplaced() {
+    mirror(MirrorPhase.FAILED_OVER);
+    var seal = new CopySeal(1, 0, 7, Optional.empty(), -1, List.of(), 0, true);
+    cluster.write(
+        new MetadataRecord.MirroredPartitionChanged(
+            fixture.partition(1), MirroredPartition.INITIAL.with(seal)));
+
+    assertLettersAreReplacedFromOffset7();
+  }
+
+  @Test
+  void deadLetterOfARecordThatWasNotRestoredIsReplaced() {
+    TopicId id = fixture.partition(1).topic();
+    var topic = new RestoredTopic(id, EARLIER, new UUID(1, 1), 0, List.of(0L, 7L, 0L));
+    cluster.write(new MetadataRecord.TopicRestoredFromBackup(topic));
+
+    assertLettersAreReplacedFromOffset7();
+  }
+
+  private void assertLettersAreReplacedFromOffset7() {
+    fixture.earlierTopics.put(fixture.partition(1), List.of(EARLIER));
     leaderResponds(WireError.NONE);
     topicId = Optional.of(EARLIER.toString());
 
