@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class OldRetryTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
-  private final PartitionId partition;
+  private PartitionId partition;
 
   OldRetryTest() {
     client.awaitServing();
@@ -129,6 +129,26 @@ class OldRetryTest {
     client.produceUntilCommitted(partition, "of another producer");
     cluster.runForMs(60_000);
     cluster.kill(client.awaitLeader(partition));
+    assertError(produce(1), WireError.NOT_ENOUGH_REPLICAS);
+    commit(0, 2);
+  }
+
+  @Test
+  void secondBatchDoesNotOvertakeOneThatAnEstablishedLeaderHasRejected() {
+    partition = new PartitionId(client.createTopic("pair", 1, 2), 0);
+    cluster.runForMs(60_000);
+    NodeId leader = client.awaitLeader(partition);
+    List<NodeId> replicas =
+        cluster.node(leader).image().partition(partition).orElseThrow().members();
+    NodeId follower = replicas.stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    cluster.sim(follower).freeze();
+    cluster.runForMs(1_500);
+    Pending<AppendOutcome> first = send(leader, 0);
+    client.awaitResponse(first);
+    assertError(first.get(), WireError.NOT_ENOUGH_REPLICAS);
+    cluster.sim(follower).thaw();
+    cluster.runForMs(500);
+
     assertError(produce(1), WireError.NOT_ENOUGH_REPLICAS);
     commit(0, 2);
   }

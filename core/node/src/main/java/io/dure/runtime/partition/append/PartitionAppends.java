@@ -78,6 +78,7 @@ public final class PartitionAppends {
     }
     if (rejection.isPresent()) {
       services.metrics().countRejection();
+      admission.onRejected(batches);
       Loop.reply(caller, done, rejection.get());
       return;
     }
@@ -85,6 +86,7 @@ public final class PartitionAppends {
       case ProducerVerdict.Accepted _ when !partition.enoughDiskSpace(sizeBytes) -> {
         // This is the Kafka disk error that clients retry, after refreshing their metadata.
         services.metrics().countRejection();
+        admission.onRejected(batches);
         Loop.reply(caller, done, partition.rejected(WireError.KAFKA_STORAGE_ERROR, NO_SPACE));
       }
       case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
@@ -224,6 +226,7 @@ public final class PartitionAppends {
     try {
       info = write(batches, AppendOrigin.LOCAL);
     } catch (DiskException e) {
+      admission.onRejected(batches);
       Loop.reply(caller, done, rejected(e));
       return Optional.empty();
     }

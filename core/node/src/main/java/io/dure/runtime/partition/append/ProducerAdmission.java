@@ -14,9 +14,9 @@ import java.util.function.IntSupplier;
  * Accessed only from one event loop.
  *
  * <p>An unknown producer may start at any sequence number and may have several batches in flight. A
- * later batch must not overtake one that was rejected, either here for lack of memory or by any
- * broker before this one became the leader (KAFKA-15591). After either event, a batch with a
- * nonzero sequence is therefore accepted only as a retry, and only if no lower sequence was seen.
+ * later batch must not overtake one that was rejected, either by this leader or by any broker
+ * before this one became the leader (KAFKA-15591). After either event, a batch with a nonzero
+ * sequence is therefore accepted only as a retry, and only if no lower sequence was seen.
  */
 public final class ProducerAdmission {
   private static final String NO_MEMORY =
@@ -53,6 +53,13 @@ public final class ProducerAdmission {
   /** Called when a replica on this loop becomes the leader of its partition. */
   public void onLeaderChange() {
     orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
+  }
+
+  /** Called when batches are rejected for a reason that may have ended at the producer's next. */
+  void onRejected(ByteBuffer batches) {
+    if (BatchFormat.producerId(batches, batches.position()) != BatchFormat.NO_PRODUCER) {
+      orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
+    }
   }
 
   /**
