@@ -83,7 +83,7 @@ final class Clients {
   KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
     var settings = new HashMap<>(connection);
     settings.putAll(more);
-    settings.put("enable.auto.commit", false);
+    settings.putIfAbsent("enable.auto.commit", false);
     settings.put("auto.offset.reset", "earliest");
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
@@ -157,6 +157,22 @@ final class Clients {
       if (!(e.getCause() instanceof TopicExistsException)) {
         throw e;
       }
+    }
+  }
+
+  /** Creates a topic with one partition, whose first replica leads it. */
+  void createTopic(String topic, List<Integer> replicas)
+      throws ExecutionException, InterruptedException {
+    try (Admin admin = admin()) {
+      admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
+      awaitLeaders(admin, topic);
+    }
+  }
+
+  /** Returns the leader of the metadata log. */
+  int controller() throws ExecutionException, InterruptedException {
+    try (Admin admin = admin()) {
+      return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
   }
 

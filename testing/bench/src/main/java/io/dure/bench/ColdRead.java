@@ -1,7 +1,6 @@
 package io.dure.bench;
 
 import io.dure.bench.ProduceFrames.Shape;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -31,6 +30,7 @@ record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
     String backlog = BACKLOG + "-" + turn;
     String steady = STEADY + "-" + turn;
     loads().produce(backlog, MAX_FILL_SECONDS, backlogBytes, false);
+    Caches.awaitExpiry(cluster);
     var figures = new Figures();
     measure(RECORDS, steady, backlog).values().forEach((k, v) -> figures.put("5000/s: " + k, v));
     measure(BATCHES, steady, backlog).values().forEach((k, v) -> figures.put("50 MB/s: " + k, v));
@@ -40,7 +40,7 @@ record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
   }
 
   private Figures measure(PacedProducer producer, String steady, String backlog) throws Exception {
-    evict();
+    Caches.evictPages(cluster);
     if (awaitWarm) {
       WarmTurn.measure(
           BACKLOG, cluster.pids(), () -> new Figures().latencies(alone(producer, steady)));
@@ -93,15 +93,5 @@ record ColdRead(Cluster cluster, int seconds, boolean awaitWarm) {
 
   private EncodedLoads loads() {
     return new EncodedLoads(cluster.clients(), cluster.pids());
-  }
-
-  /** Drops the brokers' large files from the page cache, which needs no privileges. */
-  private void evict() throws IOException, InterruptedException {
-    Leftovers.sync();
-    var command = new ArrayList<>(List.of("find", cluster.directory().toString(), "-type", "f"));
-    command.addAll(List.of("-size", "+1M", "-exec", "dd", "if={}", "iflag=nocache", "count=0"));
-    command.addAll(List.of("status=none", ";"));
-    new ProcessBuilder(command).inheritIO().start().waitFor();
-    Leftovers.await();
   }
 }

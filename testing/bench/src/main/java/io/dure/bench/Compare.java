@@ -58,7 +58,7 @@ final class Compare implements Callable<Integer> {
       defaultValue =
           "startup,idle,encoded,produce,consume,small,latency,growth,partitions,failover,restart",
       description =
-          "Workloads to run (default: ${DEFAULT-VALUE}). Also available: compressed, which"
+          "Workloads to run (default: ${DEFAULT-VALUE}). Also available: readers, which runs a producer with consumer groups; compressed, which"
               + " produces with each codec; queue and keyed, which measure share groups; backlog, which measures producers during a large read;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
@@ -223,7 +223,13 @@ final class Compare implements Callable<Integer> {
       }
       load(subjects);
       for (Subject subject : subjects) {
-        end(subject);
+        recordMemory(subject);
+      }
+      for (Row row : count > 1 ? wanted(rows().failures()) : List.<Row>of()) {
+        turns(subjects, row);
+      }
+      for (Subject subject : subjects) {
+        restartAll(subject);
       }
       if (isWanted("restart", "restart")) {
         restarts(subjects);
@@ -293,8 +299,15 @@ final class Compare implements Callable<Integer> {
   }
 
   private List<Row> wantedRows() {
-    var rows = new Rows(seconds, mib, backlogMib, brief, tls, () -> turn, () -> floor);
-    return rows.all().stream().filter(row -> isWanted(row.what(), row.name())).toList();
+    return wanted(rows().all());
+  }
+
+  private Rows rows() {
+    return new Rows(seconds, mib, backlogMib, brief, tls, () -> turn, () -> floor);
+  }
+
+  private List<Row> wanted(List<Row> rows) {
+    return rows.stream().filter(row -> isWanted(row.what(), row.name())).toList();
   }
 
   /**
@@ -330,7 +343,7 @@ final class Compare implements Callable<Integer> {
 
   /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */
   private Figures turn(Subject subject, Row row, boolean profiled) throws Exception {
-    if (row.what().equals("produce") && !brief) {
+    if (List.of("produce", "readers").contains(row.what()) && !brief) {
       FreeMemory.prefault();
     }
     Figures figures = profiled ? profile(subject, row) : row.load().run(subject);
@@ -352,19 +365,16 @@ final class Compare implements Callable<Integer> {
     return figures;
   }
 
-  private void end(Subject subject) throws Exception {
+  private void recordMemory(Subject subject) throws Exception {
     Cluster cluster = subject.cluster();
     record(
         subject,
         "after the loads",
         new Figures().put("resident MB each", ProcStat.residentMb(cluster.pids())));
-    var failures = new Failures(cluster);
-    if (isWanted("failover", "leader killed") && cluster.nodes() > 1) {
-      record(subject, "leader killed", failures.failover("failover", Failures.FailureType.KILLED));
-    }
-    if (isWanted("failover", "leader frozen") && cluster.nodes() > 1) {
-      record(subject, "leader frozen", failures.failover("failover", Failures.FailureType.FROZEN));
-    }
+  }
+
+  private void restartAll(Subject subject) throws Exception {
+    Cluster cluster = subject.cluster();
     if (isWanted("startup", "start, after kill -9")) {
       cluster.killAll();
       long againNs = System.nanoTime();

@@ -1,15 +1,18 @@
 package io.dure.bench;
 
+import io.dure.test.BrokerProcess;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 
 /** Measures the effect of broker failures on clients. */
 final class Failures {
   private static final int PER_SECOND = 1_000;
-  private static final int SECONDS = 18;
-  private static final long BEFORE_MS = 3_000;
+  private static final int SECONDS_BEFORE = 2;
+  private static final int MAX_SECONDS = 60;
   private static final int VALUE_BYTES = 64 << 10;
 
   private final Cluster cluster;
@@ -28,59 +31,80 @@ final class Failures {
 
   /**
    * Measures the longest time between two acknowledgements for a default producer while the leader
-   * of a single-partition topic fails.
+   * of a new single-partition topic fails. The broker is in sync again when this method returns.
+   *
+   * @param isController whether that leader is also the controller
    */
-  Figures failover(String topic, FailureType how) throws Exception {
-    clients.createTopic(topic, 1);
-    var gap = new AtomicLong();
-    var lastAckNs = new AtomicLong(System.nanoTime());
-    var errors = new AtomicLong();
-    var acknowledged = new AtomicLong();
-    int victim = clients.leader(topic);
+  Figures failover(String topic, FailureType how, boolean isController) throws Exception {
+    int controller = clients.controller();
+    int victim = isController ? controller : (controller % cluster.nodes()) + 1;
+    clients.createTopic(
+        topic,
+        IntStream.range(0, Math.min(3, cluster.nodes()))
+            .mapToObj(i -> ((victim - 1 + i) % cluster.nodes()) + 1)
+            .toList());
+    var acknowledgements = new Acknowledgements();
     try (var producer = clients.producer(Map.of("acks", "all", "linger.ms", 0))) {
-      Thread failing = Thread.ofPlatform().start(() -> fail(victim, how, gap));
       byte[] value = Workloads.value(100);
-      Workloads.pace(
-          PER_SECOND,
-          SECONDS,
-          (_, _) ->
-              producer.send(
-                  new ProducerRecord<>(topic, value),
-                  (_, failure) -> {
-                    long nowNs = System.nanoTime();
-                    if (failure == null) {
-                      acknowledged.incrementAndGet();
-                      gap.accumulateAndGet(nowNs - lastAckNs.getAndSet(nowNs), Math::max);
-                    } else {
-                      errors.incrementAndGet();
-                    }
-                  }));
+      Workloads.Send send =
+          (_, _) -> producer.send(new ProducerRecord<>(topic, value), acknowledgements);
+      Workloads.pace(PER_SECOND, SECONDS_BEFORE, send);
+      if (clients.leader(topic) != victim || clients.controller() != controller) {
+        throw new IllegalStateException("a leader has changed before the failure");
+      }
+      Workloads.pace(PER_SECOND, 1, send);
+      acknowledgements.reset();
+      BrokerProcess process = cluster.process(victim);
+      Thread failing =
+          Thread.ofPlatform().start(how == FailureType.FROZEN ? process::freeze : process::kill);
+      for (int second = 0;
+          second < MAX_SECONDS && acknowledgements.count() < PER_SECOND / 2;
+          second++) {
+        Workloads.pace(PER_SECOND, 1, send);
+      }
       failing.join();
-      producer.flush();
     } finally {
       if (how == FailureType.FROZEN) {
         cluster.process(victim).thaw();
       } else {
+        cluster.process(victim).kill();
         cluster.start(victim);
       }
     }
-    return new Figures()
-        .put("longest gap ms", gap.get() / 1e6)
-        .put("errors", errors.get())
-        .put("acknowledged", acknowledged.get());
+    clients.awaitReplicas(topic);
+    return acknowledgements.figures();
   }
 
-  private void fail(int victim, FailureType how, AtomicLong gap) {
-    try {
-      Thread.sleep(BEFORE_MS);
-      gap.set(0);
-      if (how == FailureType.FROZEN) {
-        cluster.process(victim).freeze();
-      } else {
-        cluster.process(victim).kill();
+  /** Tracks the longest time between two acknowledgements. */
+  private static final class Acknowledgements implements Callback {
+    private long lastNs = System.nanoTime();
+    private long longestNs;
+    private long count;
+    private long errors;
+
+    @Override
+    public synchronized void onCompletion(RecordMetadata metadata, Exception failure) {
+      if (failure != null) {
+        errors++;
+        return;
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      long nowNs = System.nanoTime();
+      longestNs = Math.max(longestNs, nowNs - lastNs);
+      lastNs = nowNs;
+      count++;
+    }
+
+    synchronized void reset() {
+      longestNs = 0;
+      count = 0;
+    }
+
+    synchronized long count() {
+      return count;
+    }
+
+    synchronized Figures figures() {
+      return new Figures().put("longest gap ms", longestNs / 1e6).put("errors", errors);
     }
   }
 

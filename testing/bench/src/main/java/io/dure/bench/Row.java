@@ -19,7 +19,15 @@ record Row(String what, String name, Step before, Load load, Step after) {
   /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
   boolean isSteady() {
     return List.of(
-            "encoded", "compressed", "small", "latency", "produce", "consume", "queue", "loops")
+            "encoded",
+            "compressed",
+            "small",
+            "latency",
+            "produce",
+            "consume",
+            "readers",
+            "queue",
+            "loops")
         .contains(what);
   }
 }

@@ -1,11 +1,14 @@
 package io.dure.bench;
 
+import io.dure.bench.Failures.FailureType;
 import io.dure.bench.ProduceFrames.Shape;
 import io.dure.bench.Row.Load;
 import io.dure.bench.Row.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -73,6 +76,7 @@ record Rows(
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
     consume(rows, 1_024, "1 KB");
     consume(rows, 100, "100 B");
+    readers(rows);
     rows.add(
         new Row(
             "backlog",
@@ -155,6 +159,45 @@ record Rows(
             && List.of("growth", "encoded", "compressed", "backlog", "first-writes")
                 .contains(row.what()));
     return rows;
+  }
+
+  /** Returns the measurements that stop brokers, and therefore run after all others. */
+  List<Row> failures() {
+    return List.of(
+        failover("leader killed", FailureType.KILLED, false),
+        failover("leader killed that is the controller", FailureType.KILLED, true),
+        failover("leader frozen", FailureType.FROZEN, false));
+  }
+
+  private Row failover(String name, FailureType how, boolean isController) {
+    return new Row(
+        "failover",
+        name,
+        _ -> {},
+        each ->
+            new Failures(each.cluster()).failover("failover-" + turn.getAsInt(), how, isController),
+        each -> each.cluster().clients().deleteTopic("failover-" + turn.getAsInt()));
+  }
+
+  private void readers(List<Row> rows) {
+    Function<Subject, GroupLoads> readers =
+        each -> new GroupLoads(each.cluster(), "readers-" + turn.getAsInt(), seconds);
+    Step delete = each -> each.cluster().clients().deleteTopic(readers.apply(each).topic());
+    BiConsumer<String, Load> add =
+        (name, load) -> rows.add(new Row("readers", name, _ -> {}, load, delete));
+    add.accept("burst, then one group after another", each -> readers.apply(each).afterBurst());
+    for (int groups : new int[] {1, 3}) {
+      String name = groups == 1 ? "producer and 1 group " : "producer and 3 groups ";
+      add.accept(name + "at the tail", each -> readers.apply(each).following(groups, 0));
+      add.accept(name + "10 s behind", each -> readers.apply(each).following(groups, 10_000));
+      rows.add(
+          new Row(
+              "readers",
+              name + "catching up from the disk",
+              each -> readers.apply(each).fillBacklog((mib << 20) / each.replicas()),
+              each -> readers.apply(each).catchingUp(groups),
+              delete));
+    }
   }
 
   private void drain(List<Row> rows, String name, Map<String, Object> settings) {

@@ -1,0 +1,153 @@
+package io.dure.bench;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Measures a default producer of 1 KB records together with the consumer groups that read them.
+ *
+ * @param topic the producer's topic, which also makes the names of the groups unique
+ * @param seconds how long the producer writes
+ */
+record GroupLoads(Cluster cluster, String topic, int seconds) {
+  private static final String BACKLOG = "old-records";
+  private static final byte[] VALUE = Workloads.value(1_024);
+
+  /** Writes a burst, and then lets two groups read it, one after the other. */
+  Figures afterBurst() throws Exception {
+    cluster.clients().createTopic(topic, LoadTopic.PARTITIONS);
+    try (var groups = new Groups(this, topic, 2)) {
+      var figures = new Figures();
+      var meter = new CpuMeter(cluster.pids());
+      long records = produceFor(seconds * 1_000L);
+      addRate(figures, "write", records, meter.read());
+      for (int i = 0; i < 2; i++) {
+        meter = new CpuMeter(cluster.pids());
+        groups.all.get(i).endAt(records);
+        groups.all.get(i).start(0);
+        groups.all.get(i).awaitEnd();
+        addRate(figures, i == 0 ? "first read" : "second read", records, meter.read());
+      }
+      return figures;
+    }
+  }
+
+  private static void addRate(Figures figures, String name, long records, CpuMeter.Usage usage) {
+    figures
+        .put(name + " records/s", records / usage.elapsed())
+        .put(name + " brokers CPU s/GiB", usage.brokers() / Backlog.gib(records));
+  }
+
+  /** Lets groups follow the producer at a distance, and catch up when it stops. */
+  Figures following(int count, long lagMs) throws Exception {
+    cluster.clients().createTopic(topic, LoadTopic.PARTITIONS);
+    try (var groups = new Groups(this, topic, count)) {
+      long diskBytes = ProcStat.diskReadBytes(cluster.pids());
+      var meter = new CpuMeter(cluster.pids());
+      groups.all.forEach(group -> group.start(lagMs));
+      long records = produceFor(lagMs + (seconds * 1_000L));
+      groups.all.forEach(group -> group.endAt(records));
+      groups.awaitEnd();
+      return figures(records, records, count, meter.read(), diskBytes);
+    }
+  }
+
+  /** Writes the topic of {@link #catchingUp}, unless it exists. */
+  void fillBacklog(long bytes) throws Exception {
+    try (Admin admin = cluster.clients().admin()) {
+      if (admin.listTopics().names().get().contains(BACKLOG)) {
+        return;
+      }
+    }
+    new EncodedLoads(cluster.clients(), cluster.pids()).produce(BACKLOG, 3_600, bytes, false);
+    Caches.awaitExpiry(cluster);
+  }
+
+  /** Lets groups read another topic from the disk. The producer writes until they have finished. */
+  Figures catchingUp(int count) throws Exception {
+    cluster.clients().createTopic(topic, LoadTopic.PARTITIONS);
+    long backlog;
+    try (Admin admin = cluster.clients().admin()) {
+      backlog =
+          Backlog.ends(admin, BACKLOG, LoadTopic.PARTITIONS).values().stream()
+              .mapToLong(Long::longValue)
+              .sum();
+    }
+    Caches.evictPages(cluster);
+    try (var groups = new Groups(this, BACKLOG, count)) {
+      long diskBytes = ProcStat.diskReadBytes(cluster.pids());
+      var meter = new CpuMeter(cluster.pids());
+      groups.all.forEach(group -> group.endAt(backlog));
+      groups.all.forEach(group -> group.start(0));
+      long records = produceUntil(() -> groups.all.stream().allMatch(ReadingGroup::hasEnded));
+      groups.awaitEnd();
+      return figures(records, backlog, count, meter.read(), diskBytes);
+    }
+  }
+
+  private Figures figures(
+      long written, long readByEach, int groups, CpuMeter.Usage usage, long diskBytesBefore)
+      throws IOException {
+    long diskBytes = ProcStat.diskReadBytes(cluster.pids()) - diskBytesBefore;
+    return new Figures()
+        .put("written records/s", written / usage.elapsed())
+        .put("read records/s per group", readByEach / usage.elapsed())
+        .put(
+            "brokers CPU s/GiB written and read",
+            usage.brokers() / Backlog.gib(written + (groups * readByEach)))
+        .put("% read from disk", 100.0 * diskBytes / VALUE.length / readByEach);
+  }
+
+  private long produceFor(long ms) throws Exception {
+    long untilNs = System.nanoTime() + (ms * 1_000_000);
+    return produceUntil(() -> System.nanoTime() >= untilNs);
+  }
+
+  /** Writes at full speed, and returns the number of records. Throws if one fails. */
+  private long produceUntil(BooleanSupplier isOver) throws Exception {
+    var failure = new AtomicReference<Exception>();
+    long records = 0;
+    try (var producer = cluster.clients().producer(Map.of())) {
+      for (; records % 100 != 0 || !isOver.getAsBoolean(); records++) {
+        var _ =
+            producer.send(
+                new ProducerRecord<>(topic, VALUE), (_, e) -> failure.compareAndSet(null, e));
+      }
+    }
+    if (failure.get() != null) {
+      throw failure.get();
+    }
+    return records;
+  }
+
+  /** Groups that have their assignments, and have not started reading. */
+  private static final class Groups implements AutoCloseable {
+    private final List<ReadingGroup> all = new ArrayList<>();
+
+    Groups(GroupLoads owner, String topic, int count) throws Exception {
+      for (int i = 0; i < count; i++) {
+        all.add(new ReadingGroup(owner.cluster.clients(), owner.topic + "-" + i, topic));
+      }
+      for (ReadingGroup group : all) {
+        group.awaitAssignment();
+      }
+    }
+
+    void awaitEnd() throws Exception {
+      for (ReadingGroup group : all) {
+        group.awaitEnd();
+      }
+    }
+
+    @Override
+    public void close() {
+      all.forEach(ReadingGroup::close);
+    }
+  }
+}
