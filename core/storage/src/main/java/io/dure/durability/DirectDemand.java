@@ -1,21 +1,15 @@
 package io.dure.durability;
 
-import java.util.OptionalLong;
-
 /**
- * Decides whether a log would benefit from {@link Mode.Direct}: many bytes become durable at a
- * time, and no consumer depends on the page cache. Owned by one {@link Durability}.
+ * Decides whether a log would benefit from {@link Mode.Direct}, because many bytes become durable
+ * at a time. Owned by one {@link Durability}.
  */
 final class DirectDemand {
-  /** A consumer that still lags after this time reads from the device once more. */
-  static final long SUSPENSION_MS = 60_000;
-
   private final DirectLimits limits;
   private long bytes;
   private int rounds;
   private boolean appendedInRound;
   private boolean largeRounds;
-  private OptionalLong suspendedUntilMs = OptionalLong.empty();
 
   DirectDemand(DirectLimits limits) {
     this.limits = limits;
@@ -38,17 +32,7 @@ final class DirectDemand {
     }
   }
 
-  void suspend(long nowMs) {
-    suspendedUntilMs = OptionalLong.of(nowMs + SUSPENSION_MS);
-  }
-
-  void onTick(long nowMs) {
-    if (suspendedUntilMs.orElse(Long.MAX_VALUE) <= nowMs) {
-      suspendedUntilMs = OptionalLong.empty();
-    }
-  }
-
   boolean exists() {
-    return largeRounds && suspendedUntilMs.isEmpty();
+    return largeRounds;
   }
 }

@@ -98,7 +98,6 @@ public final class Durability {
       case DurabilityEvent.Changed _ -> requireFlush();
       case DurabilityEvent.Truncating e -> onTruncating(e.end());
       case DurabilityEvent.DirectRefused _ -> forgetDemand();
-      case DurabilityEvent.ReaderLagged e -> onReaderLagged(e.nowMs());
       case DurabilityEvent.PolicyChanged e -> onPolicyChanged(e.policy());
       case DurabilityEvent.Idle _ -> onIdle();
       case DurabilityEvent.Closed e -> onClosed(e.highWatermark());
@@ -212,14 +211,6 @@ public final class Durability {
     } else if (mode instanceof Mode.Flush && isWorthMarking(conditions)) {
       mode = new Mode.Marking();
       emit(new DurabilityEffect.WriteMark(policy));
-    }
-  }
-
-  /** The page cache is much larger than the memory for direct writes, and can serve this reader. */
-  private void onReaderLagged(long nowMs) {
-    if (mode instanceof Mode.Direct) {
-      demand.orElseThrow().suspend(nowMs);
-      endDirect();
     }
   }
 
@@ -343,9 +334,6 @@ public final class Durability {
   }
 
   private void onTick(DurabilityEvent.Tick tick) {
-    if (demand.isPresent()) {
-      demand.get().onTick(tick.nowMs());
-    }
     if (schedule.isDeferred()) {
       boolean overdue =
           mode instanceof Mode.Memory && schedule.onDeferredTick(tick.nowMs()) >= MEMORY_FLUSH_MS;

@@ -31,9 +31,6 @@ public sealed interface DurabilityEvent {
   /** An append in {@link Mode.Direct} went to the page cache, because no memory was available. */
   record DirectRefused() implements DurabilityEvent {}
 
-  /** A consumer had to read recent records from the device, because they were no longer cached. */
-  record ReaderLagged(long nowMs) implements DurabilityEvent {}
-
   record PolicyChanged(Policy policy) implements DurabilityEvent {}
 
   /** The log has had no append for a long time. */

@@ -206,20 +206,6 @@ class DurabilityTest {
   }
 
   @Test
-  void laggingReaderKeepsTheLogInThePageCacheForAWhile() {
-    openDirect();
-    conditions = new Conditions(true, false, 1, true);
-    assertThat(step(new DurabilityEvent.ReaderLagged(5)))
-        .containsExactly(new DurabilityEffect.EndDirect());
-    flushed();
-    tick(DirectDemand.SUSPENSION_MS, end);
-    rounds(4, 2_000);
-    assertThat(core.mode()).isEqualTo(Mode.FLUSH);
-    tick(DirectDemand.SUSPENSION_MS + 5, end);
-    assertThat(append(2_000)).contains(new DurabilityEffect.BeginDirect());
-  }
-
-  @Test
   void idleLogLeavesDirectMode() {
     openDirect();
     flushed();

@@ -1,7 +1,6 @@
 package io.dure.runtime.host;
 
 import io.dure.base.DiskException;
-import io.dure.durability.DurabilityEvent;
 import io.dure.log.segment.UncachedRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +34,6 @@ public final class DeviceLoads {
     if (range.isEmpty() || !owner.beginWork()) {
       read.run();
       return;
-    }
-    if (range.get().recent()) {
-      owner.durability().on(new DurabilityEvent.ReaderLagged(context.clock().nowMs()));
     }
     context.reads().submit(range.get()::load, context.loop(), endingWork(read));
   }
