@@ -27,8 +27,7 @@ class SizeLimitsTest {
       Map.of(
           "java/io/dure/log/PartitionLog.java", 625,
           "java/io/dure/replication/Replica.java", 590,
-          "java/io/dure/log/segment/Segment.java", 560,
-          "java/io/dure/durability/Durability.java", 505);
+          "java/io/dure/log/segment/Segment.java", 540);
 
   @Test
   void onlyListedFilesExceedTheLineLimit() throws IOException {

@@ -43,7 +43,7 @@ final class NodeFactory {
         config.isGiven(NodeKeys.RACK) ? Optional.of(config.get(NodeKeys.RACK)) : Optional.empty(),
         identity.meta().voters(),
         config.topicDefaults(),
-        config::get,
+        config::getOrDefault,
         NodeSettings.IDLE_MS,
         NodeSettings.RECOVERY_BACKLOG_BYTES,
         NodeSettings.LOAD_ROUND_MS,

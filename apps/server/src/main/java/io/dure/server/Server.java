@@ -25,6 +25,8 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.DescriptorPool;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.runtime.storage.MachineMemory;
+import io.dure.runtime.storage.SpareMemory;
 import io.dure.server.bootstrap.ClusterEntry;
 import io.dure.server.bootstrap.ClusterEntry.Task;
 import io.dure.server.bootstrap.InitialResources;
@@ -328,6 +330,7 @@ final class Server {
             threads,
             peers,
             memory,
+            config.sizing().tailCacheGrows() ? MachineMemory.ofThisProcess() : SpareMemory.NONE,
             fatalErrors);
     Node fresh = NodeFactory.create(config, identity, environment);
     peerEvents.onOpened(fresh);

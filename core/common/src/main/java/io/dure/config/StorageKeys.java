@@ -37,8 +37,8 @@ public final class StorageKeys {
           .text(
               "The memory outside the heap for the newest records of busy partitions,"
                   + " which bypass the page cache. Consumers further behind read from the disk."
-                  + " -1 means an eighth of the heap, up to the larger of 256 MiB and 32 MiB per"
-                  + " event loop. 0 disables it.");
+                  + " -1 keeps the records of the last minute, in up to half of the free memory of"
+                  + " the machine or container. Any other value is a fixed size. 0 disables it.");
   public static final Setting<Boolean> IO_URING =
       KEYS.node("log.io.uring.enable", BOOLEAN, "true")
           .text(

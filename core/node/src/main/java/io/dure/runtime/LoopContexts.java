@@ -1,5 +1,6 @@
 package io.dure.runtime;
 
+import io.dure.config.NetworkKeys;
 import io.dure.config.StorageKeys;
 import io.dure.durability.JournalLimits;
 import io.dure.memory.MemoryBudget;
@@ -19,6 +20,7 @@ import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.NewDirectories;
 import io.dure.runtime.storage.PartitionDirectories;
 import io.dure.runtime.storage.StrayDirectories;
+import io.dure.runtime.tail.ChunkPool;
 import io.dure.runtime.tail.TailCache;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,8 +113,15 @@ final class LoopContexts {
             environment.disk(),
             settings.direct(),
             settings.direct().cacheBytes() / environment.loops().size(),
+            new ChunkPool(
+                settings.direct().chunkBytes(),
+                environment.spareMemory(),
+                loop,
+                environment.clock(),
+                environment.flushes()),
             environment.flushes(),
-            environment.asyncWrites().apply(loop)));
+            environment.asyncWrites().apply(loop)),
+        settings.get(NetworkKeys.FETCH_FROM_FOLLOWER));
   }
 
   private long unwrittenBytes() {

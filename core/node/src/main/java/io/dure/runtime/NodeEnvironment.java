@@ -10,6 +10,7 @@ import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.stall.ThreadActivity;
+import io.dure.runtime.storage.SpareMemory;
 import java.util.List;
 import java.util.function.Function;
 
@@ -23,6 +24,7 @@ import java.util.function.Function;
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
  * @param planning runs the controller's computations, which must not wait for disk I/O
  * @param activity the progress of {@code loops} and {@code flushes}
+ * @param spareMemory extends the tail caches
  */
 public record NodeEnvironment(
     Disk disk,
@@ -37,6 +39,7 @@ public record NodeEnvironment(
     ThreadActivity activity,
     Outbox outbox,
     MemoryBudgets memory,
+    SpareMemory spareMemory,
     FatalHandler fatal) {
   public NodeEnvironment {
     loops = List.copyOf(loops);

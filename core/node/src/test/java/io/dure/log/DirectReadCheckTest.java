@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
-import io.dure.durability.DirectLimits;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.segment.DirectTail;
 import io.dure.log.settings.LogSettings;
-import io.dure.runtime.loop.AsyncWrites;
-import io.dure.runtime.settings.DirectSettings;
-import io.dure.runtime.tail.TailCache;
+import io.dure.runtime.tail.TailCaches;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
@@ -22,13 +20,7 @@ class DirectReadCheckTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
-  private final TailCache cache =
-      new TailCache(
-          disk,
-          new DirectSettings(0, 512, 512, new DirectLimits(1, 1)),
-          8 << 10,
-          (work, _, _) -> work.run(),
-          AsyncWrites.NONE);
+  private final DirectTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
 
   /** Writes the batches directly, and then changes a byte of the first one in the file. */
   private void appendAndCorruptFirst(int batches) {
@@ -59,9 +51,17 @@ class DirectReadCheckTest {
 
   @Test
   void recordsAreVerifiedAfterDirectWritesEnd() {
-    appendAndCorruptFirst(3);
+    appendAndCorruptFirst(20);
     log.endDirect();
     assertOnlyTheFirstBatchIsRejected();
+  }
+
+  @Test
+  void recordsStayInTheCacheAfterDirectWritesEnd() {
+    appendAndCorruptFirst(3);
+    log.endDirect();
+    assertThat(log.read(0, Integer.MAX_VALUE, 3).end()).isEqualTo(3);
+    assertThat(disk.bytesRead(SEGMENT).cardinality()).isZero();
   }
 
   @Test

@@ -2,12 +2,10 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.durability.DirectLimits;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.segment.DirectTail;
 import io.dure.log.settings.LogSettings;
-import io.dure.runtime.loop.AsyncWrites;
-import io.dure.runtime.settings.DirectSettings;
-import io.dure.runtime.tail.TailCache;
+import io.dure.runtime.tail.TailCaches;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
@@ -20,13 +18,7 @@ class DirectRepairTest {
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
   private final PartitionLog log = PartitionLog.open(disk, "t-0", LogSettings.DEFAULT);
-  private final TailCache cache =
-      new TailCache(
-          disk,
-          new DirectSettings(0, 512, 512, new DirectLimits(1, 1)),
-          8 << 10,
-          (work, _, _) -> work.run(),
-          AsyncWrites.NONE);
+  private final DirectTail.Source cache = TailCaches.fixed(disk, 512, 16).source(() -> true);
 
   private ByteBuffer appendAndFlush() {
     ByteBuffer batch =

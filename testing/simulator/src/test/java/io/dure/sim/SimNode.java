@@ -31,6 +31,7 @@ import io.dure.runtime.settings.TestNodeSettings;
 import io.dure.runtime.stall.ThreadActivity;
 import io.dure.runtime.stall.Withdrawal;
 import io.dure.runtime.storage.DescriptorPool;
+import io.dure.runtime.storage.SpareMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,10 +213,17 @@ public final class SimNode {
                 new Activity(),
                 outbox,
                 memory,
+                spareMemory(settings.direct().chunkBytes()),
                 stop),
             timeouts.quorum(),
             timeouts.replica(),
             timeouts.controller());
+  }
+
+  /** The machine has memory to spare for three seconds at a time, and then needs all of it back. */
+  private SpareMemory spareMemory(int chunkBytes) {
+    return new SimSpareMemory(
+        4 * chunkBytes, () -> clock.nowMs() / 3_000 % 2 == 0 ? 16L * chunkBytes : 0);
   }
 
   /** Sets the skew of the machine's wall clock from now on. */

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param flushThreads the maximum number of concurrent blocking flushes
  * @param backgroundThreads the maximum number of threads for compaction, scrubbing and deletion
  * @param tailCacheBytes the size of the tail caches of all event loops together
+ * @param tailCacheGrows whether they may also borrow the machine's free memory
  * @param warning explains a number of loops that differs from the setting or leaves processors idle
  */
 public record Sizing(
@@ -21,6 +22,7 @@ public record Sizing(
     int flushThreads,
     int backgroundThreads,
     long tailCacheBytes,
+    boolean tailCacheGrows,
     Optional<String> warning) {
   private static final long MIB = 1 << 20;
 
@@ -65,7 +67,8 @@ public record Sizing(
                   .formatted(loops, machine.processors(), fitting));
     }
     long tailCacheBytes = StorageKeys.TAIL_CACHE_BYTES.read(given);
-    if (tailCacheBytes < 0) {
+    boolean tailCacheGrows = tailCacheBytes < 0;
+    if (tailCacheGrows) {
       tailCacheBytes = Math.min(machine.heapBytes() / 8, Math.max(256, 32L * loops) * MIB);
     }
     // Flush threads wait for the device, so even one loop needs several. With two background
@@ -76,19 +79,21 @@ public record Sizing(
         Math.clamp(2L * loops, 8, 64),
         Math.clamp(loops / 2, 2, 16),
         tailCacheBytes,
+        tailCacheGrows,
         warning);
   }
 
   /** Returns the line for the broker's log. */
   public String summary() {
     return ("processors: %d, heap: %d MiB, event loops: %d, flush threads: %d, background"
-            + " threads: %d, tail cache: %d MiB")
+            + " threads: %d, tail cache: %d MiB%s")
         .formatted(
             machine.processors(),
             machine.heapBytes() / MIB,
             loops,
             flushThreads,
             backgroundThreads,
-            tailCacheBytes / MIB);
+            tailCacheBytes / MIB,
+            tailCacheGrows ? " and free memory" : "");
   }
 }

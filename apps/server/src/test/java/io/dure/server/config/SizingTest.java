@@ -32,7 +32,8 @@ class SizingTest {
 
     assertThat(Sizing.choose(machine, Map.of()))
         .isEqualTo(
-            new Sizing(machine, loops, flushes, background, cacheMib << 20, Optional.empty()));
+            new Sizing(
+                machine, loops, flushes, background, cacheMib << 20, true, Optional.empty()));
   }
 
   @Test
@@ -66,5 +67,7 @@ class SizingTest {
   @Test
   void tailCacheCanBeDisabled() throws ConfigException {
     assertThat(Sizing.choose(LARGE, Map.of("log.tail.cache.bytes", "0")).tailCacheBytes()).isZero();
+    assertThat(Sizing.choose(LARGE, Map.of("log.tail.cache.bytes", "9000000")).tailCacheGrows())
+        .isFalse();
   }
 }

@@ -8,7 +8,11 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.states.ReplicaStates;
 import io.dure.runtime.tail.TailCache;
 
-/** The state shared by the {@link DurabilityHost}s of one event loop. */
+/**
+ * The state shared by the {@link DurabilityHost}s of one event loop.
+ *
+ * @param followersAreRead whether consumers may fetch from followers
+ */
 public record DurabilityContext(
     Loop loop,
     Disk disk,
@@ -19,4 +23,5 @@ public record DurabilityContext(
     JournaledLogs journaledLogs,
     RecoveryBacklog recoveryBacklog,
     DirectLimits directLimits,
-    TailCache tails) {}
+    TailCache tails,
+    boolean followersAreRead) {}

@@ -62,6 +62,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   private int tasks;
 
   private boolean flushFailed;
+  private boolean appendsAsLeader;
 
   private List<Runnable> afterFlush = List.of();
 
@@ -122,7 +123,8 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
   }
 
   /** Must be called after every append. */
-  public void onAppended(BatchSpan records) {
+  public void onAppended(BatchSpan records, boolean asLeader) {
+    appendsAsLeader = asLeader;
     if (core.mode() instanceof Mode.Direct && !log.isDirect()) {
       on(new DurabilityEvent.DirectRefused());
     }
@@ -243,7 +245,7 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
       case DurabilityEffect.FlushNow _ -> log.flushRecords();
       case DurabilityEffect.QueueFlush _ -> context.journaledLogs().add(this);
       case DurabilityEffect.AdvanceQueue _ -> context.journaledLogs().flushNext();
-      case DurabilityEffect.BeginDirect _ -> log.beginDirect(context.tails());
+      case DurabilityEffect.BeginDirect _ -> log.beginDirect(context.tails().source(this::isRead));
       case DurabilityEffect.EndDirect _ -> endDirect();
       case DurabilityEffect.WriteMark e -> writeMark(e.policy());
       case DurabilityEffect.RemoveMark _ ->
@@ -268,6 +270,10 @@ public final class DurabilityHost implements JournaledLogs.Log, RecoveryBacklog.
         redeliver.ifPresent(Runnable::run);
       }
     }
+  }
+
+  private boolean isRead() {
+    return appendsAsLeader || context.followersAreRead();
   }
 
   private void endDirect() {

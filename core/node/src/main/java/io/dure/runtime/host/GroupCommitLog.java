@@ -92,7 +92,7 @@ public final class GroupCommitLog {
       dropRecentRecords();
     }
     context.diskSpace().wrote(info.records().sizeBytes());
-    durability.onAppended(info.records());
+    durability.onAppended(info.records(), true);
     return info;
   }
 
@@ -117,7 +117,7 @@ public final class GroupCommitLog {
   public void append(BatchSpan records) {
     log.append(records);
     context.diskSpace().wrote(records.sizeBytes());
-    durability.onAppended(records);
+    durability.onAppended(records, false);
   }
 
   public void truncateTo(long end) {

@@ -10,6 +10,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ public final class LinuxCalls {
   private static final int PROT_READ_WRITE = 3;
   private static final int MAP_SHARED = 1;
   private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+  private static final int MADV_DONTNEED = 4;
   private static final int MADV_HUGEPAGE = 14;
   private static final long HUGE_PAGE_BYTES = 2L << 20;
 
@@ -98,6 +100,13 @@ public final class LinuxCalls {
         MemorySegment.ofAddress(aligned)
             .reinterpret(bytes, Arena.ofAuto(), _ -> call(munmap, address, mapped))
             .asByteBuffer());
+  }
+
+  /** Frees the pages of a result of {@link #mapHugePages}, which then reads as zeros. */
+  void discardPages(ByteBuffer mapped) {
+    call(
+        madvise, MemorySegment.ofBuffer(mapped).address(), (long) mapped.capacity(), MADV_DONTNEED);
+    Reference.reachabilityFence(mapped);
   }
 
   /** Maps a part of a descriptor, until no reference to the result is left. */

@@ -3,22 +3,21 @@ package io.dure.runtime.tail;
 import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
-import io.dure.base.DiskFile;
 import io.dure.log.segment.DirectTail;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.dure.log.segment.TailCachedFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * A {@link DirectTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
- * or a flush thread writes, and any thread reads.
+ * or a flush thread writes, and any thread reads through the {@link CachedFile}.
  *
- * <p>Invariants: the chunks hold all bytes from the start of the block that contains {@code
+ * <p>Invariants: {@link #chunks} hold all bytes from the start of the block that contains {@code
  * written} to the end, and the file holds all bytes below {@code written}. Bytes in the chunks
  * never change, so they are written without holding {@link #memory}.
  */
@@ -26,67 +25,105 @@ final class CachedTail implements DirectTail {
   /** The maximum size of one write, which limits how long {@link #stop} waits for the disk. */
   private static final int MAX_WRITE_CHUNKS = 8;
 
+  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+
   private final TailCache cache;
-  private final DiskFile file;
+  private final CachedFile file;
+  private final BooleanSupplier isRead;
   private final int blockBytes;
+  private final int chunkBytes;
 
   /** Held while the file is modified. It is fair, so that a long flush does not starve the loop. */
   private final ReentrantLock writing = new ReentrantLock(true);
 
-  /** Guards the chunks. Acquired after {@link #writing}. */
+  /** Guards the chunks, {@link #end} and {@link #keepsChunks}. Acquired after {@link #writing}. */
   private final Object memory = new Object();
 
-  private final TailChunks chunks;
+  /** The chunks that cannot be evicted yet. Each has a reference for this queue. */
+  private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
 
-  /** The chunk in which the last, incomplete block is padded. Guarded by {@link #writing}. */
+  /** The memory in which the last, incomplete block is padded. Guarded by {@link #writing}. */
   private final ByteBuffer scratch;
 
   /** Guarded by {@link #writing}. */
   private final TailWriter writer;
 
+  private long end;
+  private boolean keepsChunks;
+
   // Changed only while both locks are held.
   private long written;
   private boolean stopped;
 
+  /**
+   * @param first the memory for the first chunk, which the caller frees if this constructor throws
+   * @param scratch one block
+   * @param isRead see {@link TailCache#source}
+   */
   CachedTail(
-      TailCache cache, Disk disk, DiskFile file, long end, ByteBuffer first, ByteBuffer scratch) {
+      TailCache cache,
+      Disk disk,
+      CachedFile file,
+      long end,
+      ChunkPool.Unit first,
+      ByteBuffer scratch,
+      BooleanSupplier isRead) {
     this.cache = cache;
     this.file = file;
-    this.blockBytes = disk.directBlockBytes().orElseThrow();
+    this.isRead = isRead;
+    this.blockBytes = scratch.capacity();
+    this.chunkBytes = first.memory().capacity();
     this.scratch = scratch;
     this.written = end;
-    this.chunks = new TailChunks(blockStart(end), first);
-    ByteBuffer head = ByteBuffer.allocate((int) (end - chunks.start()));
-    if (file.read(chunks.start(), head) < head.capacity()) {
+    this.end = end;
+    ByteBuffer head = ByteBuffer.allocate((int) (end - blockStart(end)));
+    if (file.read(blockStart(end), head) < head.capacity()) {
       throw DiskException.corrupt(file.name() + " ends before byte " + end);
     }
-    chunks.append(head.flip(), List.of());
     this.writer =
         new TailWriter(
             disk, file.name(), cache.settings().preallocatedBytes(), cache.asyncWrites());
+    addChunk(first, head.flip());
   }
 
   private long blockStart(long position) {
     return position - (position % blockBytes);
   }
 
+  private Chunk addChunk(ChunkPool.Unit unit, ByteBuffer head) {
+    var chunk = new Chunk(unit, file, end, head);
+    chunks.add(chunk);
+    file.add(chunk);
+    return chunk;
+  }
+
   @Override
   public boolean append(long position, ByteBuffer bytes) {
-    int needed;
     synchronized (memory) {
-      Check.that(position == chunks.end(), "an append at %d leaves a gap or overlaps", position);
-      needed = chunks.chunksNeeded(bytes.remaining());
-    }
-    List<ByteBuffer> more = needed == 0 ? List.of() : cache.take(needed);
-    synchronized (memory) {
-      if (!stopped && more.size() == needed) {
-        cache.addUnwritten(bytes.remaining());
-        chunks.append(bytes, more);
-        return true;
+      if (stopped) {
+        return false;
       }
+      Check.that(position == end, "an append at %d leaves a gap or overlaps", position);
+      int room = chunks.isEmpty() ? 0 : chunks.getLast().room();
+      int needed = Math.ceilDiv(Math.max(0, bytes.remaining() - room), chunkBytes);
+      List<ChunkPool.Unit> more = needed == 0 ? List.of() : cache.take(needed);
+      if (more.size() < needed) {
+        return false;
+      }
+      keepsChunks = isRead.getAsBoolean();
+      cache.addUnwritten(bytes.remaining());
+      ByteBuffer rest = bytes.duplicate();
+      if (room > 0) {
+        appendTo(chunks.getLast(), rest);
+      }
+      more.forEach(unit -> appendTo(addChunk(unit, NO_BYTES), rest));
+      return true;
     }
-    cache.release(more);
-    return false;
+  }
+
+  private void appendTo(Chunk chunk, ByteBuffer bytes) {
+    chunk.append(bytes);
+    end = chunk.end();
   }
 
   // ---- writing ----
@@ -140,10 +177,10 @@ final class CachedTail implements DirectTail {
     otherwise.run();
   }
 
-  private boolean isDurable(long end) {
+  private boolean isDurable(long position) {
     writing.lock();
     try {
-      return settle() >= end;
+      return settle() >= position;
     } finally {
       writing.unlock();
     }
@@ -156,32 +193,48 @@ final class CachedTail implements DirectTail {
     return durable;
   }
 
-  private void advanceTo(long end) {
+  private void advanceTo(long position) {
     synchronized (memory) {
-      if (end > written) {
-        cache.addUnwritten(written - end);
-        written = end;
+      if (position > written) {
+        cache.addUnwritten(written - position);
+        written = position;
+      }
+      while (!chunks.isEmpty() && chunks.element().start() + chunkBytes <= written) {
+        cache.onWritten(chunks.remove(), keepsChunks);
       }
     }
   }
 
   private long end() {
     synchronized (memory) {
-      return chunks.end();
+      return end;
     }
   }
 
   private long maxWriteEnd() {
-    return blockStart(written) + ((long) MAX_WRITE_CHUNKS * scratch.capacity());
+    return blockStart(written) + ((long) MAX_WRITE_CHUNKS * chunkBytes);
   }
 
   /** Returns the whole blocks that contain the unwritten bytes below {@code to}. */
   private List<ByteBuffer> blocksBelow(long to) {
     synchronized (memory) {
-      List<ByteBuffer> parts = chunks.slices(blockStart(written), blockStart(to));
-      chunks.slices(blockStart(to), to).forEach(last -> parts.add(padded(last)));
+      List<ByteBuffer> parts = slices(blockStart(written), blockStart(to));
+      slices(blockStart(to), to).forEach(last -> parts.add(padded(last)));
       return parts;
     }
+  }
+
+  /** Returns views of a range. They are valid until {@link #written} passes it. */
+  private List<ByteBuffer> slices(long from, long to) {
+    List<ByteBuffer> slices = new ArrayList<>(3);
+    for (Chunk chunk : chunks) {
+      long first = Math.max(from, chunk.start());
+      long limit = Math.min(to, chunk.end());
+      if (first < limit) {
+        slices.add(chunk.slice(first, limit));
+      }
+    }
+    return slices;
   }
 
   /**
@@ -190,32 +243,31 @@ final class CachedTail implements DirectTail {
    * records.
    */
   private ByteBuffer padded(ByteBuffer last) {
-    ByteBuffer block = scratch.slice(0, blockBytes).put(last);
+    ByteBuffer block = scratch.duplicate().put(last);
     return block.put(new byte[block.remaining()]).flip();
   }
 
   @Override
-  public void stop() {
-    stopAfter(() -> file.write(written, chunks.slices(written, chunks.end())));
+  public TailCachedFile stop() {
+    stopAfter(() -> file.stored().write(written, slices(written, end)));
+    return file;
   }
 
   private void stopAfter(Runnable lastWrite) {
     writing.lock();
     try {
       settle();
-      List<ByteBuffer> unused;
       synchronized (memory) {
         if (stopped) {
           return;
         }
         lastWrite.run();
-        advanceTo(chunks.end());
+        advanceTo(end);
         stopped = true;
-        unused = chunks.removeAll();
+        chunks.forEach(last -> cache.onWritten(last, keepsChunks));
+        chunks.clear();
       }
-      cache.onStopped(this);
-      cache.release(unused);
-      cache.release(List.of(scratch));
+      cache.onStopped(scratch);
       writer.close();
     } finally {
       writing.unlock();
@@ -245,21 +297,6 @@ final class CachedTail implements DirectTail {
     file.close();
   }
 
-  // ---- eviction ----
-
-  /** Returns the number of chunks whose bytes are all in the file. */
-  int writtenChunks() {
-    synchronized (memory) {
-      return chunks.chunksBelow(written);
-    }
-  }
-
-  Optional<ByteBuffer> evictOldest() {
-    synchronized (memory) {
-      return writtenChunks() > 0 ? Optional.of(chunks.removeFirst()) : Optional.empty();
-    }
-  }
-
   // ---- reading ----
 
   @Override
@@ -269,83 +306,26 @@ final class CachedTail implements DirectTail {
 
   @Override
   public long size() {
-    synchronized (memory) {
-      return stopped ? file.size() : Math.max(file.size(), chunks.end());
-    }
+    return file.size();
   }
 
   @Override
-  public boolean holds(long position) {
-    synchronized (memory) {
-      return bytesInFile(position, 1) == 0;
-    }
+  public boolean holds(long position, long count) {
+    return file.holds(position, count);
   }
 
   @Override
   public int read(long position, ByteBuffer target) {
-    int before = target.position();
-    while (target.hasRemaining()) {
-      long at = position + target.position() - before;
-      int inFile;
-      synchronized (memory) {
-        inFile = (int) bytesInFile(at, target.remaining());
-        if (inFile == 0) {
-          chunks.slices(at, Math.min(chunks.end(), at + target.remaining())).forEach(target::put);
-          break;
-        }
-      }
-      int count = file.read(at, target.slice(target.position(), inFile));
-      target.position(target.position() + count);
-      if (count < inFile) {
-        break;
-      }
-    }
-    return target.position() - before;
+    return file.read(position, target);
   }
 
   @Override
   public long transferTo(long position, long count, WritableByteChannel target) {
-    if (target instanceof FileChannel && holds(position)) {
-      // Unlike a socket, a file may block, which must not happen under the lock.
-      var copy = ByteBuffer.allocate((int) Math.min(count, 256 << 10));
-      return read(position, copy) == 0 ? 0 : send(List.of(copy.flip()), target);
-    }
-    long inFile;
-    synchronized (memory) {
-      inFile = bytesInFile(position, count);
-      if (inFile == 0) {
-        return send(chunks.slices(position, Math.min(chunks.end(), position + count)), target);
-      }
-    }
-    return file.transferTo(position, inFile, target);
-  }
-
-  private long send(List<ByteBuffer> slices, WritableByteChannel target) {
-    long sent = 0;
-    try {
-      for (ByteBuffer slice : slices) {
-        sent += target.write(slice);
-        if (slice.hasRemaining()) {
-          break;
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot send " + name() + ": " + e.getMessage(), e);
-    }
-    return sent;
+    return file.transferTo(position, count, target);
   }
 
   @Override
   public boolean isCached(long position, long count) {
-    long inFile;
-    synchronized (memory) {
-      inFile = bytesInFile(position, count);
-    }
-    return inFile == 0 || file.isCached(position, inFile);
-  }
-
-  /** Returns how many leading bytes of a range must be read from the file. */
-  private long bytesInFile(long position, long count) {
-    return stopped ? count : Math.clamp(chunks.start() - position, 0, count);
+    return file.isCached(position, count);
   }
 }

@@ -9,24 +9,23 @@ import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.settings.DirectSettings;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory that holds the newest bytes of the directly written logs of one event loop. It is a
- * single block-aligned region, allocated in the background when a log first asks for it, and
- * divided into chunks. When no chunk is free, the log with the most written chunks gives up its
- * oldest, so that busy logs converge on equal shares.
+ * Holds the newest bytes of the directly written logs of one event loop: until they are written,
+ * and afterward for consumers, as long as the {@link ChunkPool} has room. The cache's own memory is
+ * allocated in the background when a log first asks for it. Its size limits the number of logs and
+ * their unwritten bytes, so borrowed memory can always be returned.
  *
- * <p>{@link #begin} and {@link #take} are called on the event loop; other methods on any thread.
+ * <p>Direct writes begin on the event loop; the other methods may be called on any thread.
  */
-public final class TailCache implements DirectTail.Source {
+public final class TailCache {
   private static final Logger LOG = LoggerFactory.getLogger(TailCache.class);
 
   /** The cache accepts one log for this many chunks. */
@@ -35,26 +34,34 @@ public final class TailCache implements DirectTail.Source {
   private final Disk disk;
   private final DirectSettings settings;
   private final int chunks;
+  private final ChunkPool pool;
   private final FlushQueue background;
   private final AsyncWrites asyncWrites;
-  private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>(0);
-  private final List<CachedTail> tails = new ArrayList<>(0);
+
+  /** One block for each further log that may begin. */
+  private final ArrayDeque<ByteBuffer> scratchBlocks = new ArrayDeque<>(0);
 
   /** Kept outside the tails, whose locks may be held while the disk stalls. */
   private final AtomicLong unwrittenBytes = new AtomicLong();
 
-  private boolean requested;
+  /** The chunks that were taken and have not been written completely. */
+  private final AtomicInteger unwrittenChunks = new AtomicInteger();
 
-  /** Creates a cache of {@code bytes}, without allocating it. */
+  private boolean requested;
+  private int logs;
+
+  /** Creates a cache with {@code bytes} of its own, without allocating them. */
   public TailCache(
       Disk disk,
       DirectSettings settings,
       long bytes,
+      ChunkPool pool,
       FlushQueue background,
       AsyncWrites asyncWrites) {
     this.disk = disk;
     this.settings = settings;
     this.chunks = (int) (Math.min(bytes, 1L << 30) / settings.chunkBytes());
+    this.pool = pool;
     this.background = background;
     this.asyncWrites = asyncWrites;
   }
@@ -65,40 +72,66 @@ public final class TailCache implements DirectTail.Source {
       requested = true;
       background.submit(this::allocate, Runnable::run, () -> {});
     }
-    return (!free.isEmpty() || !tails.isEmpty()) && tails.size() < chunks / CHUNKS_PER_LOG;
+    return !scratchBlocks.isEmpty();
   }
 
   private void allocate() {
-    int size = settings.chunkBytes();
+    int chunksBytes = chunks * settings.chunkBytes();
+    int maxLogs = chunks / CHUNKS_PER_LOG;
+    int block = disk.directBlockBytes().orElse(0);
     Optional<ByteBuffer> memory =
-        disk.directBlockBytes().stream().anyMatch(block -> size % block == 0)
-            ? disk.allocateBlocks(chunks * size)
+        block > 0 && settings.chunkBytes() % block == 0
+            ? disk.allocateBlocks(chunksBytes + (maxLogs * block))
             : Optional.empty();
     if (memory.isEmpty()) {
       LOG.info("direct writes are not available; all logs are written through the page cache");
       return;
     }
     asyncWrites.prepare();
-    release(IntStream.range(0, chunks).mapToObj(i -> memory.get().slice(i * size, size)).toList());
+    pool.addRegion(memory.get().slice(0, chunksBytes));
+    synchronized (this) {
+      for (int i = 0; i < maxLogs; i++) {
+        scratchBlocks.add(memory.get().slice(chunksBytes + (i * block), block));
+      }
+    }
   }
 
-  @Override
-  public Optional<DirectTail> begin(DiskFile file, long end) {
-    List<ByteBuffer> first = hasRoom() && disk.canOpenFiles() ? take(2) : List.of();
+  /**
+   * Returns the means for one log to begin direct writes.
+   *
+   * @param isRead whether consumers read this replica; evaluated at each append. The records of
+   *     other replicas leave the cache as soon as they are written
+   */
+  public DirectTail.Source source(BooleanSupplier isRead) {
+    return (file, end) -> begin(file, end, isRead);
+  }
+
+  private Optional<DirectTail> begin(DiskFile file, long end, BooleanSupplier isRead) {
+    List<ChunkPool.Unit> first = hasRoom() && disk.canOpenFiles() ? take(1) : List.of();
     if (first.isEmpty()) {
       return Optional.empty();
     }
+    ByteBuffer scratch = onBegun();
     try {
-      var tail = new CachedTail(this, disk, file, end, first.getFirst(), first.getLast());
-      synchronized (this) {
-        tails.add(tail);
-      }
-      return Optional.of(tail);
+      return Optional.of(
+          new CachedTail(this, disk, CachedFile.of(file), end, first.getFirst(), scratch, isRead));
     } catch (DiskException e) {
       // A lasting failure is reported by the write through the page cache, or by the scrubber.
-      release(first);
+      unwrittenChunks.decrementAndGet();
+      first.getFirst().free();
+      onStopped(scratch);
       return Optional.empty();
     }
+  }
+
+  private synchronized ByteBuffer onBegun() {
+    logs++;
+    return scratchBlocks.pop();
+  }
+
+  synchronized void onStopped(ByteBuffer scratch) {
+    logs--;
+    scratchBlocks.push(scratch);
   }
 
   AsyncWrites asyncWrites() {
@@ -109,41 +142,23 @@ public final class TailCache implements DirectTail.Source {
     return settings;
   }
 
-  /** Returns {@code count} chunks, or none if too many hold bytes that are not written yet. */
-  List<ByteBuffer> take(int count) {
-    List<ByteBuffer> taken = new ArrayList<>(count);
-    while (taken.size() < count) {
-      Optional<ByteBuffer> chunk = takeFree().or(this::evict);
-      if (chunk.isEmpty()) {
-        release(taken);
-        return List.of();
-      }
-      taken.add(chunk.get());
-    }
+  /** Returns the memory for {@code count} chunks, or none if too many are not written yet. */
+  List<ChunkPool.Unit> take(int count) {
+    List<ChunkPool.Unit> taken =
+        unwrittenChunks.get() + count <= chunks ? pool.take(count) : List.of();
+    unwrittenChunks.addAndGet(taken.size());
     return taken;
   }
 
-  private synchronized Optional<ByteBuffer> takeFree() {
-    return Optional.ofNullable(free.poll());
-  }
-
-  private Optional<ByteBuffer> evict() {
-    return snapshot().stream()
-        .max(Comparator.comparingInt(CachedTail::writtenChunks))
-        .flatMap(CachedTail::evictOldest);
-  }
-
-  /** The tails are locked only outside of this object's monitor. */
-  private synchronized List<CachedTail> snapshot() {
-    return List.copyOf(tails);
-  }
-
-  synchronized void release(List<ByteBuffer> unused) {
-    unused.forEach(free::push);
-  }
-
-  synchronized void onStopped(CachedTail tail) {
-    tails.remove(tail);
+  /** Takes over the caller's reference to a chunk that needs no further write. */
+  void onWritten(Chunk chunk, boolean isKept) {
+    if (isKept) {
+      pool.keep(chunk);
+    } else {
+      chunk.evict();
+    }
+    chunk.release();
+    unwrittenChunks.decrementAndGet();
   }
 
   void addUnwritten(long bytes) {
@@ -157,6 +172,6 @@ public final class TailCache implements DirectTail.Source {
 
   /** Returns the number of logs that are written directly. */
   public synchronized int logs() {
-    return tails.size();
+    return logs;
   }
 }

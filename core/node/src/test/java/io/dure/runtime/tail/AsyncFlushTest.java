@@ -7,14 +7,12 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.Modified;
 import io.dure.base.Rng;
-import io.dure.durability.DirectLimits;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.segment.DirectTail;
 import io.dure.log.settings.LogSettings;
 import io.dure.runtime.loop.FlushQueue;
-import io.dure.runtime.settings.DirectSettings;
 import io.dure.sim.SimAsyncWrites;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -37,10 +35,10 @@ class AsyncFlushTest {
   private final ArrayDeque<Runnable> inDevice = new ArrayDeque<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private boolean declines;
-  private final TailCache cache = newCache();
+  private final DirectTail.Source cache = newCache();
   private final DiskFile file = disk.open("a");
 
-  private TailCache newCache() {
+  private DirectTail.Source newCache() {
     FlushQueue device =
         (work, _, done) ->
             inDevice.add(() -> {
@@ -59,12 +57,9 @@ class AsyncFlushTest {
             return 0;
           }
         };
-    return new TailCache(
-        disk,
-        new DirectSettings(0, 1_024, 8_192, new DirectLimits(1, 1)),
-        32 << 10,
-        (work, _, _) -> work.run(),
-        new SimAsyncWrites(disk, device, Runnable::run, decisions));
+    return TailCaches.fixed(
+            disk, 1_024, 32, new SimAsyncWrites(disk, device, Runnable::run, decisions))
+        .source(() -> true);
   }
 
   private static ByteBuffer text(String letter, int count) {

@@ -4,18 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.StoredFile;
-import io.dure.durability.DirectLimits;
-import io.dure.log.format.LogFixture;
 import io.dure.log.segment.DirectTail;
-import io.dure.log.segment.Segment;
-import io.dure.log.settings.LogSettings;
-import io.dure.runtime.loop.AsyncWrites;
-import io.dure.runtime.loop.FlushQueue;
-import io.dure.runtime.settings.DirectSettings;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
@@ -38,22 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TailCacheTest {
   private static final int CHUNK = 1_024;
-  private static final FlushQueue IMMEDIATE =
-      (work, owner, done) -> {
-        work.run();
-        owner.execute(done);
-      };
 
   private final SimDisk disk = new SimDisk(new SimRng(1));
-  private final TailCache cache = cache(disk, CHUNK, 8);
-
-  private static TailCache cache(Disk disk, int chunkBytes, int chunks) {
-    var settings = new DirectSettings(0, chunkBytes, 4 * chunkBytes, new DirectLimits(1, 1));
-    return new TailCache(disk, settings, (long) chunks * chunkBytes, IMMEDIATE, AsyncWrites.NONE);
-  }
+  private final TailCache cache = TailCaches.fixed(disk, CHUNK, 8);
 
   /** Returns bytes that depend on their position in the file and are never zero. */
-  private static ByteBuffer content(long from, long to) {
+  static ByteBuffer content(long from, long to) {
     ByteBuffer bytes = ByteBuffer.allocate((int) (to - from));
     for (long at = from; at < to; at++) {
       bytes.put((byte) (1 + (at % 251)));
@@ -65,14 +47,14 @@ class TailCacheTest {
     DiskFile file = disk.open(name);
     file.write(0, content(0, existingBytes));
     disk.flushDirectory("");
-    return cache.begin(file, existingBytes).orElseThrow();
+    return cache.source(() -> true).begin(file, existingBytes).orElseThrow();
   }
 
   private static void append(DirectTail tail, long from, long to) {
     assertThat(tail.append(from, content(from, to))).isTrue();
   }
 
-  private static ByteBuffer read(DiskFile file, long from, long to) {
+  static ByteBuffer read(DiskFile file, long from, long to) {
     ByteBuffer bytes = ByteBuffer.allocate((int) (to - from));
     assertThat(file.read(from, bytes)).isEqualTo(bytes.capacity());
     return bytes.flip();
@@ -140,22 +122,63 @@ class TailCacheTest {
   }
 
   @Test
-  void onlyReadersOfEvictedDirectWritesCountAsLagging() {
-    disk.cacheOnlyReads();
-    LogSettings settings = LogSettings.DEFAULT;
-    disk.createDirectory("log");
-    Segment segment = Segment.empty(disk, "log", 0);
-    for (int offset = 0; offset < 100; offset++) {
-      if (offset == 10) {
-        segment.beginDirect(cache);
-      }
-      segment.append(LogFixture.batch(1, 1_000, 0).putLong(0, offset), settings);
-      segment.file().flush();
-    }
+  void bytesOfTwoDirectPeriodsStayInMemoryAroundThoseInThePageCache() {
+    DirectTail first = begin("a", 100);
+    append(first, 100, 1_500);
+    DiskFile file = first.stop();
+    file.write(1_500, content(1_500, 1_700));
+    DirectTail second = cache.source(() -> true).begin(file, 1_700).orElseThrow();
+    append(second, 1_700, 3_000);
 
-    assertThat(segment.isDirect()).isTrue();
-    assertThat(segment.uncached(9, 4_000, settings).orElseThrow().recent()).isFalse();
-    assertThat(segment.uncached(50, 4_000, settings).orElseThrow().recent()).isTrue();
+    assertThat(second.holds(100, 1_400)).isTrue();
+    assertThat(second.holds(1_700, 1_300)).isTrue();
+    assertThat(second.holds(1_400, 400)).isFalse();
+    assertThat(read(second, 0, 3_000)).isEqualTo(content(0, 3_000));
+    assertThat(sent(second, 0, 3_000)).isEqualTo(content(0, 3_000));
+  }
+
+  @Test
+  void truncatedBytesAreNotReadFromMemory() {
+    DirectTail tail = begin("a", 0);
+    append(tail, 0, 3_000);
+    DiskFile file = tail.stop();
+    file.resize(1_500);
+    assertThat(file.size()).isEqualTo(1_500);
+    assertThat(file.read(1_500, ByteBuffer.allocate(100))).isZero();
+  }
+
+  @Test
+  void replicaWithoutConsumersDoesNotEvictTheRecordsOfOthers() {
+    DirectTail leader = begin("a", 0);
+    append(leader, 0, 4 * CHUNK);
+    leader.flush();
+    DirectTail follower = cache.source(() -> false).begin(disk.open("b"), 0).orElseThrow();
+    for (int end = 0; end < 20 * CHUNK; end += CHUNK) {
+      append(follower, end, end + CHUNK);
+      follower.flush();
+    }
+    assertThat(leader.holds(0, 4 * CHUNK)).isTrue();
+    assertThat(read(follower, 0, 20 * CHUNK)).isEqualTo(content(0, 20 * CHUNK));
+  }
+
+  @Test
+  void chunkIsNotReusedWhileItIsSent() throws IOException {
+    DirectTail tail = begin("a", 0);
+    append(tail, 0, CHUNK);
+    tail.flush();
+    var written = ByteBuffer.allocate(CHUNK);
+    try (var slow =
+        new ObservedFile(bytes -> {
+          for (int end = CHUNK; end < 20 * CHUNK; end += CHUNK) {
+            append(tail, end, end + CHUNK);
+            tail.flush();
+          }
+          written.put(bytes);
+        })) {
+      assertThat(tail.transferTo(0, CHUNK, slow)).isEqualTo(CHUNK);
+    }
+    assertThat(tail.holds(0, 1)).isFalse();
+    assertThat(written.flip()).isEqualTo(content(0, CHUNK));
   }
 
   @Test
@@ -187,9 +210,9 @@ class TailCacheTest {
   void unwrittenBytesAreNeverEvicted() {
     DirectTail full = begin("a", 0);
     DirectTail other = begin("b", 0);
-    append(full, 0, 5 * CHUNK);
+    append(full, 0, 7 * CHUNK);
     assertThat(other.append(0, content(0, 2 * CHUNK))).isFalse();
-    assertThat(read(full, 0, 5 * CHUNK)).isEqualTo(content(0, 5 * CHUNK));
+    assertThat(read(full, 0, 7 * CHUNK)).isEqualTo(content(0, 7 * CHUNK));
 
     full.flush();
     append(other, 0, 2 * CHUNK);
@@ -251,7 +274,7 @@ class TailCacheTest {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         DiskFile file = real.open("a")) {
       assumeTrue(real.directBlockBytes().isPresent(), "the file system supports direct I/O");
-      TailCache small = cache(real, 64 << 10, 8);
+      DirectTail.Source small = TailCaches.fixed(real, 64 << 10, 8).source(() -> true);
       var current = new AtomicReference<>(small.begin(file, 0).orElseThrow());
       var end = new AtomicInteger();
       var done = new AtomicBoolean();
@@ -278,8 +301,8 @@ class TailCacheTest {
           } else if (random.nextInt(4) > 0) {
             current.get().flush();
           } else {
-            current.get().stop();
-            current.set(small.begin(file, at).orElseThrow());
+            DiskFile stopped = current.get().stop();
+            current.set(small.begin(stopped, at).orElseThrow());
           }
         }
       } finally {

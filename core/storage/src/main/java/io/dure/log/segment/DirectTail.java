@@ -6,13 +6,13 @@ import java.util.Optional;
 
 /**
  * The file of an active segment whose appends bypass the page cache. They are held in memory until
- * {@link #flush} writes them to the device, and remain there for readers at the end of the log.
+ * {@link #flush} writes them to the device, and remain there for readers.
  *
  * <p>Unlike other writes, an append does not survive a process crash until it is flushed. The next
  * process finds the file in a state that a power loss could also have produced. {@link #write},
  * {@link #resize} and {@link #close} call {@link #stop} first.
  */
-public interface DirectTail extends DiskFile {
+public interface DirectTail extends TailCachedFile {
   /** Starts direct writes to the files of one event loop. */
   interface Source {
     /**
@@ -29,9 +29,6 @@ public interface DirectTail extends DiskFile {
    */
   boolean append(long position, ByteBuffer bytes);
 
-  /** Returns whether the bytes from {@code position} on are currently read from memory. */
-  boolean holds(long position);
-
   /**
    * Tries to do the work of {@link #flush} without blocking a thread. Called on the event loop,
    * which then runs exactly one of the callbacks.
@@ -43,8 +40,10 @@ public interface DirectTail extends DiskFile {
   void flushAsync(Runnable durable, Runnable otherwise);
 
   /**
-   * Moves the unwritten appends to the page cache and releases the memory. Afterward the view
-   * behaves like the file itself. Does nothing if it is stopped.
+   * Moves the unwritten appends to the page cache, unless the view is already stopped. Afterward it
+   * behaves like the result.
+   *
+   * @return the view that replaces the file, which can still read the appends from memory
    */
-  void stop();
+  TailCachedFile stop();
 }

@@ -5,10 +5,10 @@ import io.dure.log.format.EpochHistory;
 
 /**
  * Tracks which bytes of a segment are known to match their checksums: the bytes that this process
- * has appended through the page cache or recovered, and the most recently read range. Reads are
- * served directly from the file, so all other bytes are verified first. Header fields that the
- * checksum does not cover are verified on every read; see {@link BatchCursor}. Confined to the
- * log's event loop.
+ * has appended through the page cache or recovered, those in the tail cache, and the most recently
+ * read range. Reads are served directly from the file, so all other bytes are verified first.
+ * Header fields that the checksum does not cover are verified on every read; see {@link
+ * BatchCursor}. Confined to the log's event loop.
  */
 final class ReadCheck {
   private int appendedFrom;
@@ -53,6 +53,9 @@ final class ReadCheck {
     int from = (int) slice.position();
     int to = Math.min(from + slice.sizeBytes(), appendedFrom);
     if (from >= to || (from >= readFrom && to <= readTo)) {
+      return;
+    }
+    if (slice.file() instanceof TailCachedFile cached && cached.holds(from, to - from)) {
       return;
     }
     if (from < readFrom || from > readTo || readFrom == readTo) {

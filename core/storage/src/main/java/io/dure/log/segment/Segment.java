@@ -21,9 +21,6 @@ import java.util.Optional;
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);
 
-  /** See {@link UncachedRange#recent}. */
-  private static final int RECENT_BYTES = 512 << 20;
-
   private static final int NAME_DIGITS = 20;
   private static final String LOG = ".log";
 
@@ -45,9 +42,6 @@ public final class Segment {
 
   /** The view of the open file through which it is accessed while appends bypass the page cache. */
   private Optional<DirectTail> tail = Optional.empty();
-
-  /** The position of the first byte that was appended through {@link #tail}. */
-  private int directFrom;
 
   private boolean used;
   private int version;
@@ -230,7 +224,6 @@ public final class Segment {
   public void beginDirect(DirectTail.Source source) {
     if (tail.isEmpty()) {
       tail = source.begin(file(), sizeBytes);
-      directFrom = sizeBytes;
     }
   }
 
@@ -243,7 +236,7 @@ public final class Segment {
    */
   public void endDirect() {
     if (tail.isPresent()) {
-      tail.get().stop();
+      file = Optional.of(tail.get().stop());
       tail = Optional.empty();
       allocatedBytes = file().size();
     }
@@ -303,11 +296,9 @@ public final class Segment {
         || (times > 0 && (times + 1L) * TimeIndex.ENTRY_BYTES > settings.indexBytes());
   }
 
-  /** See {@link ReadCheck#verify}. Direct appends that are still in memory are not verified. */
+  /** See {@link ReadCheck#verify}. */
   public void verify(LogSlice slice, EpochHistory history) {
-    if (tail.isEmpty() || slice.position() < directFrom || !tail.get().holds(slice.position())) {
-      readCheck.verify(slice, history);
-    }
+    readCheck.verify(slice, history);
   }
 
   boolean hasSpare() {
@@ -407,15 +398,7 @@ public final class Segment {
     int count = (int) Math.min(sizeBytes - from, (long) maxBytes + settings.indexIntervalBytes());
     return file().isCached(from, count)
         ? Optional.empty()
-        : Optional.of(new UncachedRange(file(), from, count, isRecentDirectWrite(from)));
-  }
-
-  /**
-   * Earlier bytes do not count. The first direct write drops the pages just before it from the page
-   * cache, so even a reader at the end of the log misses those once.
-   */
-  private boolean isRecentDirectWrite(int position) {
-    return isDirect() && position >= directFrom && sizeBytes - position <= RECENT_BYTES;
+        : Optional.of(new UncachedRange(file(), from, count));
   }
 
   /** Returns a cursor that starts at or before the batch that contains {@code offset}. */

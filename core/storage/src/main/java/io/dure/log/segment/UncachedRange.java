@@ -4,13 +4,8 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import java.nio.ByteBuffer;
 
-/**
- * A part of a segment file that a read would have to fetch from the device.
- *
- * @param recent whether the page cache would probably hold the range, had it not been written
- *     directly
- */
-public record UncachedRange(DiskFile file, long position, int sizeBytes, boolean recent) {
+/** A part of a segment file that a read would have to fetch from the device. */
+public record UncachedRange(DiskFile file, long position, int sizeBytes) {
   /** The bytes are never examined, so all threads share this buffer. */
   private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(128 << 10);
 
