@@ -83,6 +83,11 @@ final class Cluster implements AutoCloseable {
     return this;
   }
 
+  /** Sets the heap limit of Dure brokers, in the JVM's notation. */
+  void withHeap(String size) {
+    jvmOptions.add("-Xmx" + size);
+  }
+
   /** Spares Dure brokers the optimizing compiler. Their times must not be measured. */
   Cluster withQuickCompiler() {
     jvmOptions.add("-XX:TieredStopAtLevel=1");

@@ -59,7 +59,7 @@ final class Compare implements Callable<Integer> {
           "startup,idle,encoded,produce,consume,small,latency,growth,partitions,failover,restart",
       description =
           "Workloads to run (default: ${DEFAULT-VALUE}). Also available: readers, which runs a producer with consumer groups; compressed, which"
-              + " produces with each codec; queue and keyed, which measure share groups; backlog, which measures producers during a large read;"
+              + " produces with each codec; queue, keyed and idle-queues, which measure share groups; backlog, which measures producers during a large read;"
               + " streams, which moves the tasks of a streams group;"
               + " first-writes, which creates 10,000 partitions and writes to each;"
               + " loops, which compares Dure's event loops;"
@@ -137,6 +137,12 @@ final class Compare implements Callable<Integer> {
       paramLabel = "N",
       description = "Number of Dure's event loops (default: as the broker chooses).")
   Optional<Integer> loops = Optional.empty();
+
+  @Option(
+      names = "--heap",
+      paramLabel = "SIZE",
+      description = "Heap limit of Dure's brokers, such as 256m (default: 1 GiB, as Kafka's).")
+  Optional<String> heap = Optional.empty();
 
   @Option(names = "--flush", description = "Make Apache Kafka flush every record, as Dure does.")
   boolean flush;
@@ -248,6 +254,7 @@ final class Compare implements Callable<Integer> {
     if (system.equals(REPLICATED)) {
       cluster.with("-c", "durability=replicated");
     }
+    heap.ifPresent(cluster::withHeap);
     loops.ifPresent(number -> cluster.with("-c", "num.network.threads=" + number));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> close(cluster)));
     cluster.prepare();

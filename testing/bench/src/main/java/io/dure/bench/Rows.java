@@ -96,6 +96,16 @@ record Rows(
             each -> each.cluster().clients().deleteTopic("flow-" + turn.getAsInt())));
     rows.add(
         new Row(
+            "idle-queues",
+            IdleQueues.GROUPS + " idle share groups on " + IdleQueues.PARTITIONS + " partitions",
+            _ -> {},
+            each ->
+                new IdleQueues(
+                        each.cluster().clients(), each.cluster().pids(), "idle-" + turn.getAsInt())
+                    .measure(seconds),
+            each -> each.cluster().clients().deleteTopic("idle-" + turn.getAsInt())));
+    rows.add(
+        new Row(
             "keyed",
             "share group, 1 partition, 1000 keys, 10 ms per record",
             each -> new KeyedQueue(each.cluster(), seconds).fill(),

@@ -1,0 +1,74 @@
+package io.dure.bench;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Measures brokers whose share groups each have one waiting worker on a topic without new records.
+ */
+final class IdleQueues {
+  static final int GROUPS = 100;
+  static final int PARTITIONS = 100;
+
+  private static final int SETTLING_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 120;
+
+  private final Clients clients;
+  private final List<Long> pids;
+  private final String topic;
+  private final CountDownLatch delivered = new CountDownLatch(GROUPS);
+  private volatile boolean stopped;
+
+  IdleQueues(Clients clients, List<Long> pids, String topic) {
+    this.clients = clients;
+    this.pids = pids;
+    this.topic = topic;
+  }
+
+  /** Afterward, one record must reach every group, which shows that all were waiting. */
+  Figures measure(int seconds) throws Exception {
+    clients.createTopic(topic, PARTITIONS);
+    List<Future<?>> workers = new ArrayList<>();
+    try (ExecutorService threads = Executors.newCachedThreadPool();
+        var producer = clients.producer(Map.of())) {
+      try {
+        for (int i = 0; i < GROUPS; i++) {
+          String group = topic + "-" + i;
+          workers.add(threads.submit(() -> work(group)));
+        }
+        TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
+        Figures figures =
+            WarmTurn.measureOnce(pids, () -> new Workloads(clients, pids).idle(seconds));
+        producer.send(new ProducerRecord<>(topic, PARTITIONS - 1, null, new byte[1])).get();
+        long sentNs = System.nanoTime();
+        if (!delivered.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+          throw new IllegalStateException(
+              delivered.getCount() + " groups have not received a record");
+        }
+        return figures.put("ms until all have the next record", (System.nanoTime() - sentNs) / 1e6);
+      } finally {
+        stopped = true;
+        for (Future<?> worker : workers) {
+          worker.get();
+        }
+      }
+    }
+  }
+
+  private void work(String group) {
+    try (var consumer = clients.shareConsumer(group, Map.of())) {
+      consumer.subscribe(List.of(topic));
+      while (!stopped) {
+        consumer.poll(Duration.ofSeconds(1)).forEach(_ -> delivered.countDown());
+      }
+    }
+  }
+}
