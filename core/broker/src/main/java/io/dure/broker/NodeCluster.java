@@ -16,6 +16,7 @@ import io.dure.runtime.peer.BrokerRequests;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe
@@ -70,6 +71,11 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
   @Override
   public OptionalLong unresponsiveSinceMs() {
     return node.unresponsiveSinceMs();
+  }
+
+  @Override
+  public Set<NodeId> peersLostWithin(long ms) {
+    return node.peers().lostWithin(ms);
   }
 
   @Override

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A cluster of brokers 1, 2 and 3 whose metadata is written by the test. The test runs as broker 1.
@@ -85,6 +86,7 @@ public final class FakeCluster implements Cluster {
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
+  public final Map<NodeId, Long> lostAtMs = new HashMap<>();
   OptionalLong unresponsiveSinceMs = OptionalLong.empty();
 
   /** The failures for which the client has been prompted to refresh its metadata. */
@@ -273,6 +275,13 @@ public final class FakeCluster implements Cluster {
   @Override
   public OptionalLong unresponsiveSinceMs() {
     return unresponsiveSinceMs;
+  }
+
+  @Override
+  public Set<NodeId> peersLostWithin(long ms) {
+    return lostAtMs.keySet().stream()
+        .filter(it -> nowMs() - lostAtMs.get(it) < ms)
+        .collect(Collectors.toSet());
   }
 
   @Override

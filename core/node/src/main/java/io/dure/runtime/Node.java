@@ -248,12 +248,8 @@ public final class Node {
     return gate.withdrawal();
   }
 
-  /**
-   * Returns true if a message from {@code peer} arrived within about the last second. Always true
-   * for this node.
-   */
-  public boolean reachable(NodeId peer) {
-    return peerLiveness.reachable(peer);
+  public PeerLiveness peers() {
+    return peerLiveness;
   }
 
   /**

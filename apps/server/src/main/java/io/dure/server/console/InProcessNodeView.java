@@ -183,7 +183,7 @@ public final class InProcessNodeView implements LocalNode {
    * the last leader for two election timeouts, even if it has failed.
    */
   private static Optional<NodeId> reachableLeader(Node here) {
-    return here.metadata().leader().filter(here::reachable);
+    return here.metadata().leader().filter(here.peers()::reachable);
   }
 
   private static Quorum quorum(MetadataStatus status, Optional<NodeId> leader) {
@@ -203,7 +203,7 @@ public final class InProcessNodeView implements LocalNode {
 
   @Override
   public boolean reachable(NodeId other) {
-    return node.get().filter(here -> here.reachable(other)).isPresent();
+    return node.get().filter(here -> here.peers().reachable(other)).isPresent();
   }
 
   @Override

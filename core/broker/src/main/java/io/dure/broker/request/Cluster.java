@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -78,6 +79,9 @@ public interface Cluster {
 
   /** See {@link io.dure.runtime.Node#unresponsiveSinceMs}. */
   OptionalLong unresponsiveSinceMs();
+
+  /** Returns the peers that have exited or withdrawn within this time, and have not returned. */
+  Set<NodeId> peersLostWithin(long ms);
 
   /** Returns true if local replicas of the topic acknowledge records before flushing them. */
   boolean acknowledgesUnflushed(TopicImage topic);

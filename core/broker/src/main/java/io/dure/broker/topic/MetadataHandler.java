@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -37,7 +38,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * <p>The response is built from a single image. If a topic must be created first, the request waits
  * up to {@value #CREATION_WAIT_MS} ms, without blocking a thread, until this node's image contains
- * its leaders. This saves the client a retry.
+ * its leaders. This saves the client a retry, as does the {@link FailoverWait}.
  *
  * <p>Topics that the client may not describe are omitted or rejected, whether or not they exist.
  *
@@ -92,7 +93,8 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
       Set<String> forbidden,
       Reply<MetadataResponseData> reply) {
     if (partitionCount(request, context.version()) <= MAX_PARTITIONS_ON_LOOP) {
-      reply.send(describe(request, context, forbidden));
+      new FailoverWait(cluster, context.loop(), image -> topics(request, context.version(), image))
+          .run(() -> reply.send(describe(request, context, forbidden)));
       return;
     }
     BlockingHandler<MetadataRequestData, MetadataResponseData> large =
@@ -109,13 +111,19 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
     if (isAllTopics(request, version)) {
       return image.partitionCount();
     }
+    return topics(request, version, image).mapToLong(topic -> topic.partitions().size()).sum();
+  }
+
+  private static Stream<TopicImage> topics(
+      MetadataRequestData request, short version, ClusterImage image) {
+    if (isAllTopics(request, version)) {
+      return image.topics().stream();
+    }
     return request.topics().stream()
         .flatMap(topic ->
             topic.topicId().equals(Uuid.ZERO_UUID)
                 ? Optional.ofNullable(topic.name()).flatMap(image::topic).stream()
-                : image.topic(Ids.topic(topic.topicId())).stream())
-        .mapToLong(topic -> topic.partitions().size())
-        .sum();
+                : image.topic(Ids.topic(topic.topicId())).stream());
   }
 
   private void create(Set<String> missing, RequestContext context, Runnable then) {

@@ -2,6 +2,7 @@ package io.dure.broker.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -123,6 +124,47 @@ class MetadataHandlerTest {
     assertThat(partition.offlineReplicas()).containsExactly(1);
     assertThat(partition.isrNodes()).containsExactly(2, 3);
     assertThat(response.brokers()).hasSize(2);
+  }
+
+  @Test
+  void responseWaitsForTheSuccessorOfALeaderThatHasJustExited() {
+    TopicId id = cluster.topic("t", 2);
+    cluster.topic("elsewhere", 1);
+    cluster.lostAtMs.put(new NodeId(2), cluster.nowMs());
+
+    assertThat(send(named("elsewhere"), 13).isOpen()).isFalse();
+    FakeReply<MetadataResponseData> reply = send(named("t"), 13);
+    cluster.fence(2);
+    cluster.loop.advance(50);
+    assertThat(reply.isOpen()).isTrue();
+    cluster.write(
+        new MetadataRecord.LeaderAppointed(
+            new PartitionId(id, 1), 6, new NodeId(3), new Incarnation(3)));
+    cluster.loop.advance(5);
+
+    assertThat(only(reply.get()).partitions().getLast().leaderId()).isEqualTo(3);
+  }
+
+  @Test
+  void waitForASuccessorIsCountedFromTheExit() {
+    cluster.topic("t", 2);
+    cluster.lostAtMs.put(new NodeId(2), cluster.nowMs());
+    cluster.loop.advance(250);
+
+    FakeReply<MetadataResponseData> reply = send(named("t"), 13);
+    assertThat(reply.isOpen()).isTrue();
+    cluster.loop.advance(55);
+    assertThat(reply.isOpen()).isFalse();
+    assertThat(send(named("t"), 13).isOpen()).isFalse();
+  }
+
+  @Test
+  void partitionThatCannotHaveASuccessorCausesNoWait() {
+    cluster.topic("t", 2);
+    cluster.fence(3);
+    cluster.lostAtMs.put(new NodeId(2), cluster.nowMs());
+
+    assertThat(send(named("t"), 13).isOpen()).isFalse();
   }
 
   @Test

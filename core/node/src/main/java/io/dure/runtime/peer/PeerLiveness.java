@@ -6,8 +6,10 @@ import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -39,6 +41,9 @@ public final class PeerLiveness {
      */
     private volatile long liveSinceMs = NEVER;
 
+    /** The time at which the peer was last found to have exited or withdrawn. */
+    private volatile long lostMs = NEVER;
+
     private volatile long slowMs = NEVER;
     private volatile boolean diskLow;
     private final AdaptiveTimeout adaptiveTimeout =
@@ -54,7 +59,10 @@ public final class PeerLiveness {
       heardMs = nowMs;
     }
 
-    void gone() {
+    void gone(long nowMs) {
+      if (heardMs != NEVER) {
+        lostMs = nowMs;
+      }
       heardBeforeMs = Math.max(heardBeforeMs, heardMs);
       heardMs = NEVER;
     }
@@ -92,7 +100,7 @@ public final class PeerLiveness {
   }
 
   public void onGone(NodeId peer) {
-    state(peer).gone();
+    state(peer).gone(clock.nowMs());
   }
 
   /** Records that the peer has reported a slow event loop or disk. */
@@ -164,6 +172,18 @@ public final class PeerLiveness {
       }
     }
     return latestMs == NEVER ? OptionalLong.empty() : OptionalLong.of(latestMs);
+  }
+
+  /** Returns the peers that have exited or withdrawn within this time, and have not returned. */
+  public Set<NodeId> lostWithin(long ms) {
+    long sinceMs = clock.nowMs() - ms;
+    Set<NodeId> lost = new HashSet<>();
+    peers.forEach((peer, state) -> {
+      if (state.heardMs == NEVER && state.lostMs > sinceMs) {
+        lost.add(peer);
+      }
+    });
+    return lost;
   }
 
   /** Updates the set of live peers from the committed metadata. */

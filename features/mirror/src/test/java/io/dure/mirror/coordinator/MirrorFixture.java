@@ -407,6 +407,11 @@ final class MirrorFixture implements Cluster, BrokerRequests {
   }
 
   @Override
+  public Set<NodeId> peersLostWithin(long ms) {
+    return Set.of();
+  }
+
+  @Override
   public Map<NodeId, Long> silentPeers() {
     return Map.of();
   }

@@ -24,7 +24,7 @@ class MetadataStatusTest {
     followers.stream().skip(1).forEach(cluster::kill);
     cluster.runForMs(5_000);
 
-    assertThat(survivor.reachable(leader)).isTrue();
+    assertThat(survivor.peers().reachable(leader)).isTrue();
     assertThat(survivor.metadata().leader()).isEmpty();
     assertThat(survivor.silentPeers()).isEmpty();
   }

@@ -147,7 +147,7 @@ class FetchFromFollowerTest {
     cluster.runUntil(
         "the follower reconnects and sees that it is out of sync",
         10_000,
-        () -> !seesFollowerInSync(follower) && cluster.node(follower).reachable(leader));
+        () -> !seesFollowerInSync(follower) && cluster.node(follower).peers().reachable(leader));
     assertRedirectedToLeader(read(follower, 0, -1, Set.of(follower)));
     cluster.runUntil("the follower rejoins the ISR", 60_000, () -> seesFollowerInSync(follower));
     assertThat(read(follower, 0, -1, Set.of(follower))).isInstanceOf(ReadOutcome.Found.class);

@@ -132,7 +132,7 @@ class StallTest extends WrittenCluster {
     observer.onPeerMessage(peer, new PeerMessage.Stall(true));
     observer.onPeerMessage(peer, new PeerMessage.LogStart(partitions.getFirst(), 0, 0, 0));
 
-    assertThat(observer.reachable(peer)).isFalse();
+    assertThat(observer.peers().reachable(peer)).isFalse();
   }
 
   @Test
@@ -144,7 +144,7 @@ class StallTest extends WrittenCluster {
 
     longestWrite(stalled, 5_000);
 
-    assertThat(node(true).node().reachable(stalled.id())).isFalse();
+    assertThat(node(true).node().peers().reachable(stalled.id())).isFalse();
   }
 
   @Test
