@@ -6,9 +6,9 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
+import java.util.Collection;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Delays a Metadata response while a leader that it would name has just exited and is being
@@ -18,52 +18,75 @@ import java.util.stream.Stream;
  * <p>Later responses on the connection wait too. The wait is therefore counted from the exit, not
  * from the request, and a partition with too few remaining replicas causes none.
  *
- * @param topics returns the requested topics in an image
+ * <p>Confined to the connection's event loop. The waiting code has no lambdas, whose first use
+ * would add milliseconds to a failover.
  */
-record FailoverWait(Cluster cluster, Loop loop, Function<ClusterImage, Stream<TopicImage>> topics) {
-  static final long MAX_WAIT_MS = 300;
+final class FailoverWait implements Runnable {
+  private static final long MAX_WAIT_MS = 300;
   private static final long CHECK_INTERVAL_MS = 2;
 
-  /** Runs {@code then} on the loop, which is at once unless a failover is in progress. */
-  void run(Runnable then) {
+  private final Cluster cluster;
+  private final Loop loop;
+  private final Function<ClusterImage, Collection<TopicImage>> topics;
+  private final Runnable respond;
+  private final long deadlineMs;
+
+  /** The metadata and the lost peers with which a leader was last found missing. */
+  private long examinedOffset = -1;
+
+  private Set<NodeId> examinedLost = Set.of();
+
+  /**
+   * @param topics returns the requested topics in an image
+   */
+  FailoverWait(
+      Cluster cluster,
+      Loop loop,
+      Function<ClusterImage, Collection<TopicImage>> topics,
+      Runnable respond) {
+    this.cluster = cluster;
+    this.loop = loop;
+    this.topics = topics;
+    this.respond = respond;
+    this.deadlineMs = cluster.nowMs() + MAX_WAIT_MS;
+  }
+
+  /** Responds, which is at once unless a failover is in progress. */
+  @Override
+  public void run() {
     Set<NodeId> lost = cluster.peersLostWithin(MAX_WAIT_MS);
-    if (lost.isEmpty()) {
-      then.run();
-    } else {
-      check(lost, cluster.nowMs() + MAX_WAIT_MS, then);
-    }
-  }
-
-  private void check(Set<NodeId> lost, long deadlineMs, Runnable then) {
     ClusterImage image = cluster.image();
-    if (topics
-        .apply(image)
-        .flatMap(topic -> topic.partitions().stream())
-        .anyMatch(partition -> isBeingReplaced(partition, image, lost))) {
-      awaitChange(image, lost, deadlineMs, then);
+    boolean isUnchanged = image.endOffset() == examinedOffset && lost.equals(examinedLost);
+    if (!lost.isEmpty()
+        && cluster.nowMs() < deadlineMs
+        && (isUnchanged || isAnyBeingReplaced(image, lost))) {
+      examinedOffset = image.endOffset();
+      examinedLost = lost;
+      loop.schedule(CHECK_INTERVAL_MS, this);
     } else {
-      then.run();
+      respond.run();
     }
   }
 
-  private void awaitChange(
-      ClusterImage examined, Set<NodeId> lost, long deadlineMs, Runnable then) {
-    Set<NodeId> nowLost = cluster.peersLostWithin(MAX_WAIT_MS);
-    if (cluster.nowMs() >= deadlineMs) {
-      then.run();
-    } else if (cluster.image().endOffset() != examined.endOffset() || !nowLost.equals(lost)) {
-      check(nowLost, deadlineMs, then);
-    } else {
-      loop.schedule(CHECK_INTERVAL_MS, () -> awaitChange(examined, lost, deadlineMs, then));
+  private boolean isAnyBeingReplaced(ClusterImage image, Set<NodeId> lost) {
+    for (TopicImage topic : topics.apply(image)) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.leader().isPresent()
+            && lost.contains(partition.leader().get())
+            && remainingReplicas(partition, image, lost) >= partition.commitQuorum()) {
+          return true;
+        }
+      }
     }
+    return false;
   }
 
-  private static boolean isBeingReplaced(
+  private static int remainingReplicas(
       PartitionImage partition, ClusterImage image, Set<NodeId> lost) {
-    return partition.leader().filter(lost::contains).isPresent()
-        && partition.replicas().stream()
-                .filter(it -> image.isLive(it) && !lost.contains(it))
-                .count()
-            >= partition.commitQuorum();
+    int remaining = 0;
+    for (NodeId replica : partition.replicas()) {
+      remaining += image.isLive(replica) && !lost.contains(replica) ? 1 : 0;
+    }
+    return remaining;
   }
 }

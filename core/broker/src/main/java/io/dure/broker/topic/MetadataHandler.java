@@ -93,8 +93,12 @@ public final class MetadataHandler implements Handler<MetadataRequestData, Metad
       Set<String> forbidden,
       Reply<MetadataResponseData> reply) {
     if (partitionCount(request, context.version()) <= MAX_PARTITIONS_ON_LOOP) {
-      new FailoverWait(cluster, context.loop(), image -> topics(request, context.version(), image))
-          .run(() -> reply.send(describe(request, context, forbidden)));
+      new FailoverWait(
+              cluster,
+              context.loop(),
+              image -> topics(request, context.version(), image).toList(),
+              () -> reply.send(describe(request, context, forbidden)))
+          .run();
       return;
     }
     BlockingHandler<MetadataRequestData, MetadataResponseData> large =
