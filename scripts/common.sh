@@ -225,25 +225,30 @@ readonly TRAINING_LOGS="$ROOT/target/training-logs"
 readonly TRAINING_READY_S=60
 
 # train_start_caches DIRECTORY: runs a broker and a command from DIRECTORY/dure.jar once to create AOT caches (JEP
-# 483, 514), which reduce startup time to a third. A second broker exercises the leader and follower code of the
-# first. The caches are optional, so callers only warn on failure; the logs are then in TRAINING_LOGS. DURE_AOT=off
-# skips this step.
+# 483, 514), which reduce startup time to a third. Two other brokers exercise the leader and follower code of the
+# first, and its elections. The caches are optional, so callers only warn on failure; the logs are then in
+# TRAINING_LOGS. DURE_AOT=off skips this step.
 train_start_caches() {
-  local app="$1" work address pid other cache status=0
+  local app="$1" work address pid others=() other cache status=0
   rm -rf "$TRAINING_LOGS"
   work="$(mktemp -d)" || return 1
   "$JDK/bin/java" -XX:+UseSerialGC "${BROKER_FLAGS[@]}" -XX:AOTCacheOutput="$work/broker.aot" -cp "$app/dure.jar" "$BROKER_MAIN" \
     --listen 127.0.0.1:0 --data "$work/data" --console 127.0.0.1:0 > "$work/out" 2> "$work/broker.log" < /dev/null &
   pid=$!
   if address="$(await_ready "$pid" "$work/out")"; then
-    "$JDK/bin/java" -XX:+UseSerialGC "${BROKER_FLAGS[@]}" -cp "$app/dure.jar" "$BROKER_MAIN" --join "$address" \
-      --listen 127.0.0.1:0 --data "$work/other" --console off > "$work/other.out" 2> "$work/other.log" < /dev/null &
-    other=$!
-    await_ready "$other" "$work/other.out" > /dev/null || true
+    for other in 0 1; do
+      "$JDK/bin/java" -XX:+UseSerialGC "${BROKER_FLAGS[@]}" -XX:TieredStopAtLevel=1 -cp "$app/dure.jar" "$BROKER_MAIN" \
+        --join "$address" --node "$((other + 2))" --listen 127.0.0.1:0 --data "$work/other-$other" --console off \
+        > "$work/other-$other.out" 2> "$work/other-$other.log" < /dev/null &
+      others+=("$!")
+    done
+    for other in 0 1; do
+      await_ready "${others[other]}" "$work/other-$other.out" > /dev/null || true
+    done
     "$JDK/bin/java" -XX:+UseSerialGC "${COMMAND_FLAGS[@]}" -XX:AOTCacheOutput="$work/command.aot" -cp "$app/dure.jar" "$COMMAND_MAIN" \
       exercise -b "$address" > "$work/command.log" 2>&1 < /dev/null || true
-    kill -KILL "$other" 2> /dev/null || true
-    wait "$other" 2> /dev/null || true
+    train_failover "$app" "$work" "$address" "$pid" "${others[@]}" 2> /dev/null
+    { kill -KILL "${others[@]}"; wait "${others[@]}"; } 2> /dev/null || true
     kill -TERM "$pid" 2> /dev/null || true
   else
     printf 'The training broker exited or was not ready within %d s.\n' "$TRAINING_READY_S" > "$work/training.log"
@@ -258,6 +263,45 @@ train_start_caches() {
   fi
   rm -rf "$work"
   return "$status"
+}
+
+# train_failover APP WORK ADDRESS PID OTHER-PID…: makes the training broker replace a killed controller while a
+# producer writes. It founded the cluster, so it is frozen first, until another broker has become the controller.
+train_failover() {
+  local others=("${@:5}") elected='became the controller' producer records other
+  : > "$2/writing"
+  for ((records = 0; records < 1000; records++)); do
+    [[ -e "$2/writing" ]] || break
+    echo record
+    sleep 0.02
+  done | "$JDK/bin/java" -XX:+UseSerialGC "${COMMAND_FLAGS[@]}" -XX:AOTCache="$2/command.aot" -cp "$1/dure.jar" "$COMMAND_MAIN" \
+    produce exercise -b "$3" --timeout 10000 > "$2/producer.log" 2>&1 &
+  producer=$!
+  sleep 1
+  kill -STOP "$4" || true
+  await_lines 1 "$elected" "$2"/other-*.log || true
+  kill -CONT "$4" || true
+  sleep 1 # the broker catches up, or it could not win
+  for other in 0 1; do
+    if grep -q "$elected" "$2/other-$other.log"; then
+      kill -KILL "${others[other]}" || true
+      await_lines 2 "$elected" "$2/broker.log" || true
+      break
+    fi
+  done
+  sleep 0.5
+  rm "$2/writing"
+  wait "$producer" || true
+}
+
+# await_lines COUNT TEXT FILE…: waits up to five seconds until the files have this many lines with the text.
+await_lines() {
+  local tries
+  for ((tries = 50; tries > 0; tries--)); do
+    (($(cat "${@:3}" | grep -c "$2") < $1)) || return 0
+    sleep 0.1
+  done
+  return 1
 }
 
 warn_of_missing_caches() {

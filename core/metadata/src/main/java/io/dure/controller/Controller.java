@@ -296,11 +296,14 @@ public final class Controller {
   private static Job execute(State.Active active, ControllerEvent.CommandReceived received) {
     ControllerContext context = active.context;
     Job job =
-        Job.NONE.then(() -> {
-          context.backlog().spend(Work.RESOURCE);
-          CommandJob command = start(active, received.command(), received.wallMs());
-          return command.job().whenDone(() -> context.reply(received.id(), command.result().get()));
-        });
+        Job.none()
+            .then(() -> {
+              context.backlog().spend(Work.RESOURCE);
+              CommandJob command = start(active, received.command(), received.wallMs());
+              return command
+                  .job()
+                  .whenDone(() -> context.reply(received.id(), command.result().get()));
+            });
     return () -> {
       try {
         return advance(context, job, received.command());

@@ -368,7 +368,9 @@ public final class PartitionElections {
         .then(() -> {
           context.flush();
           waits.tick();
-          return isFailingOver() ? Job.NONE : checkNext().then(() -> probes.resend(open.keySet()));
+          return isFailingOver()
+              ? Job.none()
+              : checkNext().then(() -> probes.resend(open.keySet()));
         });
   }
 

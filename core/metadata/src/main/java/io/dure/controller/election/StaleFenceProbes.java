@@ -95,7 +95,7 @@ final class StaleFenceProbes {
     if (waiting.isEmpty()
         || context.nowMs() - requestedMs
             < context.responseTimeoutMs(context.settings().fenceResendMs())) {
-      return Job.NONE;
+      return Job.none();
     }
     return Job.nested(
             List.copyOf(waiting.keySet()),

@@ -43,10 +43,11 @@ public final class Backlog {
         waiting = true;
         submit(
             lane,
-            Job.NONE.then(() -> {
-              waiting = false;
-              return start.get();
-            }));
+            Job.none()
+                .then(() -> {
+                  waiting = false;
+                  return start.get();
+                }));
       }
     }
   }

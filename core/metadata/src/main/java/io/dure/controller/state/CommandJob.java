@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 public record CommandJob(Job job, Supplier<CommandResult> result) {
   /** Returns the job of a command that is already decided. */
   public static CommandJob decided(CommandResult result) {
-    return new CommandJob(Job.NONE, () -> result);
+    return new CommandJob(Job.none(), () -> result);
   }
 
   /** Returns a job that decides the resources of a command one at a time, in order. */

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
  */
 @FunctionalInterface
 public interface Job {
-  Job NONE = () -> false;
+  /** Not a constant, because the startup cache omits the lambdas of an interface that has one. */
+  static Job none() {
+    return () -> false;
+  }
 
   /** Processes the next item. Returns false once the job is complete. */
   boolean advance();
@@ -32,7 +35,7 @@ public interface Job {
   static <T> Job nested(Iterable<T> items, Function<T, Job> jobs) {
     Iterator<T> rest = items.iterator();
     return new Job() {
-      private Job current = NONE;
+      private Job current = none();
 
       @Override
       public boolean advance() {
