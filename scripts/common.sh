@@ -171,7 +171,8 @@ build_app() {
     for lib in "$ROOT"/target/app/lib/*.jar; do
       [[ -f "$built/lib/${lib##*/}" ]] || rm -f "$lib"
     done
-    cp "$built/dure.jar" "$ROOT/target/app/.dure.jar.new"
+    "$JDK/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$ROOT/scripts/StaticLinks.java" "$built/dure.jar" "$ROOT/target/app/.dure.jar.new" \
+      >> "$ROOT/target/build.log" 2>&1 || cp "$built/dure.jar" "$ROOT/target/app/.dure.jar.new" # which only links more slowly
     mv -f "$ROOT/target/app/.dure.jar.new" "$ROOT/target/app/dure.jar"
     printf '%s\n' "$JDK" > "$ROOT/target/app/jdk"
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"
