@@ -118,7 +118,7 @@ final class LoopContexts {
                 environment.spareMemory(),
                 loop,
                 environment.clock(),
-                environment.flushes()),
+                environment.planning()),
             environment.flushes(),
             environment.asyncWrites().apply(loop)),
         settings.get(NetworkKeys.FETCH_FROM_FOLLOWER));

@@ -22,7 +22,8 @@ import java.util.function.Function;
  * @param asyncWrites returns the writes that an event loop can start without {@code flushes}
  * @param reads loads the records that consumers request from the device
  * @param backgroundTasks runs long-running disk I/O: compaction, scrubbing and file deletion
- * @param planning runs the controller's computations, which must not wait for disk I/O
+ * @param planning runs work that must not wait for disk I/O: the controller's computations, and the
+ *     loans of {@code spareMemory}
  * @param activity the progress of {@code loops} and {@code flushes}
  * @param spareMemory extends the tail caches
  */

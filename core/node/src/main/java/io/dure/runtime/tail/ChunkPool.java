@@ -70,6 +70,10 @@ public final class ChunkPool {
   private long refusedUntilMs = Long.MIN_VALUE;
   private boolean isReviewScheduled;
 
+  /**
+   * @param background must not be the queue of the flushes, whose progress shows that the disk
+   *     works
+   */
   public ChunkPool(
       int chunkBytes, SpareMemory spare, Loop loop, Clock clock, FlushQueue background) {
     this.chunkBytes = chunkBytes;
