@@ -3,9 +3,15 @@ package io.dure.base;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
+import java.util.function.Function;
 
 /** An open file of a {@link Disk}. Positions and sizes are in bytes from the start of the file. */
 public interface DiskFile extends AutoCloseable {
+  /** See {@link DiskFile#read}. */
+  interface Reader {
+    int read(long position, ByteBuffer target);
+  }
+
   String name();
 
   long size();
@@ -41,6 +47,15 @@ public interface DiskFile extends AutoCloseable {
    * Returns the number of bytes read, which is 0 at the end.
    */
   int read(long position, ByteBuffer target);
+
+  /**
+   * Runs a task that reads many small parts of a range, with a reader that may need no system call
+   * for each. The reader is valid only within the range and during this call, in which the file
+   * must not shrink.
+   */
+  default <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+    return task.apply(this::read);
+  }
 
   /**
    * Sends up to {@code count} bytes to a channel without copying them through the heap, and returns

@@ -87,6 +87,11 @@ final class HeaderWalk {
 
   /** Adds the batch at the cursor and subsequent batches to the slice while they fit. */
   private LogSlice extend(LogSlice verified, BatchCursor cursor, int maxBytes, long end) {
+    int bytesLeft = (int) (verified.position() + maxBytes - cursor.nextPosition());
+    return cursor.walk(bytesLeft, () -> addBatches(verified, cursor, maxBytes, end));
+  }
+
+  private LogSlice addBatches(LogSlice verified, BatchCursor cursor, int maxBytes, long end) {
     int sizeBytes = verified.sizeBytes();
     long reached = verified.end();
     boolean hasEmptyBatches = verified.mayHaveEmptyBatches();

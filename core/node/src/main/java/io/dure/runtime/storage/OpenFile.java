@@ -9,10 +9,13 @@ import io.dure.base.FileSink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A file of a {@link FileDisk}. All reads and writes are positional, so that threads do not share a
@@ -80,6 +83,38 @@ record OpenFile(String name, Path path, FileChannel channel) implements DiskFile
     } catch (IOException | UncheckedIOException | UnsupportedOperationException unknown) {
       return true;
     }
+  }
+
+  /**
+   * Maps the range, but only if it is in the page cache: a device error during an access to a
+   * mapping would stop the process instead of failing the read.
+   */
+  @Override
+  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+    try (Arena arena = Arena.ofConfined()) {
+      Optional<MemorySegment> pages = mapIfCached(position, count, arena);
+      return task.apply(pages.isPresent() ? readerOf(pages.get(), position) : this::read);
+    }
+  }
+
+  private Optional<MemorySegment> mapIfCached(long position, long count, Arena arena) {
+    try {
+      // Mapping a range beyond the end would extend the file.
+      return position + count > channel.size()
+          ? Optional.empty()
+          : Optional.of(channel.map(FileChannel.MapMode.READ_ONLY, position, count, arena))
+              .filter(MemorySegment::isLoaded);
+    } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Reader readerOf(MemorySegment pages, long start) {
+    return (position, target) -> {
+      int count = target.remaining();
+      target.put(pages.asSlice(position - start, count).asByteBuffer());
+      return count;
+    };
   }
 
   @Override

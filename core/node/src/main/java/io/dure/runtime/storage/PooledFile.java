@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A file of a {@link DescriptorPool}. It may lose its descriptor between two calls.
@@ -62,6 +63,16 @@ final class PooledFile implements DiskFile {
     DiskFile file = begin();
     try {
       return file.read(position, target);
+    } finally {
+      end();
+    }
+  }
+
+  @Override
+  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+    DiskFile file = begin();
+    try {
+      return file.readSparsely(position, count, task);
     } finally {
       end();
     }

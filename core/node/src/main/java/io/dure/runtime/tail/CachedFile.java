@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 
 /**
  * A segment file together with those of its parts that are in a {@link TailCache}. They stay there
@@ -148,6 +149,13 @@ final class CachedFile implements TailCachedFile {
       }
     }
     return (int) (at - position);
+  }
+
+  @Override
+  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+    boolean isInFile =
+        chunkAt(position).isEmpty() && endOfGap(position, position + count) == position + count;
+    return isInFile ? file.readSparsely(position, count, task) : task.apply(this::read);
   }
 
   @Override

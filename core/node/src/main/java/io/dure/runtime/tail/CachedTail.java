@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * A {@link DirectTail} in the memory of a {@link TailCache}. The event loop appends, the event loop
@@ -317,6 +318,11 @@ final class CachedTail implements DirectTail {
   @Override
   public int read(long position, ByteBuffer target) {
     return file.read(position, target);
+  }
+
+  @Override
+  public <T> T readSparsely(long position, long count, Function<Reader, T> task) {
+    return file.readSparsely(position, count, task);
   }
 
   @Override
