@@ -216,9 +216,7 @@ final class LoadedPartition {
         minLogEnd = log.highWatermark() + 1;
         return Optional.empty();
       }
-      var selected =
-          new SelectedBatches(
-              services, obstacle, key.partition(), demand, core.settings().keyOrder());
+      var selected = new SelectedBatches(services, obstacle, key.partition(), demand);
       List<Part> batches = selected.fill(selection, log);
       hasFailed |= selected.hasFailed();
       if (selection.isIsolating() && !demand.isFirst()) {

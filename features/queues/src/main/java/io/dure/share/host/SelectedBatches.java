@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Fills one selection, and collects the batches that contain its records. Key order selects few
- * records of a batch, so a batch of more than twice their size is replaced by a copy of them.
+ * Fills one selection, and collects the batches that contain its records. Key order, retries and
+ * delivery times select few records of a batch, so a batch of more than twice their size is
+ * replaced by a copy of them.
  */
 final class SelectedBatches {
   /** A batch up to this size is sent as it is, because that is cheaper than reading it. */
@@ -38,7 +39,6 @@ final class SelectedBatches {
   private final Obstacle obstacle;
   private final PartitionId partition;
   private final Demand demand;
-  private final boolean copies;
   private final BatchSubset subsets = new BatchSubset();
   private final List<Part> parts = new ArrayList<>();
   private long bytes;
@@ -46,17 +46,11 @@ final class SelectedBatches {
   private int obstacles;
   private boolean hasFailed;
 
-  SelectedBatches(
-      ShareServices services,
-      Obstacle obstacle,
-      PartitionId partition,
-      Demand demand,
-      boolean copies) {
+  SelectedBatches(ShareServices services, Obstacle obstacle, PartitionId partition, Demand demand) {
     this.services = services;
     this.obstacle = obstacle;
     this.partition = partition;
     this.demand = demand;
-    this.copies = copies;
   }
 
   /**
@@ -137,11 +131,11 @@ final class SelectedBatches {
   /** Returns empty if the original is to be sent, as it is when memory is short. */
   private Optional<Copy> copy(Batch batch, Selection selection) {
     int sizeBytes = batch.slice().sizeBytes();
-    if (!copies || sizeBytes <= SMALL_BATCH_BYTES) {
+    if (sizeBytes <= SMALL_BATCH_BYTES) {
       return Optional.empty();
     }
     long[] offsets = selection.offsetsFrom(batch.slice().from());
-    if (offsets.length >= batch.records()) {
+    if (2 * offsets.length > batch.records()) {
       return Optional.empty();
     }
     Reservation memory = demand.memory();

@@ -42,6 +42,7 @@ import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import io.dure.wire.WireError;
+import io.dure.wire.WireRecords.Part;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,6 +67,9 @@ final class LeaderFixture implements Clock {
 
   /** The number of requests that the coordinator has received. */
   int coordinatorRequests;
+
+  /** How many of these have loaded a share-partition. */
+  int loads;
 
   boolean isCoordinatorFull;
 
@@ -244,6 +248,7 @@ final class LeaderFixture implements Clock {
 
   private ShareRequest.Stored open(ShareRequest.Open request) {
     coordinatorRequests++;
+    loads++;
     Stored state = stored.computeIfAbsent(request.key(), _ -> new Stored());
     state.owner = Optional.of(request.owner());
     List<SharePage> pages =
@@ -356,6 +361,7 @@ final class LeaderFixture implements Clock {
     final ShareKey key;
     final List<Long> received = new ArrayList<>();
     long fetches;
+    long receivedBytes;
     private final int maxRecords;
     private final long workMs;
     private final long waitMs;
@@ -412,6 +418,7 @@ final class LeaderFixture implements Clock {
         fetch();
         return;
       }
+      receivedBytes += records.batches().stream().mapToLong(Part::sizeBytes).sum();
       var accepted = new ArrayList<Acknowledgement>();
       for (AcquiredRange range : records.ranges()) {
         for (long offset = range.first(); offset <= range.last(); offset++) {
