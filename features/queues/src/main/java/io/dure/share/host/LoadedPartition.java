@@ -405,6 +405,10 @@ final class LoadedPartition {
     return feed.hasUnscannedRecords(log) && feed.unusedFairBytes() > 0;
   }
 
+  long owner() {
+    return writer.owner();
+  }
+
   Turn turn() {
     return turn;
   }

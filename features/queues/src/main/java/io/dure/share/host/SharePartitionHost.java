@@ -4,6 +4,7 @@ import io.dure.base.Moment;
 import io.dure.memory.MemoryBudget.Growth;
 import io.dure.memory.Reservation;
 import io.dure.rpc.ShareKey;
+import io.dure.rpc.ShareRequest;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.partition.api.LeaderLog;
 import io.dure.runtime.partition.api.Partitions;
@@ -12,6 +13,7 @@ import io.dure.share.core.ShareError;
 import io.dure.share.core.SharePartition;
 import io.dure.share.host.Deliveries.Acquisition;
 import io.dure.share.host.Deliveries.Demand;
+import io.dure.wire.WireError;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +27,7 @@ import java.util.function.Consumer;
  *   Unloaded ── used ─▶ Waiting ── reserved ─▶ Loading ─▶ Loaded ── fenced or evicted ─▶ Unloaded
  *      ▲                   ▲─── too large ───────┤
  *      └────────────────────── failed ───────────┘
- *   Loaded ── evicted with nothing to deliver ─▶ Parked ── new or due records ─▶ Unloaded
+ *   Loaded ── evicted with nothing to deliver ─▶ Parked ── new or due records, or a reset ─▶ Unloaded
  *   any ── idle, or another leader ─▶ Closed
  * </pre>
  */
@@ -33,8 +35,8 @@ final class SharePartitionHost implements StateLoader.Listener {
   /** The minimum delay of the timer, so that a busy share-partition does its checks in bulk. */
   static final int TICK_MS = 50;
 
-  /** The time after which an empty, parked share-partition is loaded to check for a reset. */
-  private static final int MAX_PARKED_MS = 300_000;
+  /** How often a parked share-partition checks for a reset although its members have stayed. */
+  private static final int PARKED_CHECK_MS = 300_000;
 
   /** The time after its last use at which a share-partition is unloaded. */
   private static final int IDLE_MS = 30_000;
@@ -67,8 +69,12 @@ final class SharePartitionHost implements StateLoader.Listener {
      */
     record Unloaded(long retryMs, Optional<ShareError> error) implements State {}
 
-    /** Evicted with nothing to deliver before {@code untilMs}, unless the log grows. */
-    record Parked(long untilMs, Partitions.Watch watch) implements State {}
+    /**
+     * Evicted with nothing to deliver before {@code untilMs}, unless the log grows.
+     *
+     * @param owner the ID under which the state was loaded, which a reset revokes
+     */
+    record Parked(long untilMs, long owner, Partitions.Watch watch) implements State {}
 
     record Waiting(long neededBytes) implements State {}
 
@@ -94,6 +100,7 @@ final class SharePartitionHost implements StateLoader.Listener {
   private State state = UNLOADED;
   private long publishedBytes;
   private long lastUseMs;
+  private long nextCheckMs;
   private long timerMs = Long.MAX_VALUE;
   private Runnable cancelTimer = () -> {};
 
@@ -118,7 +125,10 @@ final class SharePartitionHost implements StateLoader.Listener {
   private Acquisition tryAcquire(Demand demand, Loop caller) {
     long nowMs = services.clock().nowMs();
     boolean isNew = fetchers.onFetch(demand.memberId(), nowMs) || nowMs - lastUseMs > ABSENT_MS;
-    use(isNew);
+    use();
+    if (state instanceof State.Parked parked && (isNew || nowMs >= nextCheckMs)) {
+      unparkIfReset(parked, nowMs);
+    }
     if (state instanceof State.Loaded(LoadedPartition partition, _)) {
       if (isNew) {
         // Offsets can be reset only while the group is empty, so that may just have happened.
@@ -141,16 +151,14 @@ final class SharePartitionHost implements StateLoader.Listener {
 
   /** Loads the share-partition if necessary. Exactly one of the callbacks runs. */
   void whenLoaded(Consumer<LoadedPartition> run, Consumer<ShareError> fail) {
-    use(true);
+    unpark();
+    use();
     loaded()
         .ifPresentOrElse(run, () -> tasks.add(new Task(lastUseMs + LOAD_TIMEOUT_MS, run, fail)));
     scheduleTick();
   }
 
-  private void use(boolean unparks) {
-    if (unparks) {
-      unpark();
-    }
+  private void use() {
     lastUseMs = services.clock().nowMs();
     loadIfDue();
   }
@@ -161,8 +169,21 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
   }
 
+  /** Asks the coordinator, which needs neither memory nor a write. A failure counts as a reset. */
+  private void unparkIfReset(State.Parked parked, long nowMs) {
+    nextCheckMs = nowMs + PARKED_CHECK_MS;
+    services.requestCoordinator(
+        key.groupId(),
+        new ShareRequest.Verify(key, parked.owner()),
+        response -> {
+          if (response.filter(it -> it.errorCode() == WireError.NONE.code()).isEmpty()) {
+            unpark();
+          }
+        });
+  }
+
   private void loadIfDue() {
-    if (state instanceof State.Parked(long untilMs, _) && services.clock().nowMs() >= untilMs) {
+    if (state instanceof State.Parked(long untilMs, _, _) && services.clock().nowMs() >= untilMs) {
       unpark();
     }
     if (state instanceof State.Unloaded unloaded
@@ -297,11 +318,9 @@ final class SharePartitionHost implements StateLoader.Listener {
     services.memory().budget().countEvictions(1);
     long quietMs = log().map(partition::quietMs).orElse(0L);
     // Other settings could make delayed records available.
-    int maxMs = quietMs == Long.MAX_VALUE ? MAX_PARKED_MS : IDLE_MS;
-    free(
-        quietMs > 0
-            ? new State.Parked(nowMs + Math.min(quietMs, maxMs), unparkOnAppend())
-            : UNLOADED);
+    long untilMs = quietMs == Long.MAX_VALUE ? Long.MAX_VALUE : nowMs + Math.min(quietMs, IDLE_MS);
+    nextCheckMs = nowMs + PARKED_CHECK_MS;
+    free(quietMs > 0 ? new State.Parked(untilMs, partition.owner(), unparkOnAppend()) : UNLOADED);
   }
 
   private Partitions.Watch unparkOnAppend() {
@@ -332,7 +351,7 @@ final class SharePartitionHost implements StateLoader.Listener {
     } else if (last instanceof State.Loaded(LoadedPartition partition, Reservation memory)) {
       memory.close();
       partition.close();
-    } else if (last instanceof State.Parked(_, Partitions.Watch watch)) {
+    } else if (last instanceof State.Parked(_, _, Partitions.Watch watch)) {
       watch.close();
     }
     publishUsage();
@@ -401,6 +420,8 @@ final class SharePartitionHost implements StateLoader.Listener {
     }
     if (state instanceof State.Loaded(LoadedPartition partition, _) && !partition.onTick(nowMs)) {
       unload();
+    } else if (services.memory().awaitedBytes() > 0 && fetchers.hasWaiters() && isUnused()) {
+      evict(nowMs); // thousands of idle ones may be waiting to store their start offsets
     }
     publishUsage();
   }

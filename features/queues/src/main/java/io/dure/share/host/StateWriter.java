@@ -206,6 +206,10 @@ final class StateWriter {
     return isolatedElsewhere.contains(memberId);
   }
 
+  long owner() {
+    return owner;
+  }
+
   boolean isCoordinatorFull() {
     return isCoordinatorFull;
   }

@@ -41,6 +41,29 @@ class SharePartitionTimerTest {
     assertThat(fixture.coordinatorRequests).isLessThan(members.size());
   }
 
+  @Test
+  void idleSharePartitionsAreLoadedOnceAndWithoutDelayingEachOther() {
+    List<Member> members = startGroups(100, FETCH_WAIT_MS);
+    fixture.loop.advance(3_000);
+    assertThat(fixture.loads).isEqualTo(members.size());
+
+    fixture.loop.advance(1_000_000);
+
+    assertThat(fixture.loads).isEqualTo(members.size());
+  }
+
+  @Test
+  void unloadedSharePartitionsFindAResetWithinFiveMinutes() {
+    fixture.append(queue, 1, _ -> "k", 0);
+    List<Member> members = startGroups(100, FETCH_WAIT_MS);
+    fixture.loop.advance(30_000);
+
+    members.forEach(it -> fixture.resetToStart(it.key));
+    fixture.loop.advance(330_000);
+
+    assertThat(members.stream().map(it -> it.received)).containsOnly(List.of(0L, 0L));
+  }
+
   /** Thousands can be in this state, and their timers would leave the loop no time for requests. */
   @Test
   void fetchThatWaitsForMemoryIsCheckedOnceASecond() {
