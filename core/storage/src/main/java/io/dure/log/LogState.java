@@ -382,12 +382,17 @@ public final class LogState {
     deleted.get().add(file);
   }
 
-  /** Closes the files passed to {@link #closeLater} whose delay has elapsed. */
-  void closeDeleted(long nowMs) {
-    if (deleted.isPresent()) {
-      deleted.get().close(nowMs, file -> pinned.filter(view -> view.keeps(file)).isPresent());
-      deleted = deleted.filter(files -> !files.isEmpty());
+  /** Returns the files passed to {@link #closeLater} whose delay has elapsed. */
+  List<DiskFile> takeExpiredFiles(long nowMs) {
+    if (deleted.isEmpty()) {
+      return List.of();
     }
+    List<DiskFile> expired =
+        deleted
+            .get()
+            .takeExpired(nowMs, file -> pinned.filter(view -> view.keeps(file)).isPresent());
+    deleted = deleted.filter(files -> !files.isEmpty());
+    return expired;
   }
 
   void closeAll() {

@@ -1,6 +1,7 @@
 package io.dure.log;
 
 import io.dure.base.Disk;
+import io.dure.base.DiskFile;
 import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
@@ -588,13 +589,12 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   /**
-   * Closes the files of segments that were deleted some time ago, which frees their disk space, and
-   * of segments that have not been used recently. Must not be called during a flush or compaction,
-   * which may be using the files.
+   * Returns the files of segments that were deleted some time ago or not used recently, for the
+   * caller to close. Must not be called during a flush or compaction, which may use them.
    */
-  public void closeDeleted(long nowMs) {
+  public List<DiskFile> takeExpiredFiles(long nowMs) {
     logState.closeUnused(nowMs);
-    logState.closeDeleted(nowMs);
+    return logState.takeExpiredFiles(nowMs);
   }
 
   /** Flushes everything, so that the next {@link #open} reads nothing, and closes the files. */

@@ -81,7 +81,7 @@ class LogViewTest {
     LogFixture.flush(log);
     for (int i = 0; i < 4; i++) {
       nowMs += LogState.UNUSED_MS;
-      log.closeDeleted(nowMs);
+      log.takeExpiredFiles(nowMs).forEach(DiskFile::close);
     }
   }
 

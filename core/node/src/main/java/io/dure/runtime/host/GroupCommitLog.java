@@ -1,5 +1,6 @@
 package io.dure.runtime.host;
 
+import io.dure.base.DiskFile;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
 import io.dure.log.AppendOrigin;
@@ -285,8 +286,13 @@ public final class GroupCommitLog {
   public void onTick(long nowMs) {
     durability.onTick(nowMs);
     if (!durability.isWorking() && !compacting && !isClosing()) {
-      log.closeDeleted(nowMs);
+      log.takeExpiredFiles(nowMs).forEach(this::closeInBackground);
     }
+  }
+
+  /** The file system frees a deleted file at its last close, which takes long for a segment. */
+  private void closeInBackground(DiskFile file) {
+    context.backgroundTasks().submit(file::close, context.loop(), () -> {});
   }
 
   /** Sets whether a compaction is in progress, including the pauses between its steps. */

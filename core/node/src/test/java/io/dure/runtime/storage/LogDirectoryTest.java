@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
+import io.dure.base.DiskFile;
 import io.dure.base.TopicId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.LogFixture;
@@ -67,7 +68,7 @@ class LogDirectoryTest {
     log.flushRecords();
     LogFixture.flush(log);
     log.releaseIdleResources();
-    log.closeDeleted(0);
+    log.takeExpiredFiles(0).forEach(DiskFile::close);
     log.close();
 
     assertThat(calls).containsExactly("exists");

@@ -28,19 +28,21 @@ public final class DeletedFiles {
   }
 
   /**
-   * Closes the files whose delay has elapsed, unless they are pinned. The delay starts at the first
-   * call after a file was added.
+   * Removes the files whose delay has elapsed, unless they are pinned, and returns them for the
+   * caller to close. The delay starts at the first call after a file was added.
    */
-  public void close(long nowMs, Predicate<DiskFile> isPinned) {
+  public List<DiskFile> takeExpired(long nowMs, Predicate<DiskFile> isPinned) {
+    List<DiskFile> expired = new ArrayList<>(0);
     held.removeIf(each -> {
       boolean over = nowMs >= each.untilMs() && !isPinned.test(each.file());
       if (over) {
-        each.file().close();
+        expired.add(each.file());
       }
       return over;
     });
     fresh.forEach(file -> held.add(new Held(file, nowMs + HELD_MS)));
     fresh.clear();
+    return expired;
   }
 
   public boolean isEmpty() {

@@ -29,20 +29,20 @@ class DeletedFilesTest {
   void deletedFileIsClosedAfterGracePeriod() {
     deleted.add(file);
 
-    deleted.close(5_000, _ -> false);
-    deleted.close(5_000 + DeletedFiles.HELD_MS - 1, _ -> false);
+    deleted.takeExpired(5_000, _ -> false).forEach(DiskFile::close);
+    deleted.takeExpired(5_000 + DeletedFiles.HELD_MS - 1, _ -> false).forEach(DiskFile::close);
     assertThat(file.size()).isZero();
 
-    deleted.close(5_000 + DeletedFiles.HELD_MS, _ -> false);
+    deleted.takeExpired(5_000 + DeletedFiles.HELD_MS, _ -> false).forEach(DiskFile::close);
     assertThatThrownBy(file::size).hasMessageContaining("closed");
-    deleted.close(5_000 + 2 * DeletedFiles.HELD_MS, _ -> false);
+    deleted.takeExpired(5_000 + 2 * DeletedFiles.HELD_MS, _ -> false).forEach(DiskFile::close);
   }
 
   @Test
   void closeAllClosesEveryFile() {
     DiskFile other = new SimDisk(new SimRng(1)).open("b");
     deleted.add(file);
-    deleted.close(0, _ -> false);
+    deleted.takeExpired(0, _ -> false).forEach(DiskFile::close);
     deleted.add(other);
 
     deleted.closeAll();
@@ -73,8 +73,8 @@ class DeletedFilesTest {
   }
 
   private void passGracePeriod() {
-    log.closeDeleted(0);
-    log.closeDeleted(DeletedFiles.HELD_MS);
+    log.takeExpiredFiles(0).forEach(DiskFile::close);
+    log.takeExpiredFiles(DeletedFiles.HELD_MS).forEach(DiskFile::close);
   }
 
   private static boolean isClosed(LogSlice slice) {
@@ -122,14 +122,14 @@ class DeletedFilesTest {
 
   @Test
   void unusedSegmentsAreClosedAndReopenedOnDemand() {
-    log.closeDeleted(0);
+    log.takeExpiredFiles(0).forEach(DiskFile::close);
     List<LogSlice> slices = fiveSegments();
 
-    log.closeDeleted(LogState.UNUSED_MS);
+    log.takeExpiredFiles(LogState.UNUSED_MS).forEach(DiskFile::close);
     log.read(3, 300, 5);
-    log.closeDeleted(2 * LogState.UNUSED_MS);
+    log.takeExpiredFiles(2 * LogState.UNUSED_MS).forEach(DiskFile::close);
     assertThat(slices).noneMatch(DeletedFilesTest::isClosed);
-    log.closeDeleted(2 * LogState.UNUSED_MS + DeletedFiles.HELD_MS);
+    log.takeExpiredFiles(2 * LogState.UNUSED_MS + DeletedFiles.HELD_MS).forEach(DiskFile::close);
 
     assertThat(slices.stream().map(DeletedFilesTest::isClosed))
         .containsExactly(true, true, true, false, true);
@@ -144,7 +144,7 @@ class DeletedFilesTest {
     LogSlice slice = log.read(0, 300, 1);
 
     for (int i = 0; i < 5; i++) {
-      log.closeDeleted(i * LogState.UNUSED_MS);
+      log.takeExpiredFiles(i * LogState.UNUSED_MS).forEach(DiskFile::close);
     }
 
     assertThat(isClosed(slice)).isFalse();
@@ -160,7 +160,7 @@ class DeletedFilesTest {
     disk.outOfFiles(true);
 
     for (int i = 0; i < 4; i++) {
-      quiet.closeDeleted(i * LogState.UNUSED_LOW_DESCRIPTORS_MS);
+      quiet.takeExpiredFiles(i * LogState.UNUSED_LOW_DESCRIPTORS_MS).forEach(DiskFile::close);
     }
 
     assertThat(isClosed(slice)).isTrue();
