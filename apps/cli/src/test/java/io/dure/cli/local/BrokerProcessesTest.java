@@ -61,7 +61,7 @@ class BrokerProcessesTest {
     BrokerProcess broker = processes("exit 0").start(plan, directory.resolve("node-1.log"));
 
     assertThat(broker.awaitExit(60_000)).isTrue();
-    assertThat(broker.command()).contains(" --data /").doesNotContain(" --data ..");
+    assertThat(broker.command()).containsPattern(" --data '?/"); // a path with spaces is quoted
   }
 
   @Test
