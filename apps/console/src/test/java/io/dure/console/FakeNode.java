@@ -309,6 +309,7 @@ public final class FakeNode
         0,
         0,
         0,
+        0,
         0);
   }
 

@@ -130,6 +130,11 @@ final class LoopContexts {
         .sum();
   }
 
+  /** Returns the size of the tail caches, including the memory that they have borrowed. */
+  long tailCacheBytes() {
+    return contexts.stream().mapToLong(context -> context.durability().tails().bytes()).sum();
+  }
+
   /** Returns the number of logs whose appends bypass the page cache. */
   int directLogs() {
     return contexts.stream().mapToInt(context -> context.durability().tails().logs()).sum();

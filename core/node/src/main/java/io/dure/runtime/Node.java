@@ -156,6 +156,10 @@ public final class Node {
     return shared.directLogs();
   }
 
+  public long tailCacheBytes() {
+    return shared.tailCacheBytes();
+  }
+
   /** Returns the heap accounting of this node. */
   public MemoryBudgets memory() {
     return environment.memory();

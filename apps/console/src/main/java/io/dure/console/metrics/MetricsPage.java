@@ -126,6 +126,10 @@ public final class MetricsPage implements Page {
         "Logs that are written without the page cache",
         nodeMetrics.directLogs());
     page.gauge(
+        "dure_tail_cache_bytes",
+        "Memory for the recent records of logs that are written without the page cache",
+        nodeMetrics.tailCacheBytes());
+    page.gauge(
         "dure_flushes_waiting", "Flushes waiting for a flush thread", nodeMetrics.flushesWaiting());
     page.counter(
         "dure_withdrawals",

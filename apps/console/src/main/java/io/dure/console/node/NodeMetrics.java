@@ -16,6 +16,7 @@ import java.util.Map;
  * @param readBytes the bytes read for consumers
  * @param commits the latencies from an append to its commit by a majority
  * @param directLogs the number of logs whose appends bypass the page cache
+ * @param tailCacheBytes the memory for the recent records of those logs
  * @param flushesWaiting the number of flushes waiting for a flush thread
  * @param tasksWaiting the number of tasks in the mailboxes of the event loops
  * @param peerBytes the bytes queued for other brokers
@@ -38,6 +39,7 @@ public record NodeMetrics(
     Latencies commits,
     Latencies flushes,
     int directLogs,
+    long tailCacheBytes,
     int flushesWaiting,
     int tasksWaiting,
     long peerBytes,

@@ -43,6 +43,7 @@ class HistoryTest {
             0,
             0,
             0,
+            0,
             0),
         40,
         START_MS + afterMs);

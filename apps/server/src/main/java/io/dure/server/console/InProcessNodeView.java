@@ -264,6 +264,7 @@ public final class InProcessNodeView implements LocalNode {
         partitions.commits(),
         flusher.latencies(),
         node.get().map(Node::directLogs).orElse(0),
+        node.get().map(Node::tailCacheBytes).orElse(0L),
         flusher.waiting(),
         tasks,
         peerBytes(),

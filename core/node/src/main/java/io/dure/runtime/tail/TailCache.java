@@ -170,6 +170,11 @@ public final class TailCache {
     return unwrittenBytes.get();
   }
 
+  /** Returns the size of the cache, including borrowed memory. */
+  public long bytes() {
+    return pool.bytes();
+  }
+
   /** Returns the number of logs that are written directly. */
   public synchronized int logs() {
     return logs;
