@@ -117,6 +117,19 @@ class RecordWritingTest {
     }
   }
 
+  @Test
+  void misspelledValueIsNotTakenForATombstoneOrForTheOriginal() throws Exception {
+    Endpoint at = open(Write.LOCAL);
+    allowResending();
+
+    HttpResponse<String> response = post(at, "/api/messages", "topic=orders&key=k&vaule=v");
+
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("unknown parameter vaule", "key, value");
+    assertThat(post(at, RESEND, FROM_DEAD + "0&vaule=v").statusCode()).isEqualTo(400);
+    assertThat(written).isEmpty();
+  }
+
   /** Creates the compacted topic "state". Each partition has one record. */
   private Endpoint openWithState(AclOperation... operations) throws IOException {
     node.topic("state", 4, 1);

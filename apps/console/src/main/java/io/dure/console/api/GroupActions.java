@@ -56,6 +56,7 @@ record GroupActions(NodeView nodeView, ClusterReader reader, GroupLag lag, Visib
 
   /** Resets offsets. The response contains the parameters that revert the reset. */
   Response reset(Query query, ClusterClient client) {
+    query.requireOnly("group", "topic", "partition", "to", "confirm");
     Group group = groups.consumerGroup(query);
     List<OffsetReset<TopicPartition>> resets = plan(group, query);
     Map<TopicPartition, Long> offsets = new HashMap<>();

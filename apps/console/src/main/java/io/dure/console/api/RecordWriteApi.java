@@ -52,6 +52,7 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
    * base64=true}.
    */
   Response write(Query query, ClusterClient client) {
+    query.requireOnly("topic", "partition", "key", "value", "header.", "base64", "keySearch");
     TopicImage topic = TopicApi.topic(nodeView, query);
     boolean base64 = query.flag("base64");
     var record =
@@ -86,6 +87,15 @@ record RecordWriteApi(NodeView nodeView, RecordAccess records, RecordEditor edit
    * Within a topic, a record whose key is unchanged keeps its partition.
    */
   Response resend(Query query, ClusterClient client) {
+    query.requireOnly(
+        "source",
+        "sourcePartition",
+        "sourceOffset",
+        "topic",
+        "partition",
+        "key",
+        "value",
+        "keySearch");
     TopicImage target = TopicApi.topic(nodeView, query);
     Optional<Choice> chosen = choice(target, query);
     Search search = search(query);

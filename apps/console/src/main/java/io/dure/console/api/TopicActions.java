@@ -215,6 +215,7 @@ record TopicActions(NodeView nodeView, ClusterReader reader, TopicStatistics sta
 
   /** Deletes the records before {@code to}. {@code confirm} must equal the topic name. */
   Response truncate(Query query, ClusterClient client) {
+    query.requireOnly("topic", "partition", "to", "confirm");
     TopicImage topic = TopicApi.topic(nodeView, query);
     query.confirm(topic.name(), "topic name");
     List<Resolved<TopicPartition>> changes = truncation(topic, query);

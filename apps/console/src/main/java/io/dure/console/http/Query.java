@@ -1,4 +1,6 @@
 package io.dure.console.http;
+import java.util.stream.Stream;
+import java.util.TreeSet;
 
 import io.dure.console.login.ConsoleUser;
 import io.dure.text.PrintableText;
@@ -93,6 +95,22 @@ public record Query(String method, String path, Map<String, String> values, Cons
     throw new InvalidQueryException(
         "the parameter %s must be an integer from %d to %d, but is %s"
             .formatted(name, min, most, given.get()));
+  }
+
+  /**
+   * Rejects any other parameter. A change needs this if a misspelled one would make it delete more.
+   *
+   * @param names a name that ends with a dot is a prefix
+   */
+  public void requireOnly(String... names) {
+    for (String given : new TreeSet<>(values.keySet())) {
+      if (Stream.of(names)
+          .noneMatch(it -> it.endsWith(".") ? given.startsWith(it) : given.equals(it))) {
+        throw new InvalidQueryException(
+            "unknown parameter %s; the parameters are %s"
+                .formatted(PrintableText.escape(given), String.join(", ", names)));
+      }
+    }
   }
 
   public boolean flag(String name) {
