@@ -360,10 +360,10 @@ public final class MetricsPage implements Page {
       List<GroupLag.Lag> lags;
       try {
         lags = lag.of(group);
+        byTopic.addGroup(group.id(), lags, lag.uncommitted(group));
       } catch (ClusterClient.Rejected e) {
         continue; // the coordinator has moved, or the group was deleted
       }
-      byTopic.addGroup(group.id(), lags);
       List<GroupLag.Lag> known = lags.stream().filter(each -> each.records() >= 0).toList();
       if (!known.isEmpty()) {
         sums.set(group.id(), known.stream().mapToLong(GroupLag.Lag::records).sum());

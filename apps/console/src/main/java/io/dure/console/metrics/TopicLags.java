@@ -1,4 +1,5 @@
 package io.dure.console.metrics;
+import java.util.Map;
 
 import io.dure.admin.QueueTotals;
 import io.dure.console.node.GroupLag;
@@ -16,7 +17,11 @@ final class TopicLags {
   private static final Comparator<Lag> SMALLEST_FIRST =
       Comparator.comparingLong(Lag::records).thenComparing(Lag::group).thenComparing(Lag::topic);
 
-  private record Lag(String group, String topic, long records, OptionalDouble seconds) {}
+  /**
+   * @param uncommitted the partitions whose records are not counted, because they have no offset
+   */
+  private record Lag(
+      String group, String topic, long records, OptionalDouble seconds, long uncommitted) {}
 
   private final PriorityQueue<Lag> largest = new PriorityQueue<>(SMALLEST_FIRST);
   private int omitted;
@@ -24,7 +29,12 @@ final class TopicLags {
   /**
    * Adds a consumer group. A topic is omitted while the lag of one of its partitions is unknown.
    */
-  void addGroup(String group, List<GroupLag.Lag> partitions) {
+  void addGroup(
+      String group, List<GroupLag.Lag> partitions, List<GroupLag.Uncommitted> uncommitted) {
+    Map<String, Long> uncounted =
+        uncommitted.stream()
+            .filter(it -> it.end() != 0)
+            .collect(Collectors.groupingBy(GroupLag.Uncommitted::topic, Collectors.counting()));
     partitions.stream()
         .collect(Collectors.groupingBy(GroupLag.Lag::topic))
         .forEach((topic, lags) -> {
@@ -34,7 +44,7 @@ final class TopicLags {
                 lags.stream().allMatch(it -> it.seconds() >= 0)
                     ? lags.stream().mapToDouble(GroupLag.Lag::seconds).max()
                     : OptionalDouble.empty();
-            add(new Lag(group, topic, records, seconds));
+            add(new Lag(group, topic, records, seconds, uncounted.getOrDefault(topic, 0L)));
           }
         });
   }
@@ -48,7 +58,7 @@ final class TopicLags {
           if (totals.unmeasured() == 0) {
             OptionalDouble seconds =
                 QueueTotals.oldestWaitingMs(all).stream().mapToDouble(ms -> ms / 1e3).findFirst();
-            add(new Lag(group, topic, totals.lag(), seconds));
+            add(new Lag(group, topic, totals.lag(), seconds, 0));
           }
         });
   }
@@ -74,10 +84,19 @@ final class TopicLags {
             "Time for which the oldest record of a topic has waited for a group or queue",
             "group",
             "topic");
+    var uncommitted =
+        page.labelled(
+            "dure_topic_lag_uncounted_partitions",
+            "Partitions with records that the lag omits, because the group has no offset for them",
+            "group",
+            "topic");
     for (Lag lag : largest) {
       List<String> labels = List.of(lag.group(), lag.topic());
       records.set(labels, (double) lag.records());
       lag.seconds().ifPresent(it -> seconds.set(labels, it));
+      if (lag.uncommitted() > 0) {
+        uncommitted.set(labels, (double) lag.uncommitted());
+      }
     }
     page.gauge(
         "dure_topic_lags_omitted",
