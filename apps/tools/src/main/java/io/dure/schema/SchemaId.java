@@ -73,12 +73,20 @@ public record SchemaId(Kind kind, int number, int prefixBytes) {
         inHeader(Kind.GLOBAL, headers.last(part.globalIdHeader))
             .or(() -> inHeader(Kind.CONTENT, headers.last(part.contentIdHeader)));
     int at = data.position();
-    if (inHeader.isPresent() || data.remaining() < SHORT_PREFIX || data.get(at) != 0) {
+    if (inHeader.isPresent()
+        || data.remaining() < SHORT_PREFIX
+        || data.get(at) != 0
+        || isUtf16(data, at)) {
       return inHeader;
     }
     return data.getInt(at + 1) == 0 && data.remaining() >= LONG_PREFIX
         ? valid(Kind.GLOBAL, data.getLong(at + 1), LONG_PREFIX)
         : valid(Kind.CONTENT, data.getInt(at + 1), SHORT_PREFIX);
+  }
+
+  /** Big-endian UTF-16 also starts with a zero byte. As an ID, it would exceed 150 million. */
+  private static boolean isUtf16(ByteBuffer data, int at) {
+    return data.get(at + 1) >= '\t' && data.get(at + 2) == 0 && data.get(at + 4) == 0;
   }
 
   /** Returns whether data of this length is just as likely a 64-bit number without a schema. */
