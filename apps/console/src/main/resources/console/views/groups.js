@@ -36,7 +36,7 @@ function list(body, path, values, topic) {
     g.type === 'share' ? '–' : age(g.seconds),
     trendOf(g.trend),
     diagnosisOf(g),
-    stateOf(g) ?? '–',
+    g.state ? stateOf(g) : '–',
     g.unmeasured === undefined ? '–' : count(g.topics),
     g.type,
     String(g.coordinator),

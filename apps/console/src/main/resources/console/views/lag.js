@@ -139,7 +139,8 @@ export function diagnosisOf(g) {
   const {kind, partitions, total} = g.diagnosis;
   const named = partitions.map(p => (g.topics > 1 ? `${p.topic}-${p.partition}` : p.partition)).join(', ');
   const list = total > partitions.length ? t('lag_more', {list: named, n: count(total - partitions.length)}) : named;
-  return h('span', {class: severityOf(g), title: t('laghint_' + kind)}, tn('lag_' + kind, total, {list}));
+  const text = tn('lag_' + kind, total, {list});
+  return h('span', {class: severityOf(g), title: t('laghint_' + kind)}, list ? text : h('span', {class: 'unbroken'}, text));
 }
 
 /** Describes a trend, which is a list of [time, lag], in words. */
