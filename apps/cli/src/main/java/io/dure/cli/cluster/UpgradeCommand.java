@@ -241,7 +241,10 @@ public final class UpgradeCommand {
                     new Cell(String.valueOf(node.id()), Style.NAME),
                     Cell.of(node.address().orElse("-")),
                     node.version()
-                        .map(it -> new Cell(it, outdated.contains(node) ? Style.WARN : Style.PLAIN))
+                        .map(it ->
+                            new Cell(
+                                it.replace(" (commit unknown)", ""),
+                                outdated.contains(node) ? Style.WARN : Style.PLAIN))
                         .orElse(new Cell("unknown (no response)", Style.WARN))))
             .toList());
     output.blank();

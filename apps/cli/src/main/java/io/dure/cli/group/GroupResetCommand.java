@@ -33,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -123,6 +124,11 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
           (target.given() == 0 ? "Missing required option: " : "These options cannot be combined: ")
               + "--shift-by, --from-file, --from-group, --offsets, --delete-offsets,"
               + " '--to=POSITION' or '--undo'");
+    }
+    for (String topic : options.topics) {
+      if (!Topic.isValid(topic)) {
+        throw new CommandException("--topic: " + OffsetsFile.notATopic(topic));
+      }
     }
     if (target.undo && (!options.topics.isEmpty() || !options.partitions.isEmpty() || create)) {
       throw usageError("--undo cannot be combined with --topic, --partition or --create");

@@ -50,7 +50,8 @@ final class ConsumeSelection {
   private String options(Notice notice) {
     return switch (notice.code()) {
       case "no_registry" -> " (--schema-registry, --key-type, --value-type)";
-      case "undecodable", "binary", "wrong_type" -> " (--key-type, --value-type)";
+      case "undecodable", "binary", "wrong_type" ->
+          " (--key-type, --value-type, --key-proto, --value-proto)";
       case "not_json" -> " (--grep), or decode Protobuf with --value-proto";
       case "missing_field" ->
           filter.fieldPresence().entrySet().stream()
