@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -129,6 +131,14 @@ final class Compare implements Callable<Integer> {
           "Repeat no turn after the command has run for this long. Later turns count even if the"
               + " JIT compilers are busy, so check their share in the results.")
   long warmLimit = Long.MAX_VALUE;
+
+  @Option(
+      names = "--warm-turns",
+      paramLabel = "N",
+      description =
+          "Repeat at most this many turns of each system and measurement. Unlike --warm-limit,"
+              + " this treats all systems alike.")
+  int warmTurns = Integer.MAX_VALUE;
 
   private final long commandStartNs = System.nanoTime();
 
@@ -325,15 +335,21 @@ final class Compare implements Callable<Integer> {
       row.before().run(subject);
       Leftovers.sync();
     }
+    Map<Subject, Integer> repeated = new HashMap<>();
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
         boolean profiled = profiler.isPresent() && run == runs - 1;
-        record(subject, row.name(), warmTurn(subject, row, profiled));
+        BooleanSupplier mayRepeat =
+            () ->
+                repeated.merge(subject, 1, Integer::sum) <= warmTurns
+                    && Duration.ofNanos(System.nanoTime() - commandStartNs).toSeconds() < warmLimit;
+        record(subject, row.name(), warmTurn(subject, row, profiled, mayRepeat));
       }
     }
   }
 
-  private Figures warmTurn(Subject subject, Row row, boolean profiled) throws Exception {
+  private Figures warmTurn(Subject subject, Row row, boolean profiled, BooleanSupplier mayRepeat)
+      throws Exception {
     if (!row.isSteady()) {
       return turn(subject, row, profiled);
     }
@@ -341,11 +357,7 @@ final class Compare implements Callable<Integer> {
     Callable<Figures> turn = () -> turn(subject, row, profiled);
     return brief
         ? WarmTurn.measureOnce(pids, turn)
-        : WarmTurn.measure(
-            subject.name() + "  " + row.name(),
-            pids,
-            turn,
-            () -> Duration.ofNanos(System.nanoTime() - commandStartNs).toSeconds() < warmLimit);
+        : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn, mayRepeat);
   }
 
   /** Runs one turn, then waits for deletions and writeback, which would affect the next turn. */

@@ -14,6 +14,7 @@ final class CpuMeter {
   private final List<Long> brokers;
   private final List<Long> otherSystems;
   private final double brokersBefore;
+  private final double compilersBefore;
   private final double clientBefore;
   private final double machineBefore;
   private final long startedNs;
@@ -27,13 +28,18 @@ final class CpuMeter {
             .filter(pid -> !brokers.contains(pid))
             .toList();
     brokersBefore = ProcStat.cpuSeconds(brokers);
+    compilersBefore = WarmTurn.compilerSeconds(ThreadStat.of(brokers));
     clientBefore = ProcStat.cpuSeconds(CLIENT);
     machineBefore = machineSeconds();
     startedNs = System.nanoTime();
   }
 
-  /** The figures of an interval, in seconds. */
-  record Usage(double elapsed, double brokers, double machine, double client) {
+  /**
+   * The figures of an interval, in seconds.
+   *
+   * @param compilers the part of {@code brokers} that their JIT compilers have used
+   */
+  record Usage(double elapsed, double brokers, double compilers, double machine, double client) {
     /** Adds the CPU times divided by {@code amount}, labelled with a unit such as s/GiB. */
     Figures addTo(Figures figures, String unit, double amount) {
       return figures
@@ -50,6 +56,7 @@ final class CpuMeter {
     return new Usage(
         elapsed,
         ProcStat.cpuSeconds(brokers) - brokersBefore,
+        WarmTurn.compilerSeconds(ThreadStat.of(brokers)) - compilersBefore,
         machineSeconds() - machineBefore - client,
         client);
   }

@@ -41,7 +41,12 @@ record GroupLoads(Cluster cluster, String topic, int seconds) {
   private static void addRate(Figures figures, String name, long records, CpuMeter.Usage usage) {
     figures
         .put(name + " records/s", records / usage.elapsed())
-        .put(name + " brokers CPU s/GiB", usage.brokers() / Backlog.gib(records));
+        .put(name + " brokers CPU s/GiB", cpuWithoutJit(usage) / Backlog.gib(records));
+  }
+
+  /** Each turn's new topic and groups keep the compilers busy for much longer than other loads. */
+  private static double cpuWithoutJit(CpuMeter.Usage usage) {
+    return usage.brokers() - usage.compilers();
   }
 
   /** Lets groups follow the producer at a distance, and catch up when it stops. */
@@ -100,7 +105,7 @@ record GroupLoads(Cluster cluster, String topic, int seconds) {
         .put("read records/s per group", readByEach / usage.elapsed())
         .put(
             "brokers CPU s/GiB written and read",
-            usage.brokers() / Backlog.gib(written + (groups * readByEach)))
+            cpuWithoutJit(usage) / Backlog.gib(written + (groups * readByEach)))
         .put("% read from disk", 100.0 * diskBytes / VALUE.length / readByEach);
   }
 

@@ -1,6 +1,6 @@
 package io.dure.bench;
 
-import java.time.Duration;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +9,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 
 /**
  * Measures brokers whose share groups each have one waiting worker on a topic without new records.
@@ -19,7 +22,7 @@ final class IdleQueues {
   static final int PARTITIONS = 100;
 
   private static final int SETTLING_SECONDS = 20;
-  private static final int TIMEOUT_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final Clients clients;
   private final List<Long> pids;
@@ -36,13 +39,22 @@ final class IdleQueues {
   /** Afterward, one record must reach every group, which shows that all were waiting. */
   Figures measure(int seconds) throws Exception {
     clients.createTopic(topic, PARTITIONS);
+    TopicDescription described;
+    try (Admin admin = clients.admin()) {
+      described = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
+      if (admin.describeCluster().nodes().get().size() > 1) {
+        throw new IllegalArgumentException("the workload idle-queues requires --nodes 1");
+      }
+    }
+    Node broker = described.partitions().getFirst().leader();
     List<Future<?>> workers = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool();
         var producer = clients.producer(Map.of())) {
       try {
         for (int i = 0; i < GROUPS; i++) {
-          String group = topic + "-" + i;
-          workers.add(threads.submit(() -> work(group)));
+          var worker =
+              new WaitingWorker(broker, topic + "-" + i, topic, described.topicId(), PARTITIONS);
+          workers.add(threads.submit(() -> work(worker)));
         }
         TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
         Figures figures =
@@ -63,12 +75,15 @@ final class IdleQueues {
     }
   }
 
-  private void work(String group) {
-    try (var consumer = clients.shareConsumer(group, Map.of())) {
-      consumer.subscribe(List.of(topic));
+  private boolean work(WaitingWorker worker) throws IOException, InterruptedException {
+    try (worker) {
       while (!stopped) {
-        consumer.poll(Duration.ofSeconds(1)).forEach(_ -> delivered.countDown());
+        if (worker.poll()) {
+          delivered.countDown();
+          return true;
+        }
       }
+      return false;
     }
   }
 }

@@ -40,7 +40,7 @@ final class WarmTurn {
         return figures;
       }
       if (!mayRepeat.getAsBoolean()) {
-        System.out.println(name + "  not warm, but counted because of --warm-limit");
+        System.out.println(name + "  not warm, but counted because the warm-up is limited");
         return figures;
       }
       System.out.println(name + "  warming up, not counted: " + Report.format(figures.values()));
@@ -61,7 +61,7 @@ final class WarmTurn {
   }
 
   /** Linux shortens thread names to 15 characters: "C2 CompilerThre". */
-  private static double compilerSeconds(ThreadStat threads) {
+  static double compilerSeconds(ThreadStat threads) {
     return threads.cpuSeconds().entrySet().stream()
         .filter(thread -> thread.getKey().contains("CompilerThre"))
         .mapToDouble(thread -> thread.getValue())
