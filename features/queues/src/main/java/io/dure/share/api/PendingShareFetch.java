@@ -16,14 +16,15 @@ import io.dure.wire.WireError;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Acquires the records of one ShareFetch request. Confined to the connection's event loop.
  *
  * <p>The partitions are visited one after another, each with what remains of the limits, so that no
  * record is locked that the response cannot hold. If none has records, the fetch waits and visits
- * the partitions that signal. The next fetch begins after the last partition that had records.
- * Suspect records have a response of their own.
+ * the partitions that signal. The next fetch begins after the last partition that had records. It
+ * omits the {@link QuietPartitions}. Suspect records have a response of their own.
  */
 final class PendingShareFetch {
   /**
@@ -55,12 +56,17 @@ final class PendingShareFetch {
   private final CompletionCounter response;
   private final Loop loop;
   private final List<PartitionId> partitions;
+  private final QuietPartitions quiet;
+  private final IntConsumer signals = this::onAvailable;
 
   /** The indexes of the partitions to visit. */
   private final BitSet due = new BitSet();
 
   /** The indexes of the partitions that had no records, or fewer bytes than the minimum. */
   private final BitSet empty = new BitSet();
+
+  /** The indexes of the partitions that this request may not read, even if they signal. */
+  private final BitSet rejected = new BitSet();
 
   private State state = State.ACQUIRING;
   private Optional<Runnable> cancelTimer = Optional.empty();
@@ -89,6 +95,7 @@ final class PendingShareFetch {
     this.response = response;
     this.loop = request.context().loop();
     this.partitions = request.session().partitions();
+    this.quiet = request.session().quiet();
     this.deadlineMs = limits.deadlineMs();
     this.minBytes = cluster.nowMs() < deadlineMs ? limits.minBytes() : 0;
     this.next = partitions.isEmpty() ? 0 : request.session().start() % partitions.size();
@@ -97,18 +104,25 @@ final class PendingShareFetch {
   /** Submits the first acquisition within the call. */
   void start() {
     response.open();
+    quiet.onFetchStarted(partitions, cluster.nowMs(), deadlineMs, signals);
+    boolean servesAny = false;
     for (int index = 0; index < partitions.size(); index++) {
       Optional<ShareError> rejection = request.rejection(partitions.get(index));
       if (rejection.isEmpty()) {
-        due.set(index);
-      } else if (rejection.get().error() == WireError.NOT_LEADER_OR_FOLLOWER) {
+        servesAny = true;
+        due.set(index, !quiet.contains(index));
+        continue;
+      }
+      rejected.set(index);
+      quiet.remove(index);
+      if (rejection.get().error() == WireError.NOT_LEADER_OR_FOLLOWER) {
         fail(index, rejection.get());
       } else {
         // An unknown or unauthorized partition may stay so, and therefore does not end the wait.
         request.include(partitions.get(index)).fetchError = rejection;
       }
     }
-    if (due.isEmpty()) {
+    if (!servesAny) {
       waitAtMost(REJECTION_PAUSE_MS);
     }
     request.context().signals().whenAwaited(this::onAwaited);
@@ -157,12 +171,16 @@ final class PendingShareFetch {
             (int) (limits.maxBytes() - bytes),
             records == 0,
             limits.memory(),
-            () -> onAvailable(index));
+            quiet.add(partitions, index));
     deliveries.acquire(
         request.key(partitions.get(index)), demand, loop, result -> onAcquisition(index, result));
   }
 
   private void onAcquisition(int index, Acquisition result) {
+    // A partition with fewer bytes than the minimum does not signal when the fetch has expired.
+    if (!(result instanceof Acquisition.None(boolean willSignal) && willSignal && minBytes <= 1)) {
+      quiet.remove(index);
+    }
     switch (result) {
       case Acquisition.None _ -> empty.set(index);
       case Acquisition.Deferred _ -> {
@@ -221,7 +239,10 @@ final class PendingShareFetch {
 
   private void onAvailable(int index) {
     // After the deadline, or with records to send, signals would only delay the response.
-    if (state != State.FINISHED && records == 0 && cluster.nowMs() < deadlineMs) {
+    if (state != State.FINISHED
+        && records == 0
+        && cluster.nowMs() < deadlineMs
+        && !rejected.get(index)) {
       due.set(index);
       resume();
     }
@@ -251,6 +272,7 @@ final class PendingShareFetch {
 
   private void finish() {
     state = State.FINISHED;
+    quiet.onFetchEnded(signals, cluster.nowMs());
     stopTimer();
     response.close();
   }

@@ -1,5 +1,6 @@
 package io.dure.share.api;
 
+import io.dure.base.Identity;
 import io.dure.base.PartitionId;
 import io.dure.wire.ConnectionSignals;
 import java.util.LinkedHashSet;
@@ -8,7 +9,8 @@ import java.util.Set;
 import org.apache.kafka.common.requests.ShareRequestMetadata;
 
 /**
- * The share session of one member with this broker, as of the member's latest request. Immutable.
+ * The share session of one member with this broker, as of the member's latest request. Immutable,
+ * except for {@code quiet}.
  *
  * @param connection the connection of that request, whose end is the end of the session
  * @param epoch the epoch expected in the next request
@@ -16,6 +18,7 @@ import org.apache.kafka.common.requests.ShareRequestMetadata;
  * @param former the partitions from which it no longer fetches, but of which it may hold records
  * @param start the index of the partition that the next fetch visits first, modulo their number
  * @param lastUsedMs the monotonic time of that request
+ * @param quiet belongs to {@code connection}
  */
 record ShareSession(
     Member member,
@@ -24,12 +27,13 @@ record ShareSession(
     List<PartitionId> partitions,
     List<PartitionId> former,
     int start,
-    long lastUsedMs) {
+    long lastUsedMs,
+    QuietPartitions quiet) {
   /** The records of partitions that were forgotten earlier are released when their locks expire. */
   private static final int MAX_FORMER_PARTITIONS = 1_000;
 
   /** The estimated size of an empty session with its member ID and its map entry. */
-  private static final int SESSION_BYTES = 320;
+  private static final int SESSION_BYTES = 400;
 
   private static final int PARTITION_BYTES = 80;
 
@@ -39,7 +43,14 @@ record ShareSession(
   /** Returns a session without partitions that expects the initial epoch. */
   static ShareSession empty(Member member, ConnectionSignals connection) {
     return new ShareSession(
-        member, connection, ShareRequestMetadata.INITIAL_EPOCH, List.of(), List.of(), 0, 0);
+        member,
+        connection,
+        ShareRequestMetadata.INITIAL_EPOCH,
+        List.of(),
+        List.of(),
+        0,
+        0,
+        new QuietPartitions());
   }
 
   /** Returns the session after a request that carried {@code requestEpoch}. */
@@ -48,7 +59,15 @@ record ShareSession(
         requestEpoch == ShareRequestMetadata.FINAL_EPOCH
             ? epoch
             : ShareRequestMetadata.nextEpoch(requestEpoch);
-    return new ShareSession(member, from, next, partitions, former, start, nowMs);
+    return new ShareSession(
+        member,
+        from,
+        next,
+        partitions,
+        former,
+        start,
+        nowMs,
+        Identity.same(from, connection) ? quiet : new QuietPartitions());
   }
 
   /** Returns the session with other partitions. A partition in both lists is forgotten. */
@@ -72,11 +91,19 @@ record ShareSession(
       dropped.removeFirst();
     }
     return new ShareSession(
-        member, connection, epoch, List.copyOf(current), List.copyOf(dropped), start, lastUsedMs);
+        member,
+        connection,
+        epoch,
+        List.copyOf(current),
+        List.copyOf(dropped),
+        start,
+        lastUsedMs,
+        quiet);
   }
 
   ShareSession startingAt(int index) {
-    return new ShareSession(member, connection, epoch, partitions, former, index, lastUsedMs);
+    return new ShareSession(
+        member, connection, epoch, partitions, former, index, lastUsedMs, quiet);
   }
 
   long sizeBytes() {

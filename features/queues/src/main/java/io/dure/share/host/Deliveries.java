@@ -64,8 +64,12 @@ public interface Deliveries {
       Runnable onAvailable) {}
 
   sealed interface Acquisition {
-    /** No record is available now, or the share-partition is being loaded. */
-    record None() implements Acquisition {}
+    /**
+     * No record is available now, or the share-partition is being loaded.
+     *
+     * @param willSignal false if the leader has no memory to remember {@link Demand#onAvailable}
+     */
+    record None(boolean willSignal) implements Acquisition {}
 
     /** The next records are suspect, and are acquired only as the first of a response. */
     record Deferred() implements Acquisition {}

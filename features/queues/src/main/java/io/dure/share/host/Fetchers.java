@@ -1,4 +1,5 @@
 package io.dure.share.host;
+import java.util.function.BiPredicate;
 
 import io.dure.runtime.loop.Loop;
 import java.util.HashMap;
@@ -33,12 +34,17 @@ final class Fetchers {
 
   void remove(String memberId) {
     lastFetchMs.remove(memberId);
-    waiters.remove(memberId);
+    wakeForgotten();
   }
 
   void removeIdle(long nowMs) {
     lastFetchMs.values().removeIf(lastMs -> nowMs - lastMs > IDLE_MS);
-    waiters.keySet().retainAll(lastFetchMs.keySet());
+    wakeForgotten();
+  }
+
+  /** A waiter is never dropped silently, because its session relies on the signal. */
+  private void wakeForgotten() {
+    wakeIf((memberId, _) -> !lastFetchMs.containsKey(memberId));
   }
 
   int count() {
@@ -51,10 +57,14 @@ final class Fetchers {
 
   /** Wakes the fetches that may succeed with this high watermark, the longest waiting first. */
   void wake(long logEnd) {
-    var each = waiters.values().iterator();
-    while (each.hasNext()) {
-      Waiter waiter = each.next();
-      if (waiter.minLogEnd() <= logEnd) {
+    wakeIf((_, waiter) -> waiter.minLogEnd() <= logEnd);
+  }
+
+  private void wakeIf(BiPredicate<String, Waiter> isDue) {
+    for (var each = waiters.entrySet().iterator(); each.hasNext(); ) {
+      Map.Entry<String, Waiter> entry = each.next();
+      Waiter waiter = entry.getValue();
+      if (isDue.test(entry.getKey(), waiter)) {
         each.remove();
         waiter.caller().execute(waiter.onAvailable());
       }

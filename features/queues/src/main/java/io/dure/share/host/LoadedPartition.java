@@ -171,7 +171,7 @@ final class LoadedPartition {
     if (log.isPresent() && feed.needsScan(1)) {
       feed.awaitRecords();
     }
-    return new Acquisition.None();
+    return new Acquisition.None(true);
   }
 
   /** One search for the records of a fetch. */

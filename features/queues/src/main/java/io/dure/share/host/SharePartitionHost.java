@@ -140,7 +140,7 @@ final class SharePartitionHost implements StateLoader.Listener {
       return new Acquisition.Failed(unloaded.error().get());
     }
     fetchers.await(demand, caller, 0);
-    return new Acquisition.None();
+    return new Acquisition.None(true);
   }
 
   void release(String memberId) {

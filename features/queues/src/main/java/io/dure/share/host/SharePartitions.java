@@ -144,7 +144,7 @@ public final class SharePartitions implements Deliveries {
                   .orElseGet(() ->
                       all.getOrCreate(key)
                           .map(host -> host.acquire(demand, caller))
-                          .orElseGet(Acquisition.None::new));
+                          .orElseGet(() -> new Acquisition.None(false)));
           caller.execute(() -> done.accept(result));
         });
   }

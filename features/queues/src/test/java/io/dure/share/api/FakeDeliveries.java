@@ -36,6 +36,8 @@ final class FakeDeliveries implements Deliveries {
   /** Whether acknowledgements and confirmations wait for {@link #commit}. */
   boolean holdsCommits;
 
+  boolean willSignal = true;
+
   private final DiskFile file = new SimDisk(new FakeRng()).open("log");
   private final Map<Integer, Integer> available = new HashMap<>();
   private final Map<Integer, Runnable> waiting = new HashMap<>();
@@ -89,7 +91,7 @@ final class FakeDeliveries implements Deliveries {
     }
     int offered = available.getOrDefault(partition, 0);
     if (offered == 0 || offered * RECORD_BYTES < demand.minBytes()) {
-      return new Acquisition.None();
+      return new Acquisition.None(willSignal);
     }
     if (suspect.contains(partition) && !demand.isFirst()) {
       return new Acquisition.Deferred();

@@ -50,7 +50,7 @@ class SuspectRecordsTest {
   void holderReceivesNothingMoreWhileOthersContinue() {
     assertThat(isSent(acquire("a", true))).isTrue();
     assertThat(node.isolated).containsOnlyKeys("a");
-    assertThat(acquire("a", true)).isEqualTo(new Acquisition.None());
+    assertThat(acquire("a", true)).isEqualTo(new Acquisition.None(true));
     assertThat(isSent(acquire("b", true))).isTrue();
   }
 

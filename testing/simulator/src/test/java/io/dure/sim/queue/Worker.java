@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 
 /**
@@ -115,6 +116,7 @@ final class Worker {
     String member = membership.memberId();
     int current = step;
     Runnable again = ifCurrent(() -> after(1, this::fetch));
+    var signal = new AtomicReference<>(again);
     var demand =
         new Deliveries.Demand(
             member,
@@ -125,7 +127,7 @@ final class Worker {
             rng.pick(List.of(300, 1 << 20)),
             true,
             new Reservation(new MemoryBudget(1_000)),
-            again);
+            () -> signal.get().run());
     Runnable failed = ifCurrent(this::onFailure);
     brokers.send(
         broker,
@@ -139,7 +141,13 @@ final class Worker {
                   broker.sim().loop(),
                   result -> {
                     switch (result) {
-                      case Acquisition.None _ -> world.scheduler().afterMs(MAX_WAIT_MS, again);
+                      case Acquisition.None(boolean willSignal) -> {
+                        if (willSignal && mode == Mode.RELIABLE && step == current) {
+                          signal.set(awaitSignal(broker, member));
+                        } else {
+                          world.scheduler().afterMs(MAX_WAIT_MS, again);
+                        }
+                      }
                       case Acquisition.Deferred _ ->
                           throw new AssertionError("the first acquisition is deferred");
                       case Acquisition.Failed(ShareError error) -> {
@@ -151,6 +159,28 @@ final class Worker {
                     }
                   });
         });
+  }
+
+  /**
+   * Stops visiting the partition, as a session does with a quiet one, so that a missing signal
+   * stalls the queue. Returns the action for that signal.
+   */
+  private Runnable awaitSignal(Broker broker, String member) {
+    step++;
+    Runnable again = ifCurrent(() -> after(1, this::fetch));
+    whileServed(broker, member, step, again);
+    return again;
+  }
+
+  private void whileServed(Broker broker, String member, int ofStep, Runnable then) {
+    boolean isServed =
+        brokers.leaderOf(key.partition()).filter(it -> it.sim() == broker.sim()).isPresent()
+            && membership.memberId().equals(member);
+    if (isServed && mode == Mode.RELIABLE && step == ofStep) {
+      world.scheduler().afterMs(MAX_WAIT_MS, () -> whileServed(broker, member, ofStep, then));
+    } else {
+      then.run();
+    }
   }
 
   /** Acts as the broker's request handler. */
