@@ -18,7 +18,11 @@ public final class MachineMemory implements SpareMemory {
   /** Memory is reclaimed only above this share, so that small changes do not evict records. */
   private static final double TOLERATED_SHARE = 0.6;
 
+  /** The heap needs a thousandth of a cache's size to describe it, so this limits that to 4 %. */
+  private static final int MAX_BYTES_PER_HEAP_BYTE = 40;
+
   private final LongSupplier freeBytes;
+  private final long maxBytes;
 
   /**
    * Regions without pages. They stay mapped, so that a stale reference cannot crash the process.
@@ -27,7 +31,8 @@ public final class MachineMemory implements SpareMemory {
 
   private long lentBytes;
 
-  MachineMemory(LongSupplier freeBytes) {
+  MachineMemory(LongSupplier freeBytes, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.freeBytes = freeBytes;
   }
 
@@ -37,7 +42,8 @@ public final class MachineMemory implements SpareMemory {
     Runtime runtime = Runtime.getRuntime();
     // The heap may still grow to its limit.
     return new MachineMemory(
-        () -> available.bytes().orElse(0) - (runtime.maxMemory() - runtime.totalMemory()));
+        () -> available.bytes().orElse(0) - (runtime.maxMemory() - runtime.totalMemory()),
+        MAX_BYTES_PER_HEAP_BYTE * runtime.maxMemory());
   }
 
   @Override
@@ -48,7 +54,8 @@ public final class MachineMemory implements SpareMemory {
   /** Makes the pages resident, so that an event loop never waits for the kernel to find them. */
   @Override
   public synchronized Optional<ByteBuffer> borrow() {
-    if (LinuxCalls.IF_SUPPORTED.isEmpty() || lentBytes + REGION_BYTES > shareOfFree(LENT_SHARE)) {
+    if (LinuxCalls.IF_SUPPORTED.isEmpty()
+        || lentBytes + REGION_BYTES > Math.min(maxBytes, shareOfFree(LENT_SHARE))) {
       return Optional.empty();
     }
     Optional<ByteBuffer> region =

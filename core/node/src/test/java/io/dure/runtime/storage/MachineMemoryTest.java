@@ -92,11 +92,13 @@ class MachineMemoryTest {
     assertThat(new AvailableMemory(Path.of("/")).bytes().orElseThrow()).isPositive();
     List<ByteBuffer> regions = new ArrayList<>();
     var memory =
-        new MachineMemory(() -> (128 * MIB) - otherProgramsBytes - (regions.size() * 16 * MIB));
+        new MachineMemory(
+            () -> (128 * MIB) - otherProgramsBytes - (regions.size() * 16 * MIB), Long.MAX_VALUE);
     for (int i = 0; i < 10; i++) {
       memory.borrow().ifPresent(regions::add);
     }
     assertThat(regions).hasSize(4);
+    assertThat(new MachineMemory(() -> 128 * MIB, 15 * MIB).borrow()).isEmpty();
 
     otherProgramsBytes = 16 * MIB;
     assertThat(memory.excessBytes()).isZero();
