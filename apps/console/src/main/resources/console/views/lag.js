@@ -140,7 +140,11 @@ export function diagnosisOf(g) {
   const named = partitions.map(p => (g.topics > 1 ? `${p.topic}-${p.partition}` : p.partition)).join(', ');
   const list = total > partitions.length ? t('lag_more', {list: named, n: count(total - partitions.length)}) : named;
   const text = tn('lag_' + kind, total, {list});
-  return h('span', {class: severityOf(g), title: t('laghint_' + kind)}, list ? text : h('span', {class: 'unbroken'}, text));
+  return h(
+    'span',
+    {class: severityOf(g), title: t('laghint_' + kind)},
+    list ? text : h('span', {class: 'unbroken'}, text),
+  );
 }
 
 /** Describes a trend, which is a list of [time, lag], in words. */

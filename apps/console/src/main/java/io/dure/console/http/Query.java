@@ -1,6 +1,4 @@
 package io.dure.console.http;
-import java.util.stream.Stream;
-import java.util.TreeSet;
 
 import io.dure.console.login.ConsoleUser;
 import io.dure.text.PrintableText;
@@ -9,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * An HTTP request: its method, path, and the parameters of the query string and form-encoded body.

@@ -1,11 +1,11 @@
 package io.dure.console.metrics;
-import java.util.Map;
 
 import io.dure.admin.QueueTotals;
 import io.dure.console.node.GroupLag;
 import io.dure.rpc.QueueReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;

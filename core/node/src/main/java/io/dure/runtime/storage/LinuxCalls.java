@@ -104,9 +104,15 @@ public final class LinuxCalls {
 
   /** Frees the pages of a result of {@link #mapHugePages}, which then reads as zeros. */
   void discardPages(ByteBuffer mapped) {
-    call(
-        madvise, MemorySegment.ofBuffer(mapped).address(), (long) mapped.capacity(), MADV_DONTNEED);
-    Reference.reachabilityFence(mapped);
+    try {
+      call(
+          madvise,
+          MemorySegment.ofBuffer(mapped).address(),
+          (long) mapped.capacity(),
+          MADV_DONTNEED);
+    } finally {
+      Reference.reachabilityFence(mapped);
+    }
   }
 
   /** Maps a part of a descriptor, until no reference to the result is left. */

@@ -4,6 +4,7 @@ import io.dure.base.Identity;
 import io.dure.base.PartitionId;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
@@ -23,11 +24,9 @@ final class QuietPartitions {
   /** A shorter fetch could end before the signal for a record that is already available. */
   private static final long MIN_WAIT_MS = 200;
 
-  private static final IntConsumer NO_FETCH = _ -> {};
-
   private final BitSet quiet = new BitSet(0);
   private List<PartitionId> partitions = List.of();
-  private IntConsumer fetch = NO_FETCH;
+  private Optional<IntConsumer> fetch = Optional.empty();
   private long visitedMs;
   private long lastEndMs;
 
@@ -45,11 +44,11 @@ final class QuietPartitions {
       partitions = current;
       visitedMs = nowMs;
     }
-    fetch = signals;
+    fetch = Optional.of(signals);
   }
 
   void onFetchEnded(IntConsumer signals, long nowMs) {
-    fetch = Identity.same(fetch, signals) ? NO_FETCH : fetch;
+    fetch = fetch.filter(it -> !Identity.same(it, signals));
     lastEndMs = nowMs;
   }
 
@@ -75,7 +74,7 @@ final class QuietPartitions {
   private void onSignal(List<PartitionId> visited, int index) {
     if (Identity.same(visited, partitions)) {
       quiet.clear(index);
-      fetch.accept(index);
+      fetch.ifPresent(it -> it.accept(index));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.dure.share.host;
-import java.util.function.BiPredicate;
 
 import io.dure.runtime.loop.Loop;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * The members that fetch from a share-partition, and their waiting fetches. Their number is limited
