@@ -93,7 +93,7 @@ class MachineMemoryTest {
     List<ByteBuffer> regions = new ArrayList<>();
     var memory =
         new MachineMemory(
-            () -> (128 * MIB) - otherProgramsBytes - (regions.size() * 16 * MIB), Long.MAX_VALUE);
+            () -> (128 * MIB) - otherProgramsBytes - (regions.size() * 16L * MIB), Long.MAX_VALUE);
     for (int i = 0; i < 10; i++) {
       memory.borrow().ifPresent(regions::add);
     }
