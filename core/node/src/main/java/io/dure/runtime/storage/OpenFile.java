@@ -105,6 +105,7 @@ record OpenFile(String name, Path path, FileChannel channel) implements DiskFile
           : Optional.of(channel.map(FileChannel.MapMode.READ_ONLY, position, count, arena))
               .filter(MemorySegment::isLoaded);
     } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
+      // Mapping only saves system calls. An ordinary read reports a real fault of the file.
       return Optional.empty();
     }
   }
