@@ -21,8 +21,8 @@ final class AcknowledgementRules {
         return Optional.of(new ShareError(error, "Offset " + each.last() + " was not delivered."));
       }
       for (long offset = Math.max(each.first(), start); offset <= each.last(); ) {
-        PendingRecord record = window.records.next(offset);
-        if (record != null && record.offset() == offset) {
+        PendingRecord record = window.records.find(offset);
+        if (record != null) {
           Lock lock = record.lock();
           if (lock == null || !lock.memberId.equals(memberId)) {
             return notAcquired(offset);
@@ -33,7 +33,8 @@ final class AcknowledgementRules {
         } else if (each.types().size() > 1) {
           offset++;
         } else {
-          offset = record == null ? window.end() : record.offset();
+          PendingRecord next = window.records.next(offset);
+          offset = next == null ? window.end() : next.offset();
         }
       }
     }

@@ -73,6 +73,11 @@ final class Page {
 
   /** Returns the index of the first record at or after {@code offset}, or the size. */
   int ceiling(long offset) {
+    // The offsets of a page are usually consecutive, which gives the index without a search.
+    long distance = size == 0 ? -1 : offset - offsets[0];
+    if (distance >= 0 && distance < size && offsets[(int) distance] == offset) {
+      return (int) distance;
+    }
     int index = Arrays.binarySearch(offsets, 0, size, offset);
     return index < 0 ? -index - 1 : index;
   }

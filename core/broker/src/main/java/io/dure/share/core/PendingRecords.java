@@ -146,6 +146,15 @@ final class PendingRecords {
     return next(offset, it -> it.available > 0, it -> it == RecordState.AVAILABLE);
   }
 
+  /** Returns the first available record after another. */
+  @Nullable PendingRecord nextAvailable(PendingRecord previous) {
+    Page page = previous.page();
+    int index = previous.index() + 1;
+    return index < page.size && page.state(index) == RecordState.AVAILABLE
+        ? new PendingRecord(page, index)
+        : nextAvailable(previous.offset() + 1);
+  }
+
   @Nullable PendingRecord nextArchiving(long offset) {
     return next(offset, it -> it.archiving > 0, RecordState::isArchiving);
   }

@@ -78,7 +78,7 @@ public final class Selection {
       } else {
         isClosed = true;
       }
-      next = window.records.nextAvailable(next.offset() + 1);
+      next = window.records.nextAvailable(next);
     }
     position = end;
     return records.size() > before;
@@ -139,13 +139,14 @@ public final class Selection {
     }
   }
 
-  /** Returns the offsets of the selected records from {@code from} (inclusive) on. */
-  public long[] offsetsFrom(long from) {
-    int first = records.size();
-    while (first > 0 && records.get(first - 1).offset() >= from) {
-      first--;
-    }
-    return records.subList(first, records.size()).stream()
+  /** Returns the number of selected records. */
+  public int size() {
+    return records.size();
+  }
+
+  /** Returns the offsets of the last {@code count} selected records. */
+  public long[] lastOffsets(int count) {
+    return records.subList(records.size() - count, records.size()).stream()
         .mapToLong(PendingRecord::offset)
         .toArray();
   }

@@ -98,9 +98,11 @@ final class SelectedBatches {
     if (bytes > 0 && bytes + slice.sizeBytes() > demand.maxBytes()) {
       return false;
     }
+    int before = selection.size();
     if (selection.take(batch.records() == 0 ? slice.end() : slice.from(), slice.end())) {
       bytes += slice.sizeBytes();
-      copy(batch, selection).ifPresentOrElse(parts::add, () -> append(slice));
+      copy(batch, selection, selection.size() - before)
+          .ifPresentOrElse(parts::add, () -> append(slice));
     }
     return true;
   }
@@ -129,15 +131,12 @@ final class SelectedBatches {
   }
 
   /** Returns empty if the original is to be sent, as it is when memory is short. */
-  private Optional<Copy> copy(Batch batch, Selection selection) {
+  private Optional<Copy> copy(Batch batch, Selection selection, int selected) {
     int sizeBytes = batch.slice().sizeBytes();
-    if (sizeBytes <= SMALL_BATCH_BYTES) {
+    if (sizeBytes <= SMALL_BATCH_BYTES || 2 * selected > batch.records()) {
       return Optional.empty();
     }
-    long[] offsets = selection.offsetsFrom(batch.slice().from());
-    if (2 * offsets.length > batch.records()) {
-      return Optional.empty();
-    }
+    long[] offsets = selection.lastOffsets(selected);
     Reservation memory = demand.memory();
     return services
         .readAhead()
