@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -44,8 +45,7 @@ final class LogReader {
                             .leaderLog(copy.id)
                             .ifPresent(log -> {
                               try {
-                                check(log, copy, contents);
-                                done.set(true);
+                                done.set(check(log, copy, contents));
                               } catch (DiskException _) {
                                 // The disk is damaged, and the partition is read again after its
                                 // repair.
@@ -56,7 +56,8 @@ final class LogReader {
         });
   }
 
-  private static void check(LeaderLog log, CopiedLog copy, Contents contents) {
+  /** Returns false if the check must be repeated, because records are still being loaded. */
+  private static boolean check(LeaderLog log, CopiedLog copy, Contents contents) {
     CopySeal seal = copy.seal().orElseThrow();
     long start = log.startOffset();
     copy.require(
@@ -75,19 +76,26 @@ final class LogReader {
         () -> "the last stable offset is " + log.visibleEnd(Isolation.READ_COMMITTED));
     for (Isolation isolation : Isolation.values()) {
       List<LogBatch.Item> expected = contents.expected(start, seal.end(), isolation);
-      List<LogBatch.Item> found =
-          contents.comparable(read(log, isolation), start, seal.end(), isolation);
+      Optional<List<LogBatch.Item>> read = read(log, isolation);
+      if (read.isEmpty()) {
+        return false;
+      }
+      List<LogBatch.Item> found = contents.comparable(read.get(), start, seal.end(), isolation);
       copy.require(
           found.equals(expected),
           "consumers read the source's records",
           () -> isolation + ": " + Contents.difference(expected, found));
     }
+    return true;
   }
 
-  private static List<LogBatch.Item> read(LeaderLog log, Isolation isolation) {
+  private static Optional<List<LogBatch.Item>> read(LeaderLog log, Isolation isolation) {
     List<LogBatch.Item> items = new ArrayList<>();
     for (long offset = log.startOffset(); offset < log.visibleEnd(isolation); ) {
-      var found = (Partitions.ReadOutcome.Found) log.read(offset, READ_BYTES, isolation);
+      if (!(log.read(offset, READ_BYTES, isolation)
+          instanceof Partitions.ReadOutcome.Found found)) {
+        return Optional.empty();
+      }
       LogSlice slice = found.slice();
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
       Check.that(
@@ -112,6 +120,6 @@ final class LogReader {
         offset = batch.end();
       }
     }
-    return items;
+    return Optional.of(items);
   }
 }
