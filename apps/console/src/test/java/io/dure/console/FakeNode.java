@@ -124,6 +124,7 @@ public final class FakeNode
   public volatile Predicate<TypedRequest<?>> isLost = _ -> false;
 
   public volatile Optional<NodeId> controller = Optional.of(SELF);
+  public volatile Set<NodeId> unreachable = Set.of();
   public volatile List<NodeId> voters = List.of(SELF);
   public volatile List<QueueProblem> queueProblems = List.of();
   public volatile Map<NodeId, Long> clocksAheadMs = Map.of();
@@ -266,7 +267,7 @@ public final class FakeNode
 
   @Override
   public boolean reachable(NodeId node) {
-    return true;
+    return !unreachable.contains(node);
   }
 
   @Override

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -164,6 +165,9 @@ public final class MetricsPage implements Page {
     long offline = 0;
     long behind = 0;
     long notPreferred = 0;
+    // Without a controller, no broker is fenced, so the image still shows offline ones as healthy.
+    boolean hasController = nodeView.quorum().flatMap(NodeView.Quorum::leader).isPresent();
+    Predicate<NodeId> isOnline = node -> hasController || nodeView.reachable(node);
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         boolean leads = partition.leader().filter(self::equals).isPresent();
@@ -171,8 +175,12 @@ public final class MetricsPage implements Page {
         followed += !leads && partition.hasMember(self) ? 1 : 0;
         // Every broker reports all offline partitions, because the broker that should lead them may
         // be down.
-        offline += partition.leader().isEmpty() ? 1 : 0;
-        behind += leads && !Events.isHealthy(partition, image) ? 1 : 0;
+        offline += partition.leader().filter(isOnline).isEmpty() ? 1 : 0;
+        boolean isBehind =
+            leads
+                && !(Events.isHealthy(partition, image)
+                    && partition.replicas().stream().allMatch(isOnline));
+        behind += isBehind ? 1 : 0;
         notPreferred += leads && !image.preferredLeader(partition.replicas()).equals(self) ? 1 : 0;
       }
     }
