@@ -64,6 +64,13 @@ class WithoutMajorityIT {
   }
 
   @Test
+  void statusCountsNoOfflineReplicaAsInSync() throws Exception {
+    assertThat(dure("status", "-o", "json").out())
+        .contains("\"inSync\":[")
+        .doesNotContainPattern("\"inSync\":\\[[^]]*[23]");
+  }
+
+  @Test
   void topicDescribeStillListsPartitions() throws Exception {
     assertThat(dure("topic", "describe", "orders").out()).contains("orders-5");
   }
@@ -76,6 +83,7 @@ class WithoutMajorityIT {
           {"produce", "orders", "-m", "a"},
           {"broker", "list"},
           {"group", "list"},
+          {"topic", "describe", "unknown"},
           {"config", "set", "topic", "orders", "retention.ms=1000"}
         }) {
       DureProcess.Result result = dure(command);

@@ -77,12 +77,17 @@ public record ClusterView(
     }
 
     /**
-     * Returns this partition without a leader if its leader is one of the given offline brokers.
+     * Returns this partition without the given offline brokers as its leader or in-sync replicas.
      */
     public Partition without(Set<Integer> silent) {
-      return leader.filter(silent::contains).isEmpty()
-          ? this
-          : new Partition(topic, index, Optional.empty(), replicas, inSync, adding, removing);
+      return new Partition(
+          topic,
+          index,
+          leader.filter(id -> !silent.contains(id)),
+          replicas,
+          inSync.stream().filter(id -> !silent.contains(id)).toList(),
+          adding,
+          removing);
     }
 
     public List<Integer> outOfSync() {

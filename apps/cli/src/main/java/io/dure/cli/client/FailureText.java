@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -32,6 +33,10 @@ public final class FailureText {
       return message;
     }
     message = PrintableText.escape(message);
+    if (cause instanceof LeaderNotAvailableException) {
+      // A broker without a majority returns this error for a topic that it does not know.
+      return access.get().cluster().lostMajority().orElse(message);
+    }
     if (cause instanceof TimeoutException) {
       RequiredAccess used = access.get();
       Optional<String> reason =
