@@ -38,7 +38,8 @@ public final class StorageKeys {
               "The memory outside the heap for the newest records of busy partitions,"
                   + " which bypass the page cache. Consumers further behind read from the disk."
                   + " -1 keeps the records of the last minute, in up to half of the free memory of"
-                  + " the machine or container. Any other value is a fixed size. 0 disables it.");
+                  + " the machine or container. Any other value is a fixed size, of which"
+                  + " each event loop uses up to 1 GiB. Less than 1 MiB per loop disables it.");
   public static final Setting<Boolean> IO_URING =
       KEYS.node("log.io.uring.enable", BOOLEAN, "true")
           .text(
