@@ -94,6 +94,9 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           Objects.requireNonNull(cluster.command).commandLine(),
           "specify either --partition N with --to BROKER,…, or --replicas N");
     }
+    if (factor.orElse(1) < 1) {
+      throw new CommandException("the replication factor must be at least 1");
+    }
     try (Admin admin = cluster.majorityAdmin()) {
       TopicDescription topic = Topics.describe(admin, name);
       Map<TopicPartition, List<Integer>> plan =
