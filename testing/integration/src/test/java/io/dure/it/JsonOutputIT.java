@@ -87,19 +87,22 @@ class JsonOutputIT {
     assertJson(backup("verify"), "{'ok':true,'point':%s,'bytes':0,'damage':[]}".formatted(ref));
     assertJson(
         backup("restore --topic t --as u --dry-run"),
-        "{'point':%s,'topics':['u'],'notices':[]}".formatted(ref));
+        "{'point':%s,'topics':['u'],'notices':[],'gaps':[]}".formatted(ref));
     String restore =
         """
-        {'id':'I','from':%s,'options':{'topic':'t','newName':'u','settings':{},'withoutUsers':false},
-         'phase':'FINISHED','notices':[],'progress':null,'problem':null}
+        {'id':'I','from':%s,'options':{'topic':'t','newName':'u','settings':{},'withoutUsers':false,
+          'topics':['t'],'excluded':[],'groups':true,'withMetadata':false},
+         'phase':'FINISHED','notices':[],'progress':null,'problem':null,'gaps':[],'unacceptedGaps':[]}
         """
             .formatted(ref);
     assertJson(backup("restore --topic t --as u"), restore);
     assertJson(
         backup("status"),
         """
-        {'ageMs':0,'controller':'n1','nowMs':0,'requestedMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
-         'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s}
+        {'ageMs':0,'checkAgeMs':0,'controller':'n1','nowMs':0,'requestedMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
+         'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s,
+         'settingNotices':[],'health':{'checkedMs':0,'checkProblem':null,'damagedRanges':0,'unreadableRanges':0,
+          'damage':[],'otherLocations':[],'pendingPurges':[],'purgeSinceMs':null}}
         """
             .formatted(point, restore));
   }
@@ -107,6 +110,7 @@ class JsonOutputIT {
   /** Replaces the values that differ between runs. */
   private String backup(String command) throws Exception {
     return json("backup " + command)
+        .replaceAll("(checkAgeMs|checkedMs)\":null", "$1\":0") // the first check may still run
         .replaceAll("(Ms|bytes)\":\\d+", "$1\":0")
         .replaceAll("(\"id|clusterId)\":\"[^\"]+", "$1\":\"I")
         .replaceAll("file://[^\"]+", "U")
