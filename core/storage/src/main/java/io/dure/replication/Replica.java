@@ -15,6 +15,7 @@ import java.util.Optional;
  *   Unattached ── Appointed(other), a leader's message ─▶ Following ── Begin ─▶ Copying
  *                                                         Following ── Begin ─▶ AwaitingReset ── ResetLog ─▶ Copying
  *   Unattached ── Appointed(self, this process) ──▶ Leading
+ *   Leading ── Follow(newer epoch) ─▶ Unattached
  *   any ── Fenced(newer epoch) ─▶ Unattached      any ── newer epoch's leader ─▶ its role in that epoch
  * </pre>
  *
@@ -478,6 +479,8 @@ public final class Replica {
           onResetLog(from, m);
         }
       }
+      case ReplicaMessage.Follow _ when epoch > context.epoch() && leads() ->
+          enter(epoch, UNATTACHED);
       case ReplicaMessage.Follow _ -> asLeaderOf(epoch, from, (_, f) -> leading.resendBegin(f));
       case ReplicaMessage.Began m -> asLeaderOf(epoch, from, (_, f) -> leading.onBegan(f, m.end()));
       case ReplicaMessage.FollowerAck m ->

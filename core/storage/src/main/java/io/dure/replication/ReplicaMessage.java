@@ -16,7 +16,7 @@ public sealed interface ReplicaMessage {
 
   /**
    * Follower to leader: requests a Begin, because the follower knows the epoch but has not received
-   * one.
+   * one. The leader of an earlier epoch resigns when it receives this message.
    */
   @Id(1)
   record Follow(int epoch) implements ReplicaMessage {}

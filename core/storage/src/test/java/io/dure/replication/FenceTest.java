@@ -44,6 +44,16 @@ class FenceTest {
   }
 
   @Test
+  void leaderResignsWhenAReplicaFollowsANewerEpoch() {
+    Replica leader = leading(4);
+
+    assertThat(receive(leader, TWO, new ReplicaMessage.Follow(5)))
+        .contains(new ReplicaEffect.Resigned(4));
+    assertThat(leader.role()).isInstanceOf(Role.Unattached.class);
+    assertThat(leader.epoch()).isEqualTo(5);
+  }
+
+  @Test
   void fencedFollowerRejectsOldLeader() {
     Replica replica = fresh();
     receive(replica, TWO, new ReplicaMessage.Begin(1, EpochHistory.EMPTY));

@@ -1,24 +1,30 @@
 package io.dure.sim.node;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.Trace;
+import io.dure.sim.Violation;
 import io.dure.sim.broker.CompleteBrokers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -32,6 +38,9 @@ final class LivenessWorld implements FaultyCluster.Listener {
 
   /** Longer than the limit, so that the end of a fault cannot satisfy the invariant. */
   private static final long LASTING_MS = Liveness.LIMIT_MS + 2_000;
+
+  /** The time within which a former leader must have learned of an appointment. */
+  private static final long NEWS_MS = 1_000;
 
   private enum Fault {
     DEAD_CONNECTION,
@@ -101,6 +110,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
           world.links().block(other, node);
         }
         liveness.require(LASTING_MS);
+        requireNoFormerLeader();
         world.links().streams().unblockAll();
       }
       case STALLED_DISK -> {
@@ -122,6 +132,43 @@ final class LivenessWorld implements FaultyCluster.Listener {
     }
     world.log("a majority is healthy and connected");
     liveness.require(0);
+  }
+
+  /**
+   * The writers know the newest leaders, whereas a real client stays with a former one until it is
+   * redirected. A node that reaches another replica must therefore learn of its successor.
+   */
+  private void requireNoFormerLeader() {
+    Set<String> former = new TreeSet<>();
+    for (TopicImage topic : world.cluster().newestImage().topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        for (NodeId node : partition.replicas()) {
+          if (partition.leader().filter(it -> !it.equals(node)).isPresent()) {
+            afterNews(node, partition, () -> former.add(node + " leads " + topic.name()));
+          }
+        }
+      }
+    }
+    world.scheduler().runForMs(2 * NEWS_MS);
+    if (!former.isEmpty()) {
+      throw new Violation("a former leader resigns: " + former);
+    }
+  }
+
+  /**
+   * Runs the action if the node still leads the partition, although no later election has ended.
+   */
+  private void afterNews(NodeId node, PartitionImage partition, Runnable action) {
+    Partitions partitions = world.cluster().sim(node).node().partitions();
+    PartitionId id = partition.id();
+    Runnable check =
+        () -> {
+          int epoch = world.cluster().newestImage().partition(id).orElseThrow().epoch();
+          if (epoch == partition.epoch() && partitions.leaderLog(id).isPresent()) {
+            action.run();
+          }
+        };
+    world.scheduler().afterMs(NEWS_MS, () -> partitions.loopOf(id).execute(check));
   }
 
   /** All nodes restart on each other's machines, and the names are corrected only later. */

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.durability.CommittedRecordsGuard;
 import io.dure.log.format.LogPosition;
 import io.dure.log.settings.LogSettings;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.replication.Appointment;
@@ -14,6 +15,7 @@ import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.replica.FirstWriteQueue.Creates;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.LogDirectory;
 import java.util.Optional;
 
@@ -142,6 +144,7 @@ public final class ReplicaInbox {
       }
     } else if (partition.isNewEpoch(newer) || !newer.learners().equals(partition.learners())) {
       if (partition.isNewEpoch(newer)) {
+        announceToFencedReplicas(newer);
         host.start().onEpoch(newer.logStart());
       }
       partition.onAppointed(newer);
@@ -156,6 +159,23 @@ public final class ReplicaInbox {
                   newer.commitQuorum(),
                   new LogPosition(remote.lastEpoch(), remote.end()))));
       host.clients().commitWatchers().wakeAll();
+    }
+  }
+
+  /**
+   * Tells the replicas on fenced but reachable brokers of a new epoch. If neither the controller
+   * nor the new leader reaches the former leader, it would otherwise keep its clients forever.
+   */
+  private void announceToFencedReplicas(PartitionImage newer) {
+    LoopContext context = host.services().context();
+    ClusterImage image = host.services().metadata().image();
+    for (NodeId node : newer.members()) {
+      if (!image.isLive(node)
+          && !node.equals(context.settings().self())
+          && context.peerLiveness().reachable(node)) {
+        var follow = new ReplicaMessage.Follow(newer.epoch());
+        context.sender().send(node, new PeerMessage.Replication(host.id(), follow));
+      }
     }
   }
 
