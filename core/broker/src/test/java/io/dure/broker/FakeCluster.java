@@ -160,6 +160,9 @@ public final class FakeCluster implements Cluster {
   /** The actions that run when the client's connection closes, by name. */
   final Map<String, Runnable> onClose = new HashMap<>();
 
+  /** Whether a handler has asked to close the client's connection after its responses. */
+  boolean isClosing;
+
   private final class Signals implements ConnectionSignals {
     @Override
     public void whenClosed(String name, Runnable then) {
@@ -172,7 +175,9 @@ public final class FakeCluster implements Cluster {
     }
 
     @Override
-    public void closeAfterResponses() {}
+    public void closeAfterResponses() {
+      isClosing = true;
+    }
 
     @Override
     public boolean tryPromptRefresh(long failureMs) {

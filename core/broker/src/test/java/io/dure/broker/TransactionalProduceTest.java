@@ -202,6 +202,18 @@ class TransactionalProduceTest {
   }
 
   @Test
+  void isolatedBrokerClosesTheConnectionAfterAFailedVerification() {
+    verifier.immediateResult = Optional.of(WireError.COORDINATOR_NOT_AVAILABLE);
+    send(produce(12, in(0, batch(9))), 12);
+    assertThat(cluster.isClosing).isFalse();
+
+    cluster.current = false;
+    send(produce(12, in(0, batch(9))), 12);
+
+    assertThat(cluster.isClosing).isTrue();
+  }
+
+  @Test
   void verificationWaitsForPreviousTransactionMarker() {
     partitions.pendingMarkerAttempts.put(new PartitionId(topic, 0), 3);
 

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -163,6 +164,28 @@ class TxnHostingTest {
     log.latestLeader = true;
     assertThat(((TxnResponse.Partitions) resultOf(add)).errors())
         .containsValue(WireError.PRODUCER_FENCED);
+  }
+
+  @Test
+  void isolatedCoordinatorRedirectsAProducerThatWaitsForMarkers() {
+    ProducerRef producer = initProducer();
+    commitTransaction(producer);
+    var add = new TxnCommand.Add(ID, producer, Set.of(PART), (short) 0);
+    var end = new TxnCommand.End(ID, producer, true, false, OptionalLong.empty());
+    var concurrent = new TxnResponse.Partitions(Map.of(PART, WireError.CONCURRENT_TRANSACTIONS));
+    assertThat(awaitReply(add)).isEqualTo(new CoordinatorReply.Answered<>(concurrent));
+
+    cluster.current = false;
+
+    assertThat(List.of(awaitReply(add), awaitReply(end)))
+        .containsOnly(new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR));
+  }
+
+  private CoordinatorReply<TxnResponse> awaitReply(TxnCommand command) {
+    List<CoordinatorReply<TxnResponse>> replies = new ArrayList<>();
+    transactions.submit(ID, command, loop, replies::add);
+    advance(2_000);
+    return replies.getFirst();
   }
 
   @Test

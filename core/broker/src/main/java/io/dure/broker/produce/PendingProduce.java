@@ -46,7 +46,6 @@ final class PendingProduce {
   private final ProduceResponseData response = new ProduceResponseData();
   private int inFlight = 1; // includes the handler itself until it has started all appends
   private Optional<String> firstFailure = Optional.empty();
-  private boolean notLeader;
   private int recordErrors;
 
   PendingProduce(
@@ -100,7 +99,7 @@ final class PendingProduce {
     if (acks != 0) {
       hints.addresses().forEach(leader -> response.nodeEndpoints().add(endpoint(leader)));
       reply.send(response.setThrottleTimeMs(allowance.waitMs()));
-      if (notLeader && !cluster.isCurrent()) {
+      if (firstFailure.isPresent() && !cluster.isCurrent()) {
         signals.closeAfterResponses(); // the other brokers know the current leader, if one exists
       }
     } else if (firstFailure.isPresent()) {
@@ -177,7 +176,6 @@ final class PendingProduce {
 
     void rejected(WireError error, String reason, Optional<Leadership> leadership) {
       into.setErrorCode(error.code());
-      notLeader |= error == WireError.NOT_LEADER_OR_FOLLOWER;
       if (!reason.isEmpty()) {
         into.setErrorMessage(reason);
       }

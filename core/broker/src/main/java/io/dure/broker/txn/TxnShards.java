@@ -5,6 +5,7 @@ import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
+import io.dure.coordinator.CoordinatorCommand;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.runtime.loop.Loop;
@@ -22,6 +23,7 @@ import java.util.function.Function;
  */
 public final class TxnShards extends Coordinators<TxnCommand, TxnResponse> {
 
+  private final Cluster cluster;
   private final ProducerIds ids;
 
   public TxnShards(
@@ -32,7 +34,36 @@ public final class TxnShards extends Coordinators<TxnCommand, TxnResponse> {
         clock,
         memory.of(Budget.TRANSACTIONS),
         context -> new TxnCore(settings, cluster, context));
+    this.cluster = cluster;
     this.ids = ids;
+  }
+
+  /**
+   * Replaces CONCURRENT_TRANSACTIONS while this broker is isolated from the controller. Its markers
+   * may never be confirmed, and a producer retries that error without looking for a successor.
+   */
+  @Override
+  public <T extends TxnResponse> void submit(
+      String id, CoordinatorCommand<T> command, Loop caller, Consumer<CoordinatorReply<T>> done) {
+    super.submit(
+        id,
+        command,
+        caller,
+        reply ->
+            done.accept(
+                isConcurrent(reply) && !cluster.isCurrent()
+                    ? new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR)
+                    : reply));
+  }
+
+  private static boolean isConcurrent(CoordinatorReply<?> reply) {
+    return switch (reply) {
+      case CoordinatorReply.Answered<?>(TxnResponse.ProducerResult result) ->
+          result.error() == WireError.CONCURRENT_TRANSACTIONS;
+      case CoordinatorReply.Answered<?>(TxnResponse.Partitions partitions) ->
+          partitions.errors().containsValue(WireError.CONCURRENT_TRANSACTIONS);
+      case CoordinatorReply.Answered<?> _, CoordinatorReply.Unavailable<?> _ -> false;
+    };
   }
 
   /**
