@@ -291,7 +291,7 @@ final class FollowerSide {
   }
 
   void onConnected(Role role, NodeId peer) {
-    if (!Replica.leaderIn(role, context.self).equals(Optional.of(peer))) {
+    if (!role.knownLeader(context.self).equals(Optional.of(peer))) {
       return;
     }
     switch (role) {

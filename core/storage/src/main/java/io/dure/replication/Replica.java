@@ -287,17 +287,7 @@ public final class Replica {
 
   /** Returns the leader of the epoch, if known. */
   public Optional<NodeId> leader() {
-    return leaderIn(role, context.self);
-  }
-
-  static Optional<NodeId> leaderIn(Role role, NodeId self) {
-    return switch (role) {
-      case Role.Unattached() -> Optional.empty();
-      case Role.Following(NodeId leader) -> Optional.of(leader);
-      case Role.AwaitingReset(NodeId leader, long _) -> Optional.of(leader);
-      case Role.Copying(NodeId leader, long _) -> Optional.of(leader);
-      case Role.Leading _ -> Optional.of(self);
-    };
+    return role.knownLeader(context.self);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.dure.replication;
 
 import io.dure.base.NodeId;
+import java.util.Optional;
 
 /** The role of a replica in its epoch. */
 public sealed interface Role {
@@ -29,4 +30,15 @@ public sealed interface Role {
 
   /** This replica appends the records of the epoch and replicates them. */
   record Leading(Leadership leadership) implements Role {}
+
+  /** Returns the leader of the epoch, as far as the replica {@code self} knows it in this role. */
+  default Optional<NodeId> knownLeader(NodeId self) {
+    return switch (this) {
+      case Unattached() -> Optional.empty();
+      case Following(NodeId leader) -> Optional.of(leader);
+      case AwaitingReset(NodeId leader, long _) -> Optional.of(leader);
+      case Copying(NodeId leader, long _) -> Optional.of(leader);
+      case Leading _ -> Optional.of(self);
+    };
+  }
 }
