@@ -1,8 +1,8 @@
 package io.dure.console.metrics;
-import io.dure.base.NodeId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.NodeId;
 import io.dure.console.FakeNode;
 import io.dure.console.http.Query;
 import io.dure.console.node.Events;
