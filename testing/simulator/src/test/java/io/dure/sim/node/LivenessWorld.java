@@ -40,7 +40,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   private static final long LASTING_MS = Liveness.LIMIT_MS + 2_000;
 
   /** The time within which a former leader must have learned of an appointment. */
-  private static final long NEWS_MS = 1_000;
+  private static final long RESIGNATION_MS = 1_000;
 
   private enum Fault {
     DEAD_CONNECTION,
@@ -144,12 +144,12 @@ final class LivenessWorld implements FaultyCluster.Listener {
       for (PartitionImage partition : topic.partitions()) {
         for (NodeId node : partition.replicas()) {
           if (partition.leader().filter(it -> !it.equals(node)).isPresent()) {
-            afterNews(node, partition, () -> former.add(node + " leads " + topic.name()));
+            checkLater(node, partition, () -> former.add(node + " leads " + topic.name()));
           }
         }
       }
     }
-    world.scheduler().runForMs(2 * NEWS_MS);
+    world.scheduler().runForMs(2 * RESIGNATION_MS);
     if (!former.isEmpty()) {
       throw new Violation("a former leader resigns: " + former);
     }
@@ -158,7 +158,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   /**
    * Runs the action if the node still leads the partition, although no later election has ended.
    */
-  private void afterNews(NodeId node, PartitionImage partition, Runnable action) {
+  private void checkLater(NodeId node, PartitionImage partition, Runnable action) {
     Partitions partitions = world.cluster().sim(node).node().partitions();
     PartitionId id = partition.id();
     Runnable check =
@@ -168,7 +168,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
             action.run();
           }
         };
-    world.scheduler().afterMs(NEWS_MS, () -> partitions.loopOf(id).execute(check));
+    world.scheduler().afterMs(RESIGNATION_MS, () -> partitions.loopOf(id).execute(check));
   }
 
   /** All nodes restart on each other's machines, and the names are corrected only later. */
