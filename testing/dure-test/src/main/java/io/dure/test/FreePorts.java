@@ -1,10 +1,13 @@
 package io.dure.test;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
@@ -14,39 +17,64 @@ import java.util.stream.IntStream;
  * is killed and restarted needs the same port, and an outgoing connection could otherwise take it
  * in between. Ports are returned in sequence, so that the port of a killed broker is not given to
  * another broker. Thread-safe.
+ *
+ * <p>A port is still unbound when it is returned, so JVMs that run tests at the same time must not
+ * draw from the same ports. Each claims a block of ports by binding the UDP port with the block's
+ * first number, which the operating system releases when the JVM exits.
  */
 public final class FreePorts {
   private static final Path OUTGOING = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
   private static final int FIRST = 10_000;
   private static final int USUAL_END = 32_768;
-  private static final int END = Math.max(firstOutgoing(), FIRST + 1_000);
+  private static final int BLOCK = 32;
+  private static final int KEPT_CLAIMS = 4;
+  private static final int BLOCKS = (end() - FIRST) / BLOCK;
 
-  /** Starts at a random port, because several JVMs may run tests at the same time. */
-  private static int candidate = ThreadLocalRandom.current().nextInt(FIRST, END);
+  /** The claims on the most recent blocks, oldest first. */
+  private static final Deque<DatagramSocket> CLAIMS = new ArrayDeque<>();
+
+  /** The next port to try. The first block is random, so that JVMs seldom meet. */
+  private static int candidate = FIRST + BLOCK * ThreadLocalRandom.current().nextInt(BLOCKS);
 
   private FreePorts() {}
 
   /** Returns a port that is free on the loopback interface. */
   public static synchronized int next() {
-    for (int tried = FIRST; tried < END; tried++) {
-      candidate = candidate + 1 < END ? candidate + 1 : FIRST;
-      if (isFree(candidate)) {
-        return candidate;
+    for (int tried = 0; tried < BLOCKS * BLOCK; tried++) {
+      int port = candidate;
+      boolean usable = (port - FIRST) % BLOCK != 0 || claim(port);
+      candidate = FIRST + (port - FIRST + (usable ? 1 : BLOCK)) % (BLOCKS * BLOCK);
+      if (usable && isFree(port)) {
+        return port;
       }
     }
-    throw new IllegalStateException("no free port in the range " + FIRST + " to " + END);
+    throw new IllegalStateException("no free port in the range " + FIRST + " to " + end());
   }
 
   public static List<Integer> next(int count) {
     return IntStream.generate(FreePorts::next).limit(count).boxed().toList();
   }
 
-  private static int firstOutgoing() {
+  /** Returns the start of the ephemeral range, unless that leaves too few ports. */
+  private static int end() {
     try {
-      return Integer.parseInt(Files.readString(OUTGOING).trim().split("\\s+")[0]);
+      int outgoing = Integer.parseInt(Files.readString(OUTGOING).trim().split("\\s+")[0]);
+      return outgoing >= FIRST + 4_000 ? outgoing : USUAL_END;
     } catch (IOException | NumberFormatException e) {
       return USUAL_END;
     }
+  }
+
+  private static boolean claim(int firstOfBlock) {
+    try {
+      CLAIMS.addLast(new DatagramSocket(firstOfBlock, InetAddress.getLoopbackAddress()));
+    } catch (IOException claimedByAnother) {
+      return false;
+    }
+    if (CLAIMS.size() > KEPT_CLAIMS) {
+      CLAIMS.removeFirst().close();
+    }
+    return true;
   }
 
   private static boolean isFree(int port) {
