@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * their promotion or failover must complete. Finally clients write and read all topics.
  */
 final class MirrorWorld {
-  static final long TIMEOUT_MS = 30_000;
+  /** Exceeds the 30 s after which a gap at the end of a topic without compaction is reported. */
+  static final long TIMEOUT_MS = 45_000;
 
   /** Room for two fetches at a time, and for all of them. */
   private static final List<Long> FETCH_BYTES = List.of(128L << 10, 1L << 20);
