@@ -22,14 +22,16 @@ class SeriesRulesTest {
   private RemoteRange remote = RemoteRange.NONE;
   private BackupFloor floor = BackupFloor.NONE;
   private ChunkSeries highest = SERIES;
+  private int epoch = 2;
   private long purgedEnd;
+  private long purgedEndOfSeries;
   private long maxBytes = 1_000;
 
   private SeriesRules.Decision decide() {
     return SeriesRules.decide(
         new SeriesRules.Readings(
-            new SeriesRules.Log(2, history, history.start(), purgedEnd, remote),
-            Optional.of(new SeriesRules.Tip(TIP, 0, 0, 1_000)),
+            new SeriesRules.Log(epoch, history, history.start(), purgedEnd, remote),
+            Optional.of(new SeriesRules.Tip(TIP, 0, purgedEndOfSeries, 1_000)),
             highest,
             floor,
             0,
@@ -58,6 +60,18 @@ class SeriesRulesTest {
   void seriesThatLacksAPurgedTombstoneEnds() {
     purgedEnd = 11;
     assertThat(decide()).isEqualTo(NEXT);
+  }
+
+  @Test
+  void leaderContinuesItsOwnSeriesOnlyUntilTheNextPurge() {
+    epoch = SERIES.epoch();
+    history = EpochHistory.EMPTY.append(epoch, 20);
+    purgedEndOfSeries = 15;
+    purgedEnd = 15;
+    assertThat(decide()).isEqualTo(new Continue());
+
+    purgedEnd = 16;
+    assertThat(decide()).isEqualTo(new Begin(new ChunkSeries(6, epoch)));
   }
 
   @Test
