@@ -3,6 +3,7 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dure.base.Repository;
 import io.dure.exchanges.KafkaProcess;
 import io.dure.rpc.MirrorState;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class MirrorRulesIT {
   /** Needs the jars of Apache Kafka, which {@code ./dev compare} downloads. */
   @Test
   void hangingTransactionAndBrokerLimitOfKafkaAreReportedBeforeThePromotion() throws Exception {
-    Path fetched = Path.of(System.getProperty("dure.root", "."), "testing/bench/kafka/target/lib");
+    Path fetched = Repository.file("testing/bench/kafka/target/lib");
     Path libraries = Path.of(System.getProperty("dure.it.kafka", fetched.toString()));
     assumeTrue(Files.isDirectory(libraries), "Apache Kafka is not in " + libraries);
     var settings =
