@@ -21,8 +21,10 @@ import java.util.function.Supplier;
  * their promotion or failover must complete. Finally clients write and read all topics.
  */
 final class MirrorWorld {
+  static final long TIMEOUT_MS = 30_000;
+
   /** Exceeds the 30 s after which a gap at the end of a topic without compaction is reported. */
-  static final long TIMEOUT_MS = 45_000;
+  private static final long TIMEOUT_WITH_GAP_MS = 45_000;
 
   /** Room for two fetches at a time, and for all of them. */
   private static final List<Long> FETCH_BYTES = List.of(128L << 10, 1L << 20);
@@ -143,9 +145,13 @@ final class MirrorWorld {
     var met = new AtomicBoolean();
     action.run();
     every(100, () -> !met.get(), action);
+    boolean hasGap =
+        source.topics.values().stream()
+            .flatMap(topic -> topic.logs.stream())
+            .anyMatch(SourceLog::hasEndedInGap);
     cluster.await(
         () -> "%s; %s; %s".formatted(description.get(), copies.mirror(), brokers.status()),
-        TIMEOUT_MS,
+        hasGap ? TIMEOUT_WITH_GAP_MS : TIMEOUT_MS,
         condition);
     met.set(true);
   }
