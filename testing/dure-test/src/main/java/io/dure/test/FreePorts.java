@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
  *
  * <p>A port is still unbound when it is returned, so JVMs that run tests at the same time must not
  * draw from the same ports. Each claims a block of ports by binding the UDP port with the block's
- * first number, which the operating system releases when the JVM exits.
+ * first number, which the operating system releases when the JVM exits. A JVM keeps only its most
+ * recent blocks, which hold about a hundred ports.
  */
 public final class FreePorts {
   private static final Path OUTGOING = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
