@@ -201,9 +201,9 @@ class BackupAdminRequestsTest {
 
     assertThat(((RestoreBackup.Response) call(dryRun(one))).options())
         .contains(one.withoutGroups());
-    assertRejected(dryRun(selecting(List.of("saved", "b"))), "dure.version=2");
-    assertRejected(dryRun(selecting(List.of(), AuthorizationFixture.TOPIC)), "dure.version=2");
-    assertRejected(dryRun(RestoreOptions.CLUSTER.withoutGroups()), "dure.version=2");
+    assertRejected(dryRun(selecting(List.of("saved", "b"))), "upgrade finalize");
+    assertRejected(dryRun(selecting(List.of(), AuthorizationFixture.TOPIC)), "upgrade finalize");
+    assertRejected(dryRun(RestoreOptions.CLUSTER.withoutGroups()), "upgrade finalize");
   }
 
   @Test

@@ -59,7 +59,9 @@ public enum FeatureLevel {
    * Release 0.2.0 would drop the origins of a restored span, fail at a gap between spans, and need
    * chunks that a rewritten one has replaced.
    */
-  RELEASE_0_3(Feature.DURE_VERSION, 2, WireError.INVALID_CONFIG, "the features of release 0.3.0");
+  RELEASE_0_3(Feature.DURE_VERSION, 2, WireError.INVALID_CONFIG, "the features of release 0.3.0"),
+  /** Release 0.3.0 would take a restore point that omits a topic for a complete one. */
+  RELEASE_0_4(Feature.DURE_VERSION, 3, WireError.INVALID_CONFIG, "the features of release 0.4.0");
 
   private final Feature feature;
   private final int number;

@@ -248,7 +248,7 @@ class BackupIT {
     BrokerFork broker = BrokerFork.start("data", port, directory.root(), options);
     try (var client = new BackupClient("127.0.0.1:" + port, Map.of())) {
       broker.awaitReady();
-      assertThat(client.failPoint().text()).contains("dure.version=2");
+      assertThat(client.failPoint().text()).contains("upgrade finalize");
       assertThat(BackupDirectory.files(directory.store())).isEmpty();
 
       ReleasedDataIT.upgrade("127.0.0.1:" + port, "dure.version", 2);

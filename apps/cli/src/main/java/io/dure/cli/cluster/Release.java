@@ -22,7 +22,8 @@ enum Release {
       "restores of selected topics, which are writable before their history is copied",
       "accepting gaps in a backup, purging it, and merging its small objects",
       "queues that keep their state in restores and mirrors",
-      "tiered storage for a mirror's copies");
+      "tiered storage for a mirror's copies"),
+  V0_4(3, "0.4.0", "restore points of the other topics while a partition has no leader");
 
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.");
 

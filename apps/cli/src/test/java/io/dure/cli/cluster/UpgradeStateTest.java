@@ -36,7 +36,11 @@ class UpgradeStateTest {
     "1, 0.3.0 0.3.1 -, UNKNOWN, 2, release of broker 3 is unknown",
     "1, 0.2.0 -, UNKNOWN, 1, release of broker 2 is unknown",
     "1, 0.3.0 0.3.0, READY, 2, upgrade finalize",
-    "2, 0.3.0 -, FINALIZED, 2, all features of release 0.3.0"
+    "2, 0.3.0 0.3.0, FINALIZED, 2, all features of release 0.3.0",
+    "2, 0.3.0 -, UNKNOWN, 2, release of broker 2 is unknown",
+    "1, 0.4.0 0.3.0, ROLLING, 3, Upgrade broker 2",
+    "1, 0.4.0 0.4.0, READY, 3, upgrade finalize",
+    "3, 0.4.0 -, FINALIZED, 3, all features of release 0.4.0"
   })
   void stageFollowsFromTheReleasesAndTheLevel(
       int level, String releases, Stage stage, int target, String summary) {

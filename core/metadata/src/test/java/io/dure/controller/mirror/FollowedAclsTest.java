@@ -89,7 +89,7 @@ class FollowedAclsTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(new MirrorOptions(List.of(), List.of(), List.of(), true, 1, true, false))),
-        "dure.version=2");
+        "upgrade finalize");
   }
 
   @Test

@@ -552,7 +552,7 @@ class MirrorAdminRequestsTest {
     RealController.attach(cluster);
 
     assertThat(change(new SwitchMirror("old", List.of(), false, false, List.of("OFFSETS_AHEAD"))))
-        .contains("dure.version=2");
+        .contains("upgrade finalize");
     assertThat(mirror().activeSwitch()).isEmpty();
   }
 }

@@ -142,7 +142,7 @@ final class Deployment implements FaultyCluster.Listener {
     if (!isFinalized) {
       for (MetadataRecord record : image.toRecords()) {
         require(
-            record.requiredLevel() != FeatureLevel.RELEASE_0_3,
+            record.requiredLevel().compareTo(FeatureLevel.RELEASE_0_3) < 0,
             "release 0.2.0 can read the metadata until the upgrade is finalized",
             record::toString);
       }
