@@ -52,6 +52,12 @@ public interface Disk {
    */
   long changeTimeNs(String name);
 
+  /** Returns when the content of an existing file last changed, in milliseconds since 1970. */
+  long modifiedMs(String name);
+
+  /** Sets the result of {@link #modifiedMs}. The change need not be durable. */
+  void setModifiedMs(String name, long wallMs);
+
   /**
    * Returns the sorted names of the entries directly in {@code directory}, without the path, or an
    * empty list if it does not exist.

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * A simulated disk that guarantees no more than a real one. Unflushed writes survive a process
@@ -311,6 +313,21 @@ public final class SimDisk implements Disk {
   @Override
   public boolean exists(String name) {
     return names.exists(name);
+  }
+
+  /** Sets the clock for the modification times of files, which otherwise stands at 0. */
+  public void setWallClock(LongSupplier wallMs) {
+    system.wallMs = wallMs;
+  }
+
+  @Override
+  public long modifiedMs(String name) {
+    return names.inode(name).modifiedMs.orElseGet(system.wallMs);
+  }
+
+  @Override
+  public void setModifiedMs(String name, long wallMs) {
+    names.inode(name).modifiedMs = OptionalLong.of(wallMs);
   }
 
   /** Models only that a restored file has a later time than its original. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** A file of a {@link SimDisk} that one process has opened. */
 final class SimFile implements DiskFile {
@@ -56,6 +57,7 @@ final class SimFile implements DiskFile {
     }
     system.countWrite();
     inode.write(position, source);
+    inode.modifiedMs = OptionalLong.of(system.wallMs.getAsLong());
   }
 
   @Override

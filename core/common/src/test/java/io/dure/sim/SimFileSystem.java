@@ -3,6 +3,7 @@ package io.dure.sim;
 import io.dure.base.DiskException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The state that the open files of a {@link SimDisk} share: the process that owns them, the
@@ -20,6 +21,7 @@ final class SimFileSystem {
   private long flushedBytes;
   private long writes;
   private boolean cachesOnlyReads;
+  LongSupplier wallMs = () -> 0;
 
   SimFileSystem(SimDirectories names) {
     this.names = names;

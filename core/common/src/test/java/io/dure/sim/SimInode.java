@@ -4,6 +4,7 @@ import io.dure.base.Rng;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.OptionalLong;
 
 /** The content of one simulated file: as written, as flushed, and which sectors differ. */
 final class SimInode {
@@ -33,6 +34,9 @@ final class SimInode {
   /** Whether the file was restored from a copy instead of being written by a process. */
   private boolean restored;
 
+  /** Empty until a process writes to the file. */
+  OptionalLong modifiedMs = OptionalLong.empty();
+
   SimInode() {}
 
   /** Creates a file with the given durable content. */
@@ -54,6 +58,7 @@ final class SimInode {
     fork.written = written.clone();
     fork.size = size;
     fork.restored = restored;
+    fork.modifiedMs = modifiedMs;
     fork.flushed = flushed.clone();
     fork.flushedSize = flushedSize;
     fork.dirty.or(dirty);

@@ -35,17 +35,13 @@ final class CompactionPlanner {
       boolean young =
           lagMs > 0
               && logState.endOf(count) > logState.cleanedEnd()
-              && largestMs(segment) > wallMs - lagMs;
+              && new SegmentTimes(logState, wallMs).newestMs(count) > wallMs - lagMs;
       if (segment.base() >= points.lastBase() || logState.endOf(count) > stable || young) {
         break;
       }
       count++;
     }
     return count;
-  }
-
-  private long largestMs(Segment segment) {
-    return segment.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()).timestampMs();
   }
 
   /**
@@ -139,6 +135,7 @@ final class CompactionPlanner {
         || !logState.segments.subList(first, first + sources.size()).equals(sources)) {
       return false;
     }
+    long modifiedMs = logState.disk.modifiedMs(logState.pathOf(sources.getLast()));
     Segment into = written.segment();
     logState.pinned.ifPresent(view -> view.onRemoving(first, first + sources.size()));
     logState.clearRecent();
@@ -150,6 +147,8 @@ final class CompactionPlanner {
     logState.segments.add(first, into);
     into.finish(logState.settings());
     into.unloadIndexes();
+    // Records without a timestamp expire by this time, which a rewrite must not renew.
+    logState.disk.setModifiedMs(logState.pathOf(into), modifiedMs);
     return true;
   }
 

@@ -56,6 +56,9 @@ record LogAppender(
     ByteBuffer bytes = span.bytes();
     Segment active = segmentFor(span);
     int position = active.sizeBytes();
+    if (position == 0) {
+      logState.onActiveBegun();
+    }
     EpochHistory extended = extended(logState.history(), span);
     epochRecorder.beforeAppend(extended);
     if (direct.isPresent() && logState.damages.isEmpty()) {

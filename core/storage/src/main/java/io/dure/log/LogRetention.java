@@ -1,6 +1,7 @@
 package io.dure.log;
 
 import io.dure.log.segment.Segment;
+import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import java.util.function.IntToLongFunction;
@@ -26,26 +27,23 @@ final class LogRetention {
    * @param completed the offset below which no queue needs records
    */
   long retentionStartOffset(Retention retention, long committed, long completed, long wallMs) {
-    return expiredEnd(retention, committed, completed, wallMs, this::largestMs);
+    return expiredEnd(
+        retention, committed, completed, wallMs, new SegmentTimes(logState, wallMs)::newestMs);
   }
 
   /**
    * Like {@link #retentionStartOffset}, for records that remain in tiered storage. A segment whose
-   * largest timestamp is missing or in the future has the age of its file, as in Kafka
-   * (KAFKA-20609). It would otherwise keep all later segments on the disk.
+   * largest timestamp is in the future also has the age of its file, as in Kafka (KAFKA-20609). It
+   * would otherwise keep all later segments on the disk.
    */
   long localStartOffset(Retention retention, long committed, long wallMs) {
+    var times = new SegmentTimes(logState, wallMs);
     IntToLongFunction timeMs =
         index -> {
-          long largestMs = largestMs(index);
-          return largestMs >= 0 && largestMs <= wallMs ? largestMs : changeTimeMs(index);
+          long newestMs = times.newestMs(index);
+          return newestMs <= wallMs ? newestMs : times.writtenMs(index);
         };
     return expiredEnd(retention, committed, Long.MAX_VALUE, wallMs, timeMs);
-  }
-
-  private long changeTimeMs(int index) {
-    String name = Segment.name(logState.segments.get(index).base());
-    return logState.disk.changeTimeNs(logState.directory + "/" + name) / 1_000_000;
   }
 
   /**
@@ -71,7 +69,7 @@ final class LogRetention {
       if (segment.sizeBytes() == 0
           || isSpared
           || end > committed
-          || (!tooMuch && wallMs <= expiryMs(timeMs.applyAsLong(i), retention))) {
+          || (!tooMuch && !retention.hasExpired(timeMs.applyAsLong(i), wallMs))) {
         break;
       }
       sizeBytes -= segment.sizeBytes();
@@ -81,35 +79,30 @@ final class LogRetention {
   }
 
   /**
-   * Returns the largest timestamp of a segment. Compaction may leave a segment without a timestamp,
-   * in which case that of the next segment that has one is used, or -1 if there is none.
-   */
-  private long largestMs(int index) {
-    long largestMs = -1;
-    for (int i = index; i < logState.segments.size() && largestMs < 0; i++) {
-      largestMs =
-          logState
-              .segments
-              .get(i)
-              .largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings())
-              .timestampMs();
-    }
-    return largestMs;
-  }
-
-  /** Returns when a segment expires. Without a time, only the size limit applies to it. */
-  private static long expiryMs(long timeMs, Retention retention) {
-    long expiryMs = timeMs + retention.ms();
-    return retention.ms() < 0 || timeMs < 0 || expiryMs < 0 ? Long.MAX_VALUE : expiryMs;
-  }
-
-  /**
    * Returns whether the active segment must be rolled before appending a batch with this timestamp,
-   * because its first batch is too old.
+   * because its first batch is too old. Without a timestamp in the segment, the broker's clock
+   * decides.
    */
   boolean isOld(Segment active, long timestampMs) {
     long firstMs = active.firstTimestamp();
-    return firstMs >= 0 && timestampMs - firstMs >= rollMs(active);
+    return (firstMs >= 0 ? timestampMs - firstMs : logState.activeAgeMs()) >= rollMs(active);
+  }
+
+  /**
+   * Returns whether the active segment must be rolled without an append, so that it can be
+   * compacted. Old timestamps alone suffice only for the maximum compaction lag. A backfill would
+   * otherwise be rolled and compacted at every check.
+   */
+  boolean isRollDue(long wallMs) {
+    Segment active = logState.active();
+    if (!isOld(active, wallMs)) {
+      return false;
+    }
+    CompactionSettings compaction = logState.settings().compactionSettings();
+    return logState.activeAgeMs() >= rollMs(active)
+        || (compaction.enabled() && wallMs - active.firstTimestamp() >= compaction.maxLagMs())
+        || wallMs - new SegmentTimes(logState, wallMs).writtenMs(logState.segments.size() - 1)
+            >= rollMs(active);
   }
 
   private long rollMs(Segment segment) {

@@ -7,7 +7,6 @@ import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.AbortedReplay;
-import io.dure.log.producer.EvictableProducers;
 import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
@@ -84,6 +83,7 @@ public final class LogState {
   private long visibleStart;
   private long cleanedEnd;
   private long generation;
+  private long activeSinceMs;
   private long unusedSinceMs = Long.MIN_VALUE;
   private Optional<UnreadableBatch> unreadable = Optional.empty();
   private boolean unreadableReported;
@@ -107,7 +107,7 @@ public final class LogState {
     return producers.table();
   }
 
-  EvictableProducers evictableProducers() {
+  PackedProducers packedProducers() {
     return producers;
   }
 
@@ -142,6 +142,17 @@ public final class LogState {
 
   void time(LongSupplier nowMs) {
     time = Optional.of(nowMs);
+    onActiveBegun();
+  }
+
+  /** Called when the active segment receives its first batch. */
+  void onActiveBegun() {
+    time.ifPresent(nowMs -> activeSinceMs = nowMs.getAsLong());
+  }
+
+  /** Returns for how long the active segment has had batches since the log was opened. */
+  long activeAgeMs() {
+    return time.isPresent() ? time.get().getAsLong() - activeSinceMs : 0;
   }
 
   /** See {@link RecentWalks#find}. */
@@ -302,6 +313,10 @@ public final class LogState {
     }
     found.sort(Comparator.comparingLong(AbortedTxn::firstOffset));
     return found;
+  }
+
+  String pathOf(Segment segment) {
+    return directory + "/" + Segment.name(segment.base());
   }
 
   Set<Long> bases() {

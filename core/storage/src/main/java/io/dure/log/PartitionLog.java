@@ -40,8 +40,6 @@ import java.util.function.LongSupplier;
  * appended records that includes everything below {@code flushedEnd}.
  */
 public final class PartitionLog implements AutoCloseable {
-  private static final long MAX_EXPIRY_INTERVAL_MS = 600_000;
-  private static final long MIN_EXPIRY_INTERVAL_MS = 1_000;
 
   private static final int UNKNOWN_EPOCH = -1;
 
@@ -50,7 +48,7 @@ public final class PartitionLog implements AutoCloseable {
   private final PurgeGuard purgeGuard;
   private final EpochRecorder epochRecorder;
   private Optional<DirectTail.Source> direct = Optional.empty();
-  private long nextExpiryMs;
+
   private Optional<String> incompleteReason;
 
   private PartitionLog(
@@ -162,7 +160,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Applies new settings. */
   public void settings(LogSettings next) {
-    nextExpiryMs = 0;
+
     logState.settings(next);
   }
 
@@ -205,7 +203,7 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   public EvictableProducers evictableProducers() {
-    return logState.evictableProducers();
+    return logState.packedProducers();
   }
 
   /** See {@link ProducerTable#firstUnstable}. */
@@ -213,17 +211,19 @@ public final class PartitionLog implements AutoCloseable {
     return logState.firstUnstable();
   }
 
-  /** Returns the state of each producer that has not expired by {@code wallMs}. */
-  public List<ProducerState> producerStates(long wallMs) {
-    expireProducers(wallMs);
+  /** Returns the state of each producer that has not expired. */
+  public List<ProducerState> producerStates() {
+    logState.packedProducers().expire(settings().producerExpiryMs());
     return logState.producers().states();
   }
 
-  private void expireProducers(long wallMs) {
-    long expiryMs = logState.settings().producerExpiryMs();
-    logState.producers().expire(wallMs, expiryMs);
-    nextExpiryMs =
-        wallMs + Math.clamp(expiryMs / 10, MIN_EXPIRY_INTERVAL_MS, MAX_EXPIRY_INTERVAL_MS);
+  /** Removes the expired producers if a check is due. Every replica calls it on each tick. */
+  public void expireProducers() {
+    var producers = logState.packedProducers();
+    if (producers.beginExpiryCheck(settings().producerExpiryMs()) && producers.entries() > 0) {
+      producers.expire(settings().producerExpiryMs());
+      points.requestRecoveryPoint(); // a crash renews the producers that wrote after the last one
+    }
   }
 
   /** Returns the total size of all segments in bytes, excluding preallocated space. */
@@ -267,9 +267,7 @@ public final class PartitionLog implements AutoCloseable {
   /** Like {@link #appendAsLeader(ByteBuffer, int, long)}. A mirror's batches only get the epoch. */
   public AppendInfo appendAsLeader(
       ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
-    if (wallMs >= nextExpiryMs) {
-      expireProducers(wallMs);
-    }
+
     return appends().appendAsLeader(batches, epoch, wallMs, origin);
   }
 
@@ -315,8 +313,8 @@ public final class PartitionLog implements AutoCloseable {
   // ---- read ----
 
   /**
-   * Sets a monotonic millisecond clock, which allows a large read that is repeated immediately to
-   * skip verifying the same headers again.
+   * Sets a monotonic millisecond clock, for the age of the active segment. It also allows a large
+   * read that is repeated immediately to skip verifying the same headers again.
    */
   public void setClock(LongSupplier nowMs) {
     logState.time(nowMs);
@@ -484,7 +482,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Rolls the active segment if its first batch is old enough. Returns whether it was rolled. */
   public boolean rollIfOld(long wallMs) {
-    boolean old = logState.active().sizeBytes() > 0 && retention().isOld(logState.active(), wallMs);
+    boolean old = logState.active().sizeBytes() > 0 && retention().isRollDue(wallMs);
     if (old) {
       appends().roll();
     }

@@ -133,10 +133,11 @@ class FailoverIT {
     }
 
     private void send() {
+      long backfilledMs = System.currentTimeMillis() - Duration.ofDays(2).toMillis();
       for (int i = 0; !stopped; i++) {
         int number = i;
         producer.send(
-            new ProducerRecord<>(TOPIC, Integer.toString(i)),
+            new ProducerRecord<>(TOPIC, 0, backfilledMs, null, Integer.toString(i)),
             (_, error) -> {
               if (error == null) {
                 acknowledged.add(number);

@@ -160,6 +160,7 @@ public final class SimNode {
     this.disk = disk;
     this.device = new SimDevice(scheduler, () -> stall.isPresent());
     this.clock = newClock();
+    disk.setWallClock(clock::wallMs);
     long maxWaitUs = timeouts.quorum().electionTimeoutMs() * 1000 / 4;
     for (int i = 0; i < loopCount; i++) {
       loops.add(new SimLoop(scheduler, () -> beginTurn(maxWaitUs)));

@@ -20,6 +20,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class Load implements AutoCloseable {
   private static final String PADDING = "order ".repeat(30);
 
+  /** The records carry old event times, as in a backfill. No guarantee depends on timestamps. */
+  private static final long BACKFILL_AGE_MS = TimeUnit.DAYS.toMillis(2);
+
   private final KafkaProducer<byte[], byte[]> producer;
   private final String topic;
   private final Ledger ledger;
@@ -110,7 +113,8 @@ final class Load implements AutoCloseable {
     try {
       var _ =
           producer.send(
-              new ProducerRecord<>(topic, partition, null, value),
+              new ProducerRecord<>(
+                  topic, partition, System.currentTimeMillis() - BACKFILL_AGE_MS, null, value),
               (_, failure) -> {
                 if (failure == null) {
                   ledger.acknowledged(partition, number);

@@ -238,10 +238,8 @@ public final class PartitionRouter implements Partitions {
       PartitionId partition, Executor caller, Consumer<ProducersOutcome> done) {
     onServedReplica(
         partition,
-        (loop, host) -> {
-          long wallMs = loop.context().clock().plausibleWallMs();
-          Loop.reply(caller, done, new ProducersOutcome.Found(host.log().producerStates(wallMs)));
-        },
+        (_, host) ->
+            Loop.reply(caller, done, new ProducersOutcome.Found(host.log().producerStates())),
         () -> Loop.reply(caller, done, new ProducersOutcome.Rejected(absent(partition))));
   }
 

@@ -273,6 +273,26 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   @Override
+  public long modifiedMs(String name) {
+    Path path = resolve(name);
+    try {
+      return Files.getLastModifiedTime(path).toMillis();
+    } catch (IOException rejected) {
+      throw failed("read the attributes of", path, rejected);
+    }
+  }
+
+  @Override
+  public void setModifiedMs(String name, long wallMs) {
+    Path path = resolve(name);
+    try {
+      withDescriptor(() -> Files.setLastModifiedTime(path, FileTime.fromMillis(wallMs)));
+    } catch (IOException rejected) {
+      throw failed("set the attributes of", path, rejected);
+    }
+  }
+
+  @Override
   public long changeTimeNs(String name) {
     Path path = resolve(name);
     try {

@@ -47,6 +47,16 @@ abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public long modifiedMs(String name) {
+    return disk.modifiedMs(name);
+  }
+
+  @Override
+  public void setModifiedMs(String name, long wallMs) {
+    disk.setModifiedMs(name, wallMs);
+  }
+
+  @Override
   public long changeTimeNs(String name) {
     return disk.changeTimeNs(name);
   }

@@ -21,10 +21,14 @@ public interface EvictableProducers {
    * first entry that is too recent. Returns the number of evicted entries.
    *
    * @param usedBeforeMs evict only entries last used before this tracker time
-   * @param timestampBeforeMs evict only producers whose last batch has an earlier timestamp
    */
-  int evict(int maxEntries, long usedBeforeMs, long timestampBeforeMs);
+  int evict(int maxEntries, long usedBeforeMs);
 
-  /** Transfers the entry count to another tracker and marks all entries as used now. */
+  /**
+   * Starts to count the entries and to measure their idle times. Called once, for an opened log.
+   */
   void track(ProducerTracker tracker);
+
+  /** Stops counting the entries. Their times remain valid for the snapshot of a closing log. */
+  void untrack();
 }

@@ -1,6 +1,7 @@
 package io.dure.log.producer;
 
 import io.dure.base.Check;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -9,19 +10,21 @@ import java.util.Optional;
  */
 public final class PackedProducers implements EvictableProducers {
   private static final byte[] NO_PRODUCERS = {};
+  private static final long[] NO_TIMES = {};
+  private static final long MIN_CHECK_INTERVAL_MS = 1_000;
+  private static final long MAX_CHECK_INTERVAL_MS = 600_000;
 
   private Optional<ProducerTable> table;
   private byte[] packed = NO_PRODUCERS;
   private ProducerTracker tracker = ProducerTracker.NONE;
 
-  /** The number of packed entries. They are still counted, because any append unpacks them. */
-  private int packedEntries;
-
   /**
-   * The last-used time of the newest packed entry, which is assigned to all entries when they are
-   * unpacked.
+   * The tracker times of the packed entries. They are still counted, because any append unpacks
+   * them.
    */
-  private long packedUsedMs;
+  private long[] packedUsedMs = NO_TIMES;
+
+  private long checkedMs;
 
   public PackedProducers(ProducerTable table) {
     this.table = Optional.of(table);
@@ -37,9 +40,9 @@ public final class PackedProducers implements EvictableProducers {
       Check.that(
           packed.length == 0 || unpacked.decode(packed), "cannot decode the packed producer state");
       unpacked.track(tracker);
-      unpacked.markUsed(packedUsedMs);
-      tracker.onEntries(-packedEntries);
-      packedEntries = 0;
+      unpacked.times().unpack(packedUsedMs);
+      tracker.onEntries(-packedUsedMs.length);
+      packedUsedMs = NO_TIMES;
       table = Optional.of(unpacked);
       packed = NO_PRODUCERS;
     }
@@ -55,15 +58,40 @@ public final class PackedProducers implements EvictableProducers {
   public void pack() {
     if (table.isPresent() && !table.get().hasTransactionState()) {
       packed = table.get().isEmpty() ? NO_PRODUCERS : table.get().encode();
-      packedEntries = table.get().entries();
-      packedUsedMs = table.get().lastUsedMs();
+      packedUsedMs = table.get().isEmpty() ? NO_TIMES : table.get().times().pack();
       table = Optional.empty();
+    }
+  }
+
+  /**
+   * Returns whether it is time for the periodic call of {@link #expire}, and if so schedules the
+   * next.
+   */
+  public boolean beginExpiryCheck(long expiryMs) {
+    long nowMs = tracker.nowMs();
+    boolean isDue =
+        nowMs - checkedMs
+            >= Math.clamp(expiryMs / 10, MIN_CHECK_INTERVAL_MS, MAX_CHECK_INTERVAL_MS);
+    checkedMs = isDue ? nowMs : checkedMs;
+    return isDue;
+  }
+
+  /**
+   * Removes the producers that have no open transaction and have not written for {@code expiryMs}.
+   */
+  public void expire(long expiryMs) {
+    long nowMs = tracker.nowMs();
+    if (table.isPresent()) {
+      table.get().expire(nowMs, expiryMs);
+    } else if (Arrays.stream(packedUsedMs).anyMatch(usedMs -> nowMs - usedMs >= expiryMs)) {
+      table().expire(nowMs, expiryMs);
+      pack();
     }
   }
 
   @Override
   public int entries() {
-    return table.isPresent() ? table.get().entries() : packedEntries;
+    return table.isPresent() ? table.get().entries() : packedUsedMs.length;
   }
 
   @Override
@@ -71,13 +99,13 @@ public final class PackedProducers implements EvictableProducers {
     if (table.isPresent()) {
       return table.get().idleSinceMs();
     }
-    return packedEntries == 0 ? Long.MAX_VALUE : packedUsedMs;
+    return packedUsedMs.length == 0 ? Long.MAX_VALUE : packedUsedMs[0];
   }
 
   @Override
-  public int evict(int maxEntries, long usedBeforeMs, long timestampBeforeMs) {
+  public int evict(int maxEntries, long usedBeforeMs) {
     boolean wasPacked = table.isEmpty();
-    int evicted = table().evict(maxEntries, usedBeforeMs, timestampBeforeMs);
+    int evicted = table().evict(maxEntries, usedBeforeMs);
     if (wasPacked) {
       pack();
     }
@@ -86,10 +114,16 @@ public final class PackedProducers implements EvictableProducers {
 
   @Override
   public void track(ProducerTracker next) {
-    tracker.onEntries(-packedEntries);
-    next.onEntries(packedEntries);
+    table().track(next);
+    table().times().start();
     tracker = next;
-    packedUsedMs = next.nowMs();
-    table.ifPresent(unpacked -> unpacked.track(next));
+    checkedMs = next.nowMs();
+  }
+
+  @Override
+  public void untrack() {
+    tracker.onEntries(-packedUsedMs.length);
+    tracker = tracker.withoutCounting();
+    table.ifPresent(unpacked -> unpacked.track(tracker));
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.log.producer;
 
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 
 /**
  * The state of a producer in a log. Its batches are ordered oldest first and all belong to {@code
@@ -20,13 +21,15 @@ final class Producer {
   short epoch;
   int coordinatorEpoch = NO_COORDINATOR;
   long txnFirstOffset = NO_OFFSET;
+
+  /** The timestamp of the last batch or marker. It is reported, but decides nothing. */
   long lastTimestampMs;
 
-  /**
-   * The {@link ProducerTracker} time at which the last batch or marker was applied; not part of
-   * snapshots.
-   */
+  /** The {@link ProducerTracker} time at which the last batch or marker was applied. */
   long usedMs;
+
+  /** The wall clock time of that write according to a snapshot, until {@link #usedMs} is set. */
+  OptionalLong loadedWallMs = OptionalLong.empty();
 
   /** The offset of the last marker since the log was opened; not part of snapshots. */
   long lastMarkerOffset = NO_OFFSET;
@@ -42,6 +45,17 @@ final class Producer {
 
   Producer(short epoch) {
     this.epoch = epoch;
+  }
+
+  void useAt(long trackerMs) {
+    usedMs = trackerMs;
+    loadedWallMs = OptionalLong.empty();
+  }
+
+  ProducerState state(long id) {
+    int sequence = batches.isEmpty() ? -1 : batches.getLast().lastSequence();
+    return new ProducerState(
+        id, epoch, sequence, lastTimestampMs, coordinatorEpoch, txnFirstOffset);
   }
 
   /** Switches to the given epoch. Sequence numbers restart in each epoch. */

@@ -4,14 +4,16 @@ import io.dure.log.producer.OpenTransactions.Decided;
 import io.dure.log.producer.Producer.Batch;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
  * Encodes Kafka's producer snapshot format (version 1), which stores one batch per producer. An
  * extension follows, containing the earlier batches, the transactions whose marker is not known to
- * be committed, and each producer's number of contiguous sequences. The checksum covers both parts,
- * and Kafka's tools can read the file.
+ * be committed, and each producer's number of contiguous sequences and time of its last write. The
+ * checksum covers both parts, and Kafka's tools can read the file.
  */
 final class ProducerSnapshot {
   private static final int VERSION = 1;
@@ -20,11 +22,16 @@ final class ProducerSnapshot {
   private static final int OLDER_BYTES = 24;
   private static final int DECIDED_BYTES = 16;
   private static final int EXTENSION = 0x44555245;
+  private static final long UNKNOWN_TIME = -1;
   private static final Batch NO_BATCH = new Batch(-1, -1, 0, -1);
 
   private ProducerSnapshot() {}
 
-  static byte[] encode(Map<Long, Producer> producers, OpenTransactions open) {
+  /**
+   * @param writeTimes the wall clock time of each producer's last write, or none to omit them
+   */
+  static byte[] encode(
+      Map<Long, Producer> producers, OpenTransactions open, List<OptionalLong> writeTimes) {
     int older = producers.values().stream().mapToInt(ProducerSnapshot::older).sum();
     ByteBuffer out =
         ByteBuffer.allocate(
@@ -36,7 +43,8 @@ final class ProducerSnapshot {
                 + older * OLDER_BYTES
                 + 4
                 + open.decidedCount() * DECIDED_BYTES
-                + producers.size() * (Long.BYTES + Integer.BYTES));
+                + producers.size() * (Long.BYTES + Integer.BYTES)
+                + writeTimes.size() * Long.BYTES);
     out.putShort((short) VERSION).putInt(0).putInt(producers.size());
     producers.forEach((id, producer) -> {
       Batch last = producer.batches.isEmpty() ? NO_BATCH : producer.batches.getLast();
@@ -65,6 +73,7 @@ final class ProducerSnapshot {
       out.putLong(producer.batches.isEmpty() ? -1 : producer.batches.getLast().timestampMs());
     }
     producers.values().forEach(producer -> out.putInt(producer.contiguousSequences));
+    writeTimes.forEach(timeMs -> out.putLong(timeMs.orElse(UNKNOWN_TIME)));
     out.putInt(2, crcOf(out.array()));
     return out.array();
   }
@@ -119,6 +128,12 @@ final class ProducerSnapshot {
     // are counted.
     if (in.remaining() >= count * Integer.BYTES) {
       producers.values().forEach(producer -> producer.contiguousSequences = in.getInt());
+    }
+    if (in.remaining() >= count * Long.BYTES) {
+      for (Producer producer : producers.values()) {
+        long timeMs = in.getLong();
+        producer.loadedWallMs = timeMs < 0 ? OptionalLong.empty() : OptionalLong.of(timeMs);
+      }
     }
     return true;
   }

@@ -47,9 +47,11 @@ public final class ProducerSnapshots {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes);
       var table = new ProducerTable();
-      return table.decode(bytes.array())
-          ? Optional.of(new Snapshot(endOf(name), table))
-          : Optional.empty();
+      if (!table.decode(bytes.array())) {
+        return Optional.empty();
+      }
+      table.times().writtenBy(disk.modifiedMs(directory + "/" + name));
+      return Optional.of(new Snapshot(endOf(name), table));
     } catch (DiskException e) {
       if (e.unreadable().isEmpty()) {
         throw e;

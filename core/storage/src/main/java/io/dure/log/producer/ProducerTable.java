@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
  * The state of a log's idempotent and transactional producers. For each producer, it stores the
  * epoch, the last five batches (to detect duplicate and missing batches) and the first offset of
  * the open transaction. Every replica updates it on each append, so it survives a leader change. It
- * depends only on the log's batches, except for {@link #announce}. Confined to the log's event
- * loop.
+ * depends only on the log's batches, except for {@link #announce} and the {@link WriteTimes}.
+ * Confined to the log's event loop.
  *
  * <p>If there are more than {@value #MAX_PRODUCERS} producers, the least recently used is evicted.
  * Producers with an open transaction are retained; the coordinators limit their number and end
  * their transactions. The broker also limits the total size of all its tables using {@link #evict}.
  */
-public final class ProducerTable implements EvictableProducers {
+public final class ProducerTable {
   static final int MAX_PRODUCERS = 50_000;
 
   private static final ProducerVerdict ACCEPTED = new ProducerVerdict.Accepted();
@@ -39,6 +39,11 @@ public final class ProducerTable implements EvictableProducers {
   private ProducerTracker tracker = ProducerTracker.NONE;
   private int trackedEntries;
   private int peakSize;
+
+  /**
+   * Whether the table comes from a snapshot with write times, which its own snapshots then keep.
+   */
+  private boolean hasStoredTimes;
 
   public int size() {
     return producers.size();
@@ -263,7 +268,7 @@ public final class ProducerTable implements EvictableProducers {
     short epoch = BatchFormat.producerEpoch(bytes, at);
     Producer producer = producers.computeIfAbsent(id, _ -> new Producer(epoch));
     producer.updateEpoch(epoch);
-    producer.usedMs = tracker.nowMs();
+    producer.useAt(tracker.nowMs());
     producer.lastTimestampMs = BatchFormat.maxTimestamp(bytes, at);
     Optional<AbortedTxn> aborted = Optional.empty();
     if (marker.isPresent()) {
@@ -272,7 +277,7 @@ public final class ProducerTable implements EvictableProducers {
       add(producer, id, bytes, at);
     }
     if (producers.size() > MAX_PRODUCERS) {
-      evictOldest(1, Long.MAX_VALUE, Long.MAX_VALUE);
+      evictOldest(1, Long.MAX_VALUE);
     }
     onResized();
     return aborted;
@@ -308,16 +313,15 @@ public final class ProducerTable implements EvictableProducers {
         : Optional.of(new AbortedTxn(marker.producerId(), first, offset, lastStable));
   }
 
-  private void evictOldest(int count, long usedBeforeMs, long timestampBeforeMs) {
+  private void evictOldest(int count, long usedBeforeMs) {
     Iterator<Producer> eldestFirst = producers.values().iterator();
     for (int left = count; left > 0 && eldestFirst.hasNext(); ) {
       Producer producer = eldestFirst.next();
       if (producer.inTransaction()) {
         continue;
       }
-      boolean tooNew =
-          timestampBeforeMs != Long.MAX_VALUE && producer.lastTimestampMs >= timestampBeforeMs;
-      if (producer.usedMs >= usedBeforeMs || tooNew) {
+
+      if (producer.usedMs >= usedBeforeMs) {
         return;
       }
       onEvicted(producer);
@@ -331,14 +335,14 @@ public final class ProducerTable implements EvictableProducers {
   }
 
   /**
-   * Removes producers that have no open transaction and whose last batch is at least {@code
-   * expiryMs} older than {@code wallMs}.
+   * Removes producers that have no open transaction and have not written for {@code expiryMs} by
+   * the tracker time {@code nowMs}.
    */
-  public void expire(long wallMs, long expiryMs) {
+  void expire(long nowMs, long expiryMs) {
     producers
         .values()
         .removeIf(p -> {
-          boolean expired = !p.inTransaction() && wallMs - p.lastTimestampMs >= expiryMs;
+          boolean expired = !p.inTransaction() && nowMs - p.usedMs >= expiryMs;
           if (expired) {
             onEvicted(p);
           }
@@ -354,12 +358,10 @@ public final class ProducerTable implements EvictableProducers {
     return producers.containsKey(id);
   }
 
-  @Override
   public int entries() {
     return producers.size() + announced.size();
   }
 
-  @Override
   public long idleSinceMs() {
     long eldestMs =
         producers.values().stream()
@@ -370,35 +372,26 @@ public final class ProducerTable implements EvictableProducers {
     return announced.isEmpty() ? eldestMs : Math.min(eldestMs, announced.usedMs);
   }
 
-  @Override
-  public int evict(int maxEntries, long usedBeforeMs, long timestampBeforeMs) {
+  public int evict(int maxEntries, long usedBeforeMs) {
     int before = entries();
     if (announced.usedMs < usedBeforeMs) {
       announced.clear();
     }
-    evictOldest(maxEntries - (before - entries()), usedBeforeMs, timestampBeforeMs);
+    evictOldest(maxEntries - (before - entries()), usedBeforeMs);
     onResized();
     return before - entries();
   }
 
-  @Override
-  public void track(ProducerTracker next) {
+  /** Transfers the entry count to another tracker. */
+  void track(ProducerTracker next) {
     tracker.onEntries(-trackedEntries);
     trackedEntries = 0;
     tracker = next;
-    markUsed(next.nowMs());
     onResized();
   }
 
-  /** Sets the last-used time of all entries. */
-  void markUsed(long usedMs) {
-    announced.usedMs = usedMs;
-    producers.values().forEach(each -> each.usedMs = usedMs);
-  }
-
-  /** Returns the most recent time at which any entry was used. */
-  long lastUsedMs() {
-    return producers.values().stream().mapToLong(each -> each.usedMs).max().orElse(0);
+  WriteTimes times() {
+    return new WriteTimes(producers.values(), tracker);
   }
 
   private void onResized() {
@@ -432,19 +425,7 @@ public final class ProducerTable implements EvictableProducers {
   }
 
   public List<ProducerState> states() {
-    return producers.entrySet().stream()
-        .map(e -> {
-          Producer p = e.getValue();
-          int sequence = p.batches.isEmpty() ? -1 : p.batches.getLast().lastSequence();
-          return new ProducerState(
-              e.getKey(),
-              p.epoch,
-              sequence,
-              p.lastTimestampMs,
-              p.coordinatorEpoch,
-              p.txnFirstOffset);
-        })
-        .toList();
+    return producers.entrySet().stream().map(e -> e.getValue().state(e.getKey())).toList();
   }
 
   /** Returns the retained batches of each producer, by producer ID. */
@@ -481,12 +462,14 @@ public final class ProducerTable implements EvictableProducers {
     clear();
     producers.putAll(other.producers);
     open.replaceBy(other.open);
-    markUsed(tracker.nowMs());
+    hasStoredTimes = other.hasStoredTimes;
+    times().start();
     onResized();
   }
 
   public byte[] encode() {
-    return ProducerSnapshot.encode(producers, open);
+    boolean withTimes = hasStoredTimes || tracker.storesWriteTimes();
+    return ProducerSnapshot.encode(producers, open, withTimes ? times().toWall() : List.of());
   }
 
   /**
@@ -494,6 +477,8 @@ public final class ProducerTable implements EvictableProducers {
    * torn or corrupt.
    */
   public boolean decode(byte[] bytes) {
-    return ProducerSnapshot.decode(bytes, producers, open);
+    boolean isIntact = ProducerSnapshot.decode(bytes, producers, open);
+    hasStoredTimes = producers.values().stream().anyMatch(each -> each.loadedWallMs.isPresent());
+    return isIntact;
   }
 }

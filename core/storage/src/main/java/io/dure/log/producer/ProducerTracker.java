@@ -1,7 +1,9 @@
 package io.dure.log.producer;
 
+import java.util.OptionalLong;
+
 /**
- * Counts the entries of producer tables and provides their clock. Used on the tables' event loop.
+ * Counts the entries of producer tables and provides their clocks. Used on the tables' event loop.
  */
 public interface ProducerTracker {
   /** A no-op tracker for tables that are not the live state of a replica. */
@@ -13,6 +15,16 @@ public interface ProducerTracker {
         }
 
         @Override
+        public OptionalLong wallMs() {
+          return OptionalLong.empty();
+        }
+
+        @Override
+        public boolean storesWriteTimes() {
+          return false;
+        }
+
+        @Override
         public void onEntries(int added) {}
       };
 
@@ -20,7 +32,39 @@ public interface ProducerTracker {
   long nowMs();
 
   /**
+   * Returns the broker's time in milliseconds since 1970, or empty if this tracker has no clock.
+   */
+  OptionalLong wallMs();
+
+  /** Returns whether the feature level allows the times of the last writes in snapshots. */
+  boolean storesWriteTimes();
+
+  /**
    * Called when a table's entry count changes; {@code added} is negative if entries were removed.
    */
   void onEntries(int added);
+
+  /** Returns a tracker that has the same clocks, but counts nothing. */
+  default ProducerTracker withoutCounting() {
+    ProducerTracker clocks = this;
+    return new ProducerTracker() {
+      @Override
+      public long nowMs() {
+        return clocks.nowMs();
+      }
+
+      @Override
+      public OptionalLong wallMs() {
+        return clocks.wallMs();
+      }
+
+      @Override
+      public boolean storesWriteTimes() {
+        return clocks.storesWriteTimes();
+      }
+
+      @Override
+      public void onEntries(int added) {}
+    };
+  }
 }

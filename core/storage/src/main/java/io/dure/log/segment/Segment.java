@@ -54,6 +54,7 @@ public final class Segment {
   private int lastIndexedAt;
   private long firstTimestamp = -1;
   private TimedOffset largest = NO_TIME;
+  private boolean isLargestKnown;
   private AbortedIndex.Checksum abortedSum = AbortedIndex.Checksum.NONE;
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
@@ -262,9 +263,7 @@ public final class Segment {
   public void noteBatch(ByteBuffer bytes, int at, LogSettings settings) {
     long lastOffset = BatchFormat.endOffset(bytes, at) - 1;
     long maxTimestamp = BatchFormat.maxTimestamp(bytes, at);
-    if (firstTimestamp < 0) {
-      firstTimestamp = maxTimestamp;
-    }
+    firstTimestamp = firstTimestamp < 0 ? maxTimestamp : firstTimestamp;
     if (maxTimestamp > largest.timestampMs()) {
       largest = new TimedOffset(lastOffset, maxTimestamp);
     }
@@ -379,8 +378,9 @@ public final class Segment {
     if (endOffset < segmentEnd) {
       return largestBelow(endOffset, settings);
     }
-    if (largest.timestampMs() < 0 && sizeBytes > 0) {
+    if (!isLargestKnown && largest.timestampMs() < 0 && sizeBytes > 0) {
       largest = largestBelow(segmentEnd, settings);
+      isLargestKnown = true;
     }
     return largest;
   }

@@ -13,6 +13,14 @@ package io.dure.log.settings;
 public record Retention(long ms, long bytes, long sparedBytes) {
   public static final Retention FOREVER = new Retention(-1, -1, 0);
 
+  /**
+   * Returns whether records of this time exceed the time limit. A negative time is unknown, and
+   * never does.
+   */
+  public boolean hasExpired(long timeMs, long wallMs) {
+    return ms >= 0 && timeMs >= 0 && wallMs > timeMs && wallMs - timeMs > ms;
+  }
+
   /** Returns whether segments can expire. */
   public boolean isLimited() {
     return ms >= 0 || bytes >= 0;

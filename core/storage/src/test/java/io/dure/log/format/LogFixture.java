@@ -24,7 +24,12 @@ public final class LogFixture {
   /** Returns a batch of an idempotent producer. */
   public static ByteBuffer batch(
       int records, long producerId, int producerEpoch, int baseSequence) {
-    ByteBuffer batch = batch(records, 10, 1_000);
+    return idempotent(batch(records, 10, 1_000), producerId, producerEpoch, baseSequence);
+  }
+
+  /** Attributes the batch to an idempotent producer, and returns it. */
+  public static ByteBuffer idempotent(
+      ByteBuffer batch, long producerId, int producerEpoch, int baseSequence) {
     batch.putLong(43, producerId);
     batch.putShort(51, (short) producerEpoch);
     batch.putInt(53, baseSequence);

@@ -445,29 +445,6 @@ class PartitionLogTest {
   }
 
   @Test
-  void idleProducerExpires() {
-    log = open(Modified.of(LogSettings.DEFAULT).with(LogSettings::producerExpiryMs, 5_000).get());
-    log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
-
-    log.appendAsLeader(LogFixture.batch(1, 8, 0, 0), 1, 700_000);
-
-    assertThat(log.producers().check(LogFixture.batch(2, 7, 0, 0)))
-        .as("the expired producer's batch is not a duplicate")
-        .isInstanceOf(ProducerVerdict.Accepted.class);
-  }
-
-  @Test
-  void expiredProducersAreNotDescribed() {
-    log.appendAsLeader(LogFixture.batch(2, 7, 0, 0), 1, 1_001);
-    assertThat(log.producerStates(6_002)).hasSize(1);
-
-    log.settings(Modified.of(LogSettings.DEFAULT).with(LogSettings::producerExpiryMs, 5_000).get());
-
-    assertThat(log.producerStates(6_000)).hasSize(1);
-    assertThat(log.producerStates(6_001)).isEmpty();
-  }
-
-  @Test
   void batchBuilderRecordsRoundTrip() {
     var builder = new BatchBuilder();
     byte[] large = new byte[100_000];

@@ -150,9 +150,9 @@ class ProducerTableTest {
   void idleProducersExpire() {
     append(3, 0, 0);
 
-    table.expire(1_002 + 999, 1_000);
+    table.expire(999, 1_000);
     assertThat(table.size()).isEqualTo(1);
-    table.expire(1_002 + 1_000, 1_000);
+    table.expire(1_000, 1_000);
     assertThat(table.size()).isZero();
   }
 

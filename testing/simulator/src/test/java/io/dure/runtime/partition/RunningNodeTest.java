@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.api.Command;
+import io.dure.log.format.LogFixture;
 import io.dure.metadata.ConfigResource;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -68,5 +70,46 @@ class RunningNodeTest {
             }
           });
     }
+  }
+
+  @Test
+  void everyIdleReplicaExpiresProducersByTheBrokersClock() {
+    var cluster = new SimCluster(1, 3, 1);
+    var client = new SimClient(cluster);
+    cluster.startAll();
+    client.awaitServing();
+    var partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    set(client, ConfigResource.ALL_BROKERS, "producer.id.expiration.ms", "20000");
+    cluster.runForMs(1_000);
+    NodeId leader = client.controller().leaderForClients(partition).orElseThrow().leader();
+    cluster
+        .node(leader)
+        .partitions()
+        .append(
+            partition,
+            LogFixture.batch(1, 7, 0, 0),
+            -1,
+            cluster.scheduler().nowMs() + 1_000,
+            Runnable::run,
+            _ -> {});
+
+    cluster.runForMs(19_000);
+    assertThat(producerCounts(cluster, partition)).containsExactly(1, 1, 1);
+    cluster.runForMs(13_000);
+    assertThat(producerCounts(cluster, partition)).containsExactly(0, 0, 0);
+  }
+
+  private static List<Integer> producerCounts(SimCluster cluster, PartitionId partition) {
+    List<Integer> counts = new ArrayList<>();
+    for (NodeId node : cluster.voters()) {
+      NodeProbe.each(
+          cluster.node(node),
+          replica -> {
+            if (replica.partition().equals(partition)) {
+              counts.add(replica.log().evictableProducers().entries());
+            }
+          });
+    }
+    return counts;
   }
 }

@@ -8,7 +8,9 @@ import io.dure.memory.MemoryBudget;
 import io.dure.memory.MemoryBudgets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
@@ -45,6 +47,7 @@ public final class ProducerMemory implements ProducerTracker {
   private final MemoryBudget budget;
   private final Clock clock;
   private final int loops;
+  private final BooleanSupplier storesWriteTimes;
   private final Supplier<Stream<EvictableProducers>> tables;
   private long ownBytes;
   private double admissions;
@@ -59,10 +62,15 @@ public final class ProducerMemory implements ProducerTracker {
    * @param tables the producer state of this loop's open replicas
    */
   public ProducerMemory(
-      MemoryBudgets budgets, Clock clock, int loops, Supplier<Stream<EvictableProducers>> tables) {
+      MemoryBudgets budgets,
+      Clock clock,
+      int loops,
+      BooleanSupplier storesWriteTimes,
+      Supplier<Stream<EvictableProducers>> tables) {
     this.budget = budgets.of(Budget.PRODUCERS);
     this.clock = clock;
     this.loops = loops;
+    this.storesWriteTimes = storesWriteTimes;
     this.tables = tables;
     this.tickedMs = clock.nowMs();
     this.nextIdleCheckMs = tickedMs;
@@ -72,6 +80,16 @@ public final class ProducerMemory implements ProducerTracker {
   @Override
   public long nowMs() {
     return clock.nowMs();
+  }
+
+  @Override
+  public OptionalLong wallMs() {
+    return OptionalLong.of(clock.plausibleWallMs());
+  }
+
+  @Override
+  public boolean storesWriteTimes() {
+    return storesWriteTimes.getAsBoolean();
   }
 
   @Override
@@ -133,7 +151,7 @@ public final class ProducerMemory implements ProducerTracker {
       evict(
           tables.get().filter(table -> table.idleSinceMs() < beforeMs),
           EvictableProducers::idleSinceMs,
-          table -> table.evict(portionOf(table), beforeMs, Long.MAX_VALUE),
+          table -> table.evict(portionOf(table), beforeMs),
           sixteenths(12),
           0);
     }
@@ -142,26 +160,20 @@ public final class ProducerMemory implements ProducerTracker {
     }
   }
 
-  /**
-   * Evicts from the largest tables if the budget is exceeded. The last activity of a producer
-   * loaded from a snapshot is unknown, so producers whose batches have old timestamps are evicted
-   * first.
-   */
+  /** Evicts from the largest tables if the budget is exceeded, idle producers first. */
   private void enforceLimit() {
     long target = sixteenths(14);
     if (!budget.isExceeded() || ownBytes <= target / loops) {
       return;
     }
-    for (long timestampMs : List.of(clock.plausibleWallMs() - RETRY_WINDOW_MS, Long.MAX_VALUE)) {
-      if (timestampMs == Long.MAX_VALUE
-          && budget.usedBytes() > target
-          && ownBytes > target / loops) {
+    for (long beforeMs : List.of(clock.nowMs() - RETRY_WINDOW_MS, Long.MAX_VALUE)) {
+      if (beforeMs == Long.MAX_VALUE && budget.usedBytes() > target && ownBytes > target / loops) {
         budget.warn("producers that wrote recently, whose retries may now be duplicated");
       }
       evict(
           tables.get().filter(table -> table.entries() > 0),
           table -> -table.entries(),
-          table -> table.evict(portionOf(table), Long.MAX_VALUE, timestampMs),
+          table -> table.evict(portionOf(table), beforeMs),
           target,
           target / loops);
     }

@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.TxnMarker;
-import io.dure.log.producer.ProducerTracker;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.replication.Replica;
@@ -429,7 +428,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
     }
     closed = true;
     work().dropEvents();
-    log().evictableProducers().track(ProducerTracker.NONE);
+    log().evictableProducers().untrack();
     groupCommitLog.abandon();
     endLeadership();
     owner.onFailed(this, why);
@@ -461,7 +460,7 @@ public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.H
   public void close(Runnable then) {
     closed = true;
     endLeadership();
-    log().evictableProducers().track(ProducerTracker.NONE);
+    log().evictableProducers().untrack();
     groupCommitLog.close(then);
   }
 

@@ -37,6 +37,7 @@ public record ReplicaUpkeep(ReplicaHost host) {
     }
     try {
       host.start().onTick(nowMs);
+      host.log().expireProducers();
       host.groupCommitLog().onTick(nowMs);
     } catch (DiskException e) {
       host.diskFailed(e);

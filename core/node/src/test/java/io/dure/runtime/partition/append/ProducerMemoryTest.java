@@ -8,7 +8,6 @@ import io.dure.base.TopicId;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerTable;
-import io.dure.log.producer.ProducerTracker;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
 import io.dure.memory.SmallBudgets;
@@ -48,12 +47,12 @@ class ProducerMemoryTest {
 
         @Override
         public long wallMs() {
-          return WALL_MS;
+          return WALL_MS + nowMs;
         }
       };
 
   private final ProducerMemory memory =
-      new ProducerMemory(accounts, clock, 1, () -> tables.stream().map(table -> table));
+      new ProducerMemory(accounts, clock, 1, () -> true, () -> tables.stream().map(table -> table));
   private final ProducerAdmission admission = new ProducerAdmission(memory, tables::size);
 
   private static ByteBuffer batch(long id, int sequence, long timestampMs) {
@@ -139,10 +138,18 @@ class ProducerMemoryTest {
   }
 
   @Test
-  void openingLogsStaysWithinTheShareAndEvictsOldTimestampsFirst() {
-    PackedProducers recent = open(900, WALL_MS);
+  void openingLogsStaysWithinTheShareAndEvictsIdleProducersFirst() {
+    PackedProducers closed = open(500, WALL_MS + 86_400_000);
+    closed.untrack();
+    tables.clear();
+    byte[] snapshot = closed.table().encode();
+    nowMs += 3_600_000;
+    PackedProducers recent = open(900, 0);
     for (int i = 0; i < 30; i++) {
-      open(500, WALL_MS - 3_600_000);
+      var table = new ProducerTable();
+      assertThat(table.decode(snapshot)).isTrue();
+      tables.add(new PackedProducers(table));
+      memory.onOpened(tables.getLast());
       assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
     }
 
@@ -181,7 +188,7 @@ class ProducerMemoryTest {
 
     assertThat(active.entries()).isEqualTo(700);
     assertThat(usedEntries()).isEqualTo(700L + idle.entries()).isBetween(1_100L, 1_200L);
-    tables.forEach(table -> table.track(ProducerTracker.NONE));
+    tables.forEach(table -> table.untrack());
     assertThat(usedEntries()).isZero();
   }
 }

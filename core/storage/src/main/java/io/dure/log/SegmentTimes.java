@@ -1,0 +1,48 @@
+package io.dure.log;
+
+import io.dure.log.format.EmptyBatch;
+import io.dure.log.segment.BatchCursor;
+import io.dure.log.segment.Segment;
+
+/**
+ * The times from which retention and compaction count the ages of segments. Confined to the log's
+ * event loop.
+ *
+ * @param wallMs the current time in milliseconds since 1970
+ */
+record SegmentTimes(LogState logState, long wallMs) {
+  /**
+   * Returns the largest timestamp of a segment or, as in Kafka, the time of its last write if its
+   * records have none. A segment that only fills a gap has the time of the next segment.
+   */
+  long newestMs(int index) {
+    for (int i = index; ; i++) {
+      Segment segment = logState.segments.get(i);
+      long largestMs =
+          segment.largest(Long.MAX_VALUE, Long.MAX_VALUE, logState.settings()).timestampMs();
+      if (largestMs >= 0) {
+        return largestMs;
+      }
+      if (logState.endOf(i) == logState.history().end() || !isGap(segment)) {
+        return writtenMs(i);
+      }
+    }
+  }
+
+  private static boolean isGap(Segment segment) {
+    BatchCursor cursor = segment.cursorAt(0, segment.base());
+    while (cursor.next()) {
+      if (!EmptyBatch.is(cursor.header(), cursor.headerAt())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the time of the last write to a segment that is not empty. */
+  long writtenMs(int index) {
+    Segment segment = logState.segments.get(index);
+    boolean awaitsWrite = segment.isDirect() && logState.flushedEnd() < logState.endOf(index);
+    return awaitsWrite ? wallMs : logState.disk.modifiedMs(logState.pathOf(segment));
+  }
+}

@@ -1,0 +1,52 @@
+package io.dure.log.producer;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The times at which the producers of a table last wrote, by the broker's clock. Record timestamps
+ * play no part, because clients choose them. A live table uses the monotonic clock, and a snapshot
+ * the wall clock. An unknown time is replaced with one that cannot be earlier than the write.
+ */
+record WriteTimes(Collection<Producer> producers, ProducerTracker tracker) {
+  /** Converts the times of a loaded table. A batch that was replayed counts as written now. */
+  void start() {
+    long nowMs = tracker.nowMs();
+    tracker
+        .wallMs()
+        .ifPresent(wallMs ->
+            producers.forEach(each ->
+                each.useAt(nowMs - Math.max(0, wallMs - each.loadedWallMs.orElse(wallMs)))));
+  }
+
+  /** Records that all producers of a snapshot had written when its file was modified. */
+  void writtenBy(long fileWallMs) {
+    producers.forEach(
+        each -> each.loadedWallMs = OptionalLong.of(each.loadedWallMs.orElse(fileWallMs)));
+  }
+
+  /** Returns the wall clock times for a snapshot, in the table's order. */
+  List<OptionalLong> toWall() {
+    long nowMs = tracker.nowMs();
+    OptionalLong wallMs = tracker.wallMs();
+    return producers.stream()
+        .map(each ->
+            wallMs.isEmpty()
+                ? each.loadedWallMs
+                : OptionalLong.of(wallMs.getAsLong() - (nowMs - each.usedMs)))
+        .toList();
+  }
+
+  /** Returns the monotonic times in the table's order. */
+  long[] pack() {
+    return producers.stream().mapToLong(each -> each.usedMs).toArray();
+  }
+
+  void unpack(long[] usedMs) {
+    int index = 0;
+    for (Producer each : producers) {
+      each.useAt(usedMs[index++]);
+    }
+  }
+}
