@@ -58,6 +58,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class AuthorizationFixture {
   static final String TOPIC = "the-topic";
+  static final String SUPER_USER = "User:the-super-user";
   static final String GROUP = "the-group";
   static final String TRANSACTIONAL_ID = "the-txn";
 
@@ -181,7 +182,7 @@ final class AuthorizationFixture {
         new FakeVolume(),
         loggers,
         this::audit,
-        Optional.of(new Authorizer(Set.of(), false)),
+        Optional.of(new Authorizer(Set.of(SUPER_USER), false)),
         () -> AdminFixture.STATUS,
         isSecure ? Optional.of(security.tokens()) : Optional.empty(),
         isSecure ? security.authorities() : CertificateAuthorities.NONE,

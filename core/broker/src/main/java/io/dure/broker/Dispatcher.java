@@ -33,18 +33,20 @@ import org.slf4j.LoggerFactory;
  * Routes each request to its handler in the table of operations. Each request is dispatched on the
  * event loop of its connection.
  *
- * <p>A request is delayed until the sender's permissions are known (see {@link Authorization#of}).
- * If a handler throws an exception, the exception is logged and only that request's connection is
+ * <p>A request is delayed until the sender's permissions are known (see {@link Authorization#of})
+ * and its API is {@linkplain Operations#isAvailable(ApiKeys) available}. If that takes too long,
+ * the connection is closed, which is the only failure that every client retries in every API. If a
+ * handler throws an exception, the exception is logged and only that request's connection is
  * closed.
  */
 public final class Dispatcher implements RequestSink {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * The maximum time that a request waits for the ACLs to be loaded. A node that can reach a
-   * majority of the quorum loads them within tens of milliseconds; otherwise the client should try
+   * The maximum time that a request waits for the metadata to be loaded. A node that can reach a
+   * majority of the quorum loads it within tens of milliseconds; otherwise the client should try
    * another node. Produce requests do not wait, because they could be reordered, and a node that
-   * has not loaded the ACLs does not lead any partition.
+   * has not loaded the metadata does not lead any partition.
    */
   private static final int MAX_WAIT_MS = 3_000;
 
@@ -111,7 +113,8 @@ public final class Dispatcher implements RequestSink {
           case Request kafka -> authorization.of(kafka.api(), request.principal(), host);
           case ClientCall.Admin _ -> authorization.ofAdmin(request.principal(), host);
         };
-    if (access.isPresent()) {
+    boolean isAvailable = !(request instanceof Request kafka) || table.isAvailable(kafka.api());
+    if (access.isPresent() && isAvailable) {
       RequestContext context = context(request, version, host, access.get());
       try {
         handler.accept(context);
@@ -126,6 +129,8 @@ public final class Dispatcher implements RequestSink {
           .schedule(
               CHECK_INTERVAL_MS,
               () -> serve(request, api, version, responder, waitedMs + CHECK_INTERVAL_MS, handler));
+    } else if (access.isPresent()) {
+      responder.closeConnection(Operations.STARTING);
     } else {
       responder.closeConnection(
           "cannot authorize "
@@ -176,6 +181,10 @@ public final class Dispatcher implements RequestSink {
     var reply = new NodeReply(decoded, response);
     if (handler == null) {
       reply.closeConnection("no handler for " + decoded.api());
+      return;
+    }
+    if (!table.isAvailable(decoded.api())) {
+      reply.completeWithoutResponse();
       return;
     }
     var context = RequestContext.ofNode(decoded.version(), home);

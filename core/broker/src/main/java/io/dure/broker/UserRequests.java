@@ -76,7 +76,7 @@ public record UserRequests(
     User user = request.user();
     var decoded = ForwardedRequestCodec.decodeRequest(request.request().duplicate());
     Optional<Access> known = authorization.of(decoded.api(), user.principal(), user.host());
-    if (known.isEmpty()) {
+    if (known.isEmpty() || !table.isAvailable(decoded.api())) {
       done.accept(new NotReady());
       return;
     }
@@ -121,7 +121,7 @@ public record UserRequests(
               user.isEmpty()
                   ? Optional.of(Access.ALL)
                   : authorization.ofAdmin(user.get().principal(), user.get().host());
-          if (known.isEmpty()) {
+          if (known.isEmpty() || (user.isPresent() && !table.isAvailable(request))) {
             rejected.accept(new NotReady());
             return;
           }

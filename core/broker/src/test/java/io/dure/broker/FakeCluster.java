@@ -93,6 +93,7 @@ public final class FakeCluster implements Cluster {
   private final Set<Long> prompted = new HashSet<>();
 
   private final ClientQuotas quotas = new ClientQuotas(this, QuotaWindow.DEFAULT, clock(), loop);
+  private boolean isLoaded = true;
   private ClusterImage image = ClusterImage.EMPTY;
   private int topics;
 
@@ -238,7 +239,14 @@ public final class FakeCluster implements Cluster {
 
   @Override
   public ClusterImage image() {
-    return image.forClients();
+    return isLoaded ? image.forClients() : ClusterImage.EMPTY;
+  }
+
+  /** Enters the state of a broker that has just started and has no snapshot. */
+  public void unloadMetadata() {
+    isLoaded = false;
+    caughtUp = false;
+    current = false;
   }
 
   /** Returns the image as the controller sees it, including the deleted topics. */

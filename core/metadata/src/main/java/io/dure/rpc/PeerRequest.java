@@ -222,7 +222,7 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     @Id(3)
     public record Throttled(String quota, long waitMs) implements Rejection {}
 
-    /** The request was not executed, because the receiver has not loaded the ACLs. */
+    /** The request was not executed, because the receiver has not loaded the metadata. */
     @Id(4)
     public record NotReady() implements Rejection {}
 

@@ -20,6 +20,7 @@ import javax.security.sasl.SaslException;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -67,7 +68,7 @@ public final class DureAdmin {
 
   /**
    * Tries the brokers in turn until one responds or {@code waitMs} has elapsed. A change is sent at
-   * most once, unless it {@link AdminRequest#isRepeatable}.
+   * most once, unless it {@link AdminRequest#isRepeatable} or a starting broker has rejected it.
    */
   public <R> R call(AdminRequest<R> request, int waitMs)
       throws ExecutionException, InterruptedException {
@@ -78,6 +79,10 @@ public final class DureAdmin {
           return send(address, request, waitMs);
         } catch (SaslException e) {
           throw authenticationFailure(e);
+        } catch (ReplicaNotAvailableException starting) {
+          if (System.nanoTime() - deadlineNs >= 0) {
+            throw starting;
+          }
         } catch (IOException e) {
           if (System.nanoTime() - deadlineNs >= 0) {
             throw new TimeoutException(

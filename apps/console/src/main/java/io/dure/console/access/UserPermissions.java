@@ -91,7 +91,7 @@ public record UserPermissions(ConsoleUser user, Optional<Accounts> accounts) {
   public static Rejected notLoaded() {
     return new Rejected(
         503,
-        "this broker has not loaded the ACLs yet because it has not reached a majority"
+        "this broker has not loaded the metadata yet because it has not reached a majority"
             + " since startup; try again in a moment, or use another broker");
   }
 }

@@ -13,9 +13,11 @@ import io.dure.metadata.ClusterImage;
 import io.dure.rpc.AdminRequest;
 import io.dure.security.AclOperation;
 import io.dure.wire.ErrorResponses;
+import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,25 @@ public final class Operations {
      */
     Optional<String> describe(Q request, Optional<R> result, ClusterImage before);
   }
+
+  /** The reason for which a starting broker does not serve an operation. */
+  public static final String STARTING =
+      "this broker has not loaded the current metadata, because it has not reached a majority of the metadata quorum since startup";
+
+  /**
+   * The APIs that a broker serves before it has caught up with the metadata. They let a client log
+   * in, find another broker, or diagnose the missing quorum, and report nothing as nonexistent.
+   */
+  private static final Set<ApiKeys> SERVED_WHILE_STARTING =
+      EnumSet.of(
+          ApiKeys.API_VERSIONS,
+          ApiKeys.SASL_HANDSHAKE,
+          ApiKeys.SASL_AUTHENTICATE,
+          ApiKeys.METADATA,
+          ApiKeys.DESCRIBE_CLUSTER,
+          ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+          ApiKeys.DESCRIBE_QUORUM,
+          ApiKeys.DESCRIBE_CONFIGS);
 
   private final List<Operation> rows = new ArrayList<>();
   private final Map<ApiKeys, Handler<?, ?>> apis = new EnumMap<>(ApiKeys.class);
@@ -164,6 +185,20 @@ public final class Operations {
     return Collections.unmodifiableSet(apis.keySet());
   }
 
+  /** Returns false while the API's handler would decide on metadata that is not loaded yet. */
+  public boolean isAvailable(ApiKeys api) {
+    return cluster.hasCaughtUp() || SERVED_WHILE_STARTING.contains(api);
+  }
+
+  /**
+   * Like {@link #isAvailable(ApiKeys)}. Requests that diagnose the brokers are always available.
+   */
+  public boolean isAvailable(AdminRequest<?> request) {
+    return cluster.hasCaughtUp()
+        || request instanceof AdminRequest.DescribeNode
+        || request instanceof AdminRequest.RunCheckup;
+  }
+
   /** Returns the handler for an API, or empty if the API is not served. */
   @SuppressWarnings("unchecked") // the codec decodes the body using the same API key
   public Optional<Handler<ApiMessage, ApiMessage>> handlerOf(ApiKeys api) {
@@ -177,6 +212,10 @@ public final class Operations {
       RequestContext context,
       Consumer<R> done,
       Consumer<Denial> rejected) {
+    if (!context.isFromNode() && !isAvailable(request)) {
+      rejected.accept(new Denial(WireError.REPLICA_NOT_AVAILABLE, STARTING));
+      return;
+    }
     var handler = Objects.requireNonNull(adminRequests.get(request.getClass()), "no handler");
     ((AdminHandler<AdminRequest<R>, R>) handler).handle(request, context, done, rejected);
   }
