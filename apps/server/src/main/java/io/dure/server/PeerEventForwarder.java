@@ -9,6 +9,7 @@ import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.server.bootstrap.Admission;
 import io.dure.server.bootstrap.NodeIdentity;
+import io.dure.server.bootstrap.ReplacementCheck;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.util.Optional;
@@ -135,7 +136,8 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public Optional<String> rejection(PeerHello peer) {
     ClusterImage image = opened.map(Node::image).orElse(ClusterImage.EMPTY);
-    return Admission.rejection(identity.meta(), image, clock.wallMs(), peer);
+    return Admission.rejection(identity.meta(), image, clock.wallMs(), peer)
+        .or(() -> ReplacementCheck.rejection(identity.hello(), identity.meta().members(), peer));
   }
 
   @Override
