@@ -23,6 +23,9 @@ final class OffsetExpiry {
 
   void check(GroupDecisionBuilder decision) {
     for (Group group : table.all()) {
+      if (isSubscriptionUnknown(group)) {
+        continue;
+      }
       var gone = new ArrayList<GroupRecord>();
       Optional<Set<String>> read = group.subscribedTopics();
       group
@@ -42,6 +45,13 @@ final class OffsetExpiry {
         GroupAdminRules.deleteGroup(group, decision);
       }
     }
+  }
+
+  private boolean isSubscriptionUnknown(Group group) {
+    return group
+        .roster()
+        .filter(it -> !it.isSubscriptionKnown() || cluster.refresh().isPending(group.id()))
+        .isPresent();
   }
 
   /**

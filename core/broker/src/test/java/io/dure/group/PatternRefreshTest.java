@@ -72,4 +72,18 @@ class PatternRefreshTest {
     assertThat(matched).hasSize(1_001).doesNotHaveDuplicates();
     assertThat(shard.targetOf("a")).isEqualTo(1_001);
   }
+
+  @Test
+  void offsetsDoNotExpireWhileThePatternIsBeingMatched() {
+    long checkMs = GroupSettings.DEFAULTS.expiryCheckMs();
+    shard.createTopics(1, List.of("t"));
+    shard.commit("g", 1, "");
+    shard.skipTime(GroupSettings.DEFAULTS.offsetRetentionMs() - 1);
+    shard.skipTime(checkMs - 50);
+
+    shard.heartbeat("g", "a", 0, Set.of(), costlyPattern() + "|t", counting);
+    shard.advanceTime(50);
+
+    assertThat(shard.log).noneMatch(GroupRecord.OffsetForgotten.class::isInstance);
+  }
 }

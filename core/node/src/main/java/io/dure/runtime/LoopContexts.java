@@ -93,7 +93,9 @@ final class LoopContexts {
     environment
         .backgroundTasks()
         .submit(
-            () -> StrayDirectories.expire(environment.disk(), wallMs, first.diskSpace().isLow()),
+            () ->
+                StrayDirectories.expire(
+                    environment.disk(), wallMs, first.diskSpace().isNearlyFull()),
             first.loop(),
             () -> {});
   }

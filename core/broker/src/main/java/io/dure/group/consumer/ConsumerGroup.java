@@ -225,6 +225,11 @@ public final class ConsumerGroup extends Roster<TopicId, ConsumerMember> {
     return all;
   }
 
+  @Override
+  public boolean isSubscriptionKnown() {
+    return patterns.keySet().containsAll(patternsInUse());
+  }
+
   Map<String, Set<String>> patterns() {
     return Collections.unmodifiableMap(patterns);
   }

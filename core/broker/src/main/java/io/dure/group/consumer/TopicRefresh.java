@@ -97,6 +97,11 @@ public final class TopicRefresh {
     floor = 0;
   }
 
+  /** Returns whether the matches of the group's patterns may be incomplete. */
+  public boolean isPending(String groupId) {
+    return queue.contains(groupId) || lackingMemory.contains(groupId);
+  }
+
   boolean hasCredit() {
     return credit > floor;
   }

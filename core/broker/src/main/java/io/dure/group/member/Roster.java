@@ -58,6 +58,11 @@ public abstract class Roster<K extends Comparable<K>, M extends Participant<K>> 
 
   public abstract Set<String> subscribedTopics();
 
+  /** Returns false while {@link #subscribedTopics} lacks the topics of a pattern. */
+  public boolean isSubscriptionKnown() {
+    return true;
+  }
+
   /** Returns the estimated heap usage of the group. */
   public abstract long sizeBytes();
 

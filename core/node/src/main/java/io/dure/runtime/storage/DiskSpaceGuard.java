@@ -44,6 +44,7 @@ public final class DiskSpaceGuard {
   private final AtomicLong freeBytes = new AtomicLong();
   private volatile long refreshBelow;
   private volatile boolean low;
+  private volatile boolean isMeasured;
   private volatile boolean belowHalf;
   private volatile boolean outOfFiles;
   private final AtomicInteger descriptorChecksPassed = new AtomicInteger();
@@ -73,6 +74,11 @@ public final class DiskSpaceGuard {
     long unwritten = unwrittenBytes.getAsLong();
     long now = sized ? Math.max(0, disk.usableBytes() - unwritten) : Long.MAX_VALUE;
     freeBytes.set(now);
+    // A query that fails returns 0 for both the free space and the size.
+    boolean succeeded = now > 0 || disk.totalBytes() > 0;
+    if (!succeeded) {
+      isMeasured = false;
+    }
     // Without a reserve, nothing depends on the exact value between two calls.
     refreshBelow = reserve == 0 ? Long.MIN_VALUE : now - reserve / CHECKS_PER_RESERVE;
     belowHalf = isBelow(now, reserve / 2, belowHalf);
@@ -83,6 +89,7 @@ public final class DiskSpaceGuard {
       low = false;
       LOG.warn("disk space is available again ({} bytes free); accepting records", now);
     }
+    isMeasured = succeeded;
   }
 
   private void checkDescriptors() {
@@ -127,8 +134,11 @@ public final class DiskSpaceGuard {
     }
   }
 
+  /**
+   * Returns true if a successful query shows a lack of space. Only this justifies deleting data.
+   */
   public boolean isNearlyFull() {
-    return low;
+    return low && isMeasured;
   }
 
   /** Returns true if produced records are being rejected. */

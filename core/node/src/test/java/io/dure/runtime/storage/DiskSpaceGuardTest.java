@@ -128,4 +128,18 @@ class DiskSpaceGuardTest {
     assertThat(guard.acceptsRecords(1)).isTrue();
     assertThat(guard.isLow()).isFalse();
   }
+
+  @Test
+  void failedQueryRejectsWritesButJustifiesNoDeletion() {
+    DiskSpaceGuard guard = withFreeBytes(999);
+    assertThat(guard.isNearlyFull()).isTrue();
+
+    disk.capacity(0); // Java reports a failed query as a size of 0
+    guard.refreshFreeSpace();
+    assertThat(guard.isLow()).isTrue();
+    assertThat(guard.isNearlyFull()).isFalse();
+
+    disk.capacity(5_000);
+    assertThat(guard.isNearlyFull()).isFalse();
+  }
 }

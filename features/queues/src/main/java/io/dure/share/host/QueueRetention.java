@@ -49,14 +49,15 @@ public final class QueueRetention {
 
   /** Asks one coordinator at a time, and keeps only the offsets of local leaders. */
   private final class Check {
+    /** Read before the image, so that the image is at least as recent. */
+    private boolean isComplete = cluster.isCurrent();
+
     private final ClusterImage image = cluster.image();
     private final List<PartitionImage> shards =
         image.topic(InternalTopics.OFFSETS).map(TopicImage::partitions).orElse(List.of());
 
     /** The lowest offset that any queue needs. */
     private final Map<PartitionId, Long> completed = new LinkedHashMap<>();
-
-    private boolean isComplete = cluster.isCurrent();
 
     void ask(int shard) {
       if (shard == shards.size()) {

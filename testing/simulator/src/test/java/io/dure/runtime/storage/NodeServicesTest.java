@@ -185,9 +185,15 @@ class NodeServicesTest {
           .hasSize(node.equals(offline) ? 2 : 0)
           .allMatch(name -> name.endsWith(".stray"));
     }
+    cluster.disk(offline).outOfFiles(true);
+    cluster.runForMs(61_000);
+    cluster.disk(offline).outOfFiles(false);
+    assertThat(StrayDirectories.list(cluster.disk(offline)))
+        .as("a lack of file descriptors deletes nothing")
+        .hasSize(2);
     long nowMs = 1_700_000_000_000L + cluster.scheduler().nowMs();
     StrayDirectories.expire(
-        cluster.disk(offline), nowMs + StrayDirectories.RETENTION_MS - 60_000, false);
+        cluster.disk(offline), nowMs + StrayDirectories.RETENTION_MS - 120_000, false);
     assertThat(StrayDirectories.list(cluster.disk(offline))).hasSize(2);
     StrayDirectories.expire(cluster.disk(offline), nowMs + StrayDirectories.RETENTION_MS, false);
     assertThat(StrayDirectories.list(cluster.disk(offline))).isEmpty();

@@ -2,6 +2,7 @@ package io.dure.runtime.partition.replica;
 
 import io.dure.base.NodeId;
 import io.dure.config.StorageKeys;
+import io.dure.log.settings.Retention;
 import io.dure.metadata.backup.CopiedTopics;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.runtime.host.GroupCommitLog;
@@ -145,15 +146,15 @@ public final class LogStartOffset {
    * within {@code share.retention.bytes}, unless the disk is nearly full.
    */
   public void applyRetention(long completed) {
-    if (groupCommitLog.log().settings().retention().isLimited() && !isReadOnly()) {
+    Retention retention = groupCommitLog.log().settings().retention();
+    if (retention.isLimited() && !isReadOnly()) {
       long wallMs = context.clock().wallMs();
       // Records expire in the order of their offsets, and the remote ones come first.
       RemoteRange range = metadata.image().backup().remoteOf(partition.image().id());
       boolean plausible =
           context.clock().wallIsPlausible()
-              && (range.below(groupCommitLog.log().startOffset()).isEmpty()
-                  || wallMs - range.maxTimestampMs()
-                      > groupCommitLog.log().settings().retention().ms());
+              && range.below(groupCommitLog.log().startOffset()).stream()
+                  .allMatch(span -> retention.hasExpired(span.maxTimestampMs(), wallMs));
       moveTo(
           groupCommitLog
               .log()
