@@ -60,6 +60,17 @@ public final class LogView {
     return history.start();
   }
 
+  /**
+   * Returns the current size of the segments that have no offset below the start. Replicas roll
+   * independently, so the first segment may also hold records that are in tiered storage.
+   */
+  public long wholeSegmentBytes() {
+    return logState.segments.stream()
+        .filter(it -> it.base() >= start)
+        .mapToLong(Segment::sizeBytes)
+        .sum();
+  }
+
   /** Returns the epochs up to {@code end}, given that all later appends were in {@code epoch}. */
   public EpochHistory history(int epoch, long end) {
     return end > history.end() ? history.append(epoch, end) : history.truncateTo(end);

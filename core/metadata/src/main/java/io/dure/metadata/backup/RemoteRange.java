@@ -32,32 +32,60 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
    *
    * @param url the backup that has the chunks. In a restore point, empty for the point's own
    * @param last a chunk of the series that ends at or after {@code end}
-   * @param sizeBytes the size of the batches
-   * @param maxTimestampMs not below the timestamp of any record
+   * @param estimatedBytes the size of the batches, for display. Only {@link #size} may decide a
+   *     deletion
+   * @param maxTimestampMs not below the timestamp of any record, nor the time at which one without
+   *     a timestamp was written. Releases up to 0.3.0 have ignored such records
    * @param isRestored whether another topic has written the chunks. Their footers name that topic,
    *     and their leader epochs are not those of this log
    * @param origins where the chunks of a restored span are read until {@code url} has them all
+   * @param measured the last measurement, whose offsets may differ from the span's. Stored from
+   *     {@code dure.version} 3
    */
   public record Span(
       String url,
       Chunk last,
       long from,
       long end,
-      long sizeBytes,
+      long estimatedBytes,
       long maxTimestampMs,
       @Tag(0) boolean isRestored,
-      @Tag(1) List<Origin> origins) {
+      @Tag(1) List<Origin> origins,
+      @Tag(2) Optional<MeasuredSize> measured) {
     /** The leader epoch that clients see in the records of a restored span. */
     public static final int RESTORED_EPOCH = 0;
 
+    public Span {
+      estimatedBytes = sizeOf(from, end, measured).map(MeasuredSize::bytes).orElse(estimatedBytes);
+    }
+
     /** Creates a span that the partition's own leaders have uploaded. */
     public static Span of(
-        String url, Chunk last, long from, long end, long sizeBytes, long maxTimestampMs) {
-      return new Span(url, last, from, end, sizeBytes, maxTimestampMs, false, List.of());
+        String url, Chunk last, long from, long end, long estimatedBytes, long maxTimestampMs) {
+      return new Span(
+          url, last, from, end, estimatedBytes, maxTimestampMs, false, List.of(), Optional.empty());
+    }
+
+    /** Returns the size, or empty if exactly these offsets have not been measured. */
+    public Optional<MeasuredSize> size() {
+      return sizeOf(from, end, measured);
+    }
+
+    private static Optional<MeasuredSize> sizeOf(
+        long from, long end, Optional<MeasuredSize> measured) {
+      return from == end
+          ? Optional.of(MeasuredSize.emptyAt(from))
+          : measured.filter(it -> it.from() == from && it.end() == end);
+    }
+
+    public Span withMeasured(Optional<MeasuredSize> next) {
+      return new Span(
+          url, last, from, end, estimatedBytes, maxTimestampMs, isRestored, origins, next);
     }
 
     public Span at(String otherUrl) {
-      return new Span(otherUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, origins);
+      return new Span(
+          otherUrl, last, from, end, estimatedBytes, maxTimestampMs, isRestored, origins, measured);
     }
 
     /** Returns this span as a restore point in the backup at this URL stores it. */
@@ -68,13 +96,29 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
               .map(it -> new Origin(relative.apply(it.url), it.topic, it.series))
               .toList();
       return new Span(
-          relative.apply(url), last, from, end, sizeBytes, maxTimestampMs, isRestored, places);
+          relative.apply(url),
+          last,
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          isRestored,
+          places,
+          measured);
     }
 
     /** Returns this span with its chunks in another series. */
     public Span in(ChunkSeries series) {
       return new Span(
-          url, last.in(series), from, end, sizeBytes, maxTimestampMs, isRestored, origins);
+          url,
+          last.in(series),
+          from,
+          end,
+          estimatedBytes,
+          maxTimestampMs,
+          isRestored,
+          origins,
+          measured);
     }
 
     /** Returns the backups that the span names, other than that of its restore point. */
@@ -92,29 +136,64 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
 
     /** Returns this span after all its chunks have been copied to the backup at this URL. */
     public Span completeAt(String ownUrl) {
-      return new Span(ownUrl, last, from, end, sizeBytes, maxTimestampMs, isRestored, List.of());
+      return new Span(
+          ownUrl, last, from, end, estimatedBytes, maxTimestampMs, isRestored, List.of(), measured);
     }
 
-    /** Returns the part within these offsets, with an estimated size. */
+    /** Returns the part within these offsets. The size of a smaller part is unknown. */
     public Span within(long first, long limit) {
       long start = Math.clamp(first, from, end);
       long stop = Math.clamp(limit, start, end);
-      long bytes = (long) ((double) sizeBytes * (stop - start) / Math.max(1, end - from));
-      return new Span(url, last, start, stop, bytes, maxTimestampMs, isRestored, origins);
+      long bytes = (long) ((double) estimatedBytes * (stop - start) / Math.max(1, end - from));
+      return new Span(url, last, start, stop, bytes, maxTimestampMs, isRestored, origins, measured);
     }
 
-    /** Returns this span with the batches that follow it up to {@code nextEnd}. */
-    public Span plus(long nextEnd, long bytes, long timestampMs) {
-      long maxMs = Math.max(maxTimestampMs, timestampMs);
-      return new Span(url, last, from, nextEnd, sizeBytes + bytes, maxMs, isRestored, origins);
+    /** Returns this span with batches that follow it, and have just been read. */
+    public Span plus(MeasuredSize batches, long timestampMs) {
+      return plus(
+          Span.of(url, last, end, batches.end(), 0, timestampMs)
+              .withMeasured(Optional.of(batches)));
+    }
+
+    /** Returns this span united with one that follows it in the same series and locations. */
+    public Span plus(Span next) {
+      Optional<MeasuredSize> both =
+          size()
+              .or(() -> measured)
+              .filter(it -> it.end() == next.from)
+              .flatMap(it -> next.size().map(it::plus));
+      return new Span(
+          url,
+          next.last,
+          from,
+          next.end,
+          estimatedBytes + next.estimatedBytes,
+          Math.max(maxTimestampMs, next.maxTimestampMs),
+          isRestored,
+          origins,
+          both.or(() -> measured));
+    }
+
+    /** Returns this span up to the end of its named chunk. */
+    public Span throughNamedChunk() {
+      return plus(Span.of(url, last, end, last.end(), 0, -1));
     }
 
     Span emptyAt(long offset) {
-      return new Span(url, last, offset, offset, 0, -1, isRestored, origins);
+      return new Span(url, last, offset, offset, 0, -1, isRestored, origins, Optional.empty());
     }
 
-    Span withSize(long bytes) {
-      return new Span(url, last, from, end, bytes, maxTimestampMs, isRestored, origins);
+    Span withoutFirst(MeasuredSize first) {
+      return new Span(
+          url,
+          last,
+          first.end(),
+          end,
+          Math.max(0, estimatedBytes - first.bytes()),
+          maxTimestampMs,
+          isRestored,
+          origins,
+          size().map(it -> it.minus(first)).or(() -> measured));
     }
   }
 
@@ -151,6 +230,15 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     return spans.stream().anyMatch(Span::isRestored);
   }
 
+  /** Returns whether the range has a field that release 0.3.0 would drop. */
+  public boolean hasMeasuredSize() {
+    return spans.stream().anyMatch(it -> it.measured().isPresent());
+  }
+
+  public boolean hasRecords() {
+    return spans.stream().anyMatch(it -> it.from() < it.end());
+  }
+
   /** Returns the log start offset of both tiers. */
   public long logStart(long localStart) {
     return localStart > end() ? localStart : Math.min(localStart, spans.getFirst().from());
@@ -161,8 +249,9 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     return logStart(localStart) == localStart ? List.of() : endAt(localStart).spans;
   }
 
-  public long sizeBytes() {
-    return spans.stream().mapToLong(Span::sizeBytes).sum();
+  /** Returns the size for display. */
+  public long estimatedBytes() {
+    return spans.stream().mapToLong(Span::estimatedBytes).sum();
   }
 
   public long maxTimestampMs() {
@@ -183,16 +272,19 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
         epochs);
   }
 
-  /** Like {@link #startAt(long)}, given the size of the records that remain. */
-  public RemoteRange startAt(long start, long remainingBytes) {
-    RemoteRange rest = startAt(start);
-    List<Span> kept = new ArrayList<>(rest.spans);
-    if (!kept.isEmpty()) {
-      Span it = kept.getFirst();
-      long bytes = Math.max(0, it.sizeBytes() + remainingBytes - rest.sizeBytes());
-      kept.set(0, it.withSize(bytes));
+  /** Returns the next version, without these batches at the start of the first span. */
+  public RemoteRange withoutFirst(MeasuredSize batches) {
+    if (batches.end() == spans.getFirst().end()) {
+      return startAt(batches.end());
     }
+    List<Span> kept = new ArrayList<>(spans);
+    kept.set(0, spans.getFirst().withoutFirst(batches));
     return next(kept, epochs);
+  }
+
+  /** Returns the same version with other spans, which have the same offsets. */
+  public RemoteRange withSpans(List<Span> others) {
+    return new RemoteRange(version, others, epochs);
   }
 
   /** Returns the next version, without the offsets from {@code end} on. */
@@ -235,11 +327,7 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
         && last.end() == added.from()
         && last.url().equals(added.url())
         && last.last().series().equals(added.last().series())) {
-      long bytes = last.sizeBytes() + added.sizeBytes();
-      long maxMs = Math.max(last.maxTimestampMs(), added.maxTimestampMs());
-      all.set(
-          all.size() - 1,
-          Span.of(added.url(), added.last(), last.from(), added.end(), bytes, maxMs));
+      all.set(all.size() - 1, last.plus(added));
     } else {
       all.add(added);
     }

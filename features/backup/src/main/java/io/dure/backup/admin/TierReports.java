@@ -117,7 +117,7 @@ public record TierReports(BackupServices services, RecentProblems problems) {
                   log ->
                       new TierUsage(
                           log.sizeBytes(),
-                          log.remoteRange().sizeBytes(),
+                          log.remoteRange().estimatedBytes(),
                           ageMs,
                           problem.map(StepException::text),
                           problem.flatMap(TierReports::lost))));

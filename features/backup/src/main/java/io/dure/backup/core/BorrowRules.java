@@ -75,10 +75,11 @@ public final class BorrowRules {
             span.last(),
             span.from(),
             span.end(),
-            span.sizeBytes(),
+            span.estimatedBytes(),
             span.maxTimestampMs(),
             true,
-            origins);
+            origins,
+            span.measured());
     Check.that(
         !borrowed.isCompleteAt(ownUrl) && borrowed.urls().containsAll(span.urls()),
         "invariant 1: a borrowed span does not name every location that may have its chunks");

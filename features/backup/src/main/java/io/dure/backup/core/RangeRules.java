@@ -121,7 +121,8 @@ public final class RangeRules {
   /** Returns the range with a span whose records have been read back. */
   public static RemoteRange extend(Readings now, Span verified) {
     Check.that(
-        verified.from() == now.range().end() && verified.sizeBytes() > 0,
+        verified.from() == now.range().end()
+            && verified.size().filter(it -> it.bytes() > 0).isPresent(),
         "tiers invariant 1: the offsets from %d to %d have not been read back",
         now.range().end(),
         verified.end());
@@ -176,8 +177,7 @@ public final class RangeRules {
         && last.last().equals(added.last())
         && last.url().equals(added.url())
         && last.origins().equals(added.origins())) {
-      spans.set(
-          spans.size() - 1, last.plus(added.end(), added.sizeBytes(), added.maxTimestampMs()));
+      spans.set(spans.size() - 1, last.plus(added));
     } else {
       spans.add(added);
     }

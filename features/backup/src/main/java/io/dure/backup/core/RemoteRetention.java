@@ -1,60 +1,75 @@
 package io.dure.backup.core;
 
 import io.dure.log.settings.Retention;
+import io.dure.metadata.backup.MeasuredSize;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Applies a topic's total retention to its remote records. Whole spans expire without the bucket.
+ * Applies a topic's total retention to its remote records. Only sizes and times that have been read
+ * can expire a record: a span of unknown size counts toward no limit, and unreadable offsets expire
+ * only with their whole span, which needs no request to the store.
  *
- * @param localBytes the size of the local records
+ * @param localBytes at most the size of the records that follow the range
  * @param wallMs empty while the clock is implausible
  */
 public record RemoteRetention(Retention retention, long localBytes, Optional<Long> wallMs) {
-  /** A block of a chunk, or a gap, with the offset after it. */
-  public record Block(long end, long sizeBytes, long maxTimestampMs) {}
-
   /**
-   * Returns whether the first records of a range have expired.
+   * Batches that a footer describes.
    *
-   * @param rangeBytes the size of the range, including the block
+   * @param timeMs the time from which their age counts; empty if it is unknown
    */
-  public boolean hasExpired(Block first, long rangeBytes) {
-    long keptBytes = localBytes + rangeBytes - first.sizeBytes();
-    boolean isOld =
-        retention.ms() >= 0
-            && first.maxTimestampMs() >= 0
-            && wallMs.filter(ms -> ms - first.maxTimestampMs() > retention.ms()).isPresent();
-    return keptBytes >= retention.sparedBytes()
-        && (isOld || (retention.bytes() >= 0 && keptBytes >= retention.bytes()));
+  public record Block(MeasuredSize size, Optional<Long> timeMs) {}
+
+  /** Returns whether these limits depend on the size of the records. */
+  public static boolean needsSizes(Retention retention) {
+    return retention.bytes() >= 0 || (retention.isLimited() && retention.sparedBytes() > 0);
   }
 
+  /** Returns the range without its first span, if all of that has expired. */
   public Optional<RemoteRange> withoutFirstSpan(RemoteRange range) {
     Span first = range.spans().getFirst();
-    var whole = new Block(first.end(), first.sizeBytes(), first.maxTimestampMs());
-    return first.from() < first.end() && hasExpired(whole, range.sizeBytes())
+    Optional<Long> timeMs = Optional.of(first.maxTimestampMs()).filter(ms -> ms >= 0);
+    return first.from() < first.end() && hasExpired(timeMs, sizesAfterFirstSpan(range))
         ? Optional.of(range.startAt(first.end()))
         : Optional.empty();
   }
 
   /**
-   * Returns the range without the expired blocks of its first span, if there are any.
+   * Returns the batches at the start of a range that have expired, which may be none.
    *
-   * @param blocks the first blocks of that span
+   * @param expired those that are already known to have expired
+   * @param following the blocks of the first span that follow them, without a gap
    */
-  public Optional<RemoteRange> withoutFirstBlocks(RemoteRange range, List<Block> blocks) {
-    Span span = range.spans().getFirst();
-    long start = span.from();
-    long bytes = range.sizeBytes();
-    for (Block block : blocks) {
-      if (block.end() > span.end() || !hasExpired(block, bytes)) {
+  public MeasuredSize expired(RemoteRange range, MeasuredSize expired, List<Block> following) {
+    Optional<MeasuredSize> first = range.spans().getFirst().size();
+    MeasuredSize all = expired;
+    for (Block block : following) {
+      MeasuredSize more = all.plus(block.size());
+      Stream<MeasuredSize> rest = first.map(it -> it.minus(more)).stream();
+      if (!hasExpired(block.timeMs(), Stream.concat(rest, sizesAfterFirstSpan(range)))) {
         break;
       }
-      start = block.end();
-      bytes -= block.sizeBytes();
+      all = more;
     }
-    return start > span.from() ? Optional.of(range.startAt(start, bytes)) : Optional.empty();
+    return all;
+  }
+
+  private static Stream<MeasuredSize> sizesAfterFirstSpan(RemoteRange range) {
+    return range.spans().stream().skip(1).flatMap(it -> it.size().stream());
+  }
+
+  /**
+   * @param kept the known sizes of the remote records that would remain
+   */
+  private boolean hasExpired(Optional<Long> timeMs, Stream<MeasuredSize> kept) {
+    long keptBytes = localBytes + kept.mapToLong(MeasuredSize::bytes).sum();
+    Optional<Long> ageMs = wallMs.flatMap(nowMs -> timeMs.map(ms -> nowMs - ms));
+    boolean isOld = retention.ms() >= 0 && ageMs.filter(ms -> ms > retention.ms()).isPresent();
+    return keptBytes >= retention.sparedBytes()
+        && (isOld || (retention.bytes() >= 0 && keptBytes >= retention.bytes()));
   }
 }

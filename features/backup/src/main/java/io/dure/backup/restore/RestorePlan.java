@@ -167,7 +167,7 @@ public record RestorePlan(
     Map<Integer, List<Span>> spans =
         partitions.stream()
             .filter(it -> !it.remote().isEmpty())
-            .collect(Collectors.toMap(it -> it.id().index(), SourcePartition::remote));
+            .collect(Collectors.toMap(it -> it.id().index(), it -> services.storable(it.remote())));
     var source = new BorrowRules.Source(partitions.getFirst().url(), topic.sourceId(), spans);
     Map<Integer, List<Span>> borrowed = BorrowRules.of(source, ownUrl.get());
     if (borrowed.size() < spans.size()) {

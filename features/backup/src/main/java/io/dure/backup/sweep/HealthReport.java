@@ -73,7 +73,7 @@ final class HealthReport {
       Map<String, Long> bytes = new TreeMap<>();
       for (Span span : each.range().spans()) {
         if (span.from() < span.end() && !span.isCompleteAt(ownUrl)) {
-          span.urls().forEach(url -> bytes.merge(url, span.sizeBytes(), Long::sum));
+          span.urls().forEach(url -> bytes.merge(url, span.estimatedBytes(), Long::sum));
         }
       }
       bytes.remove(ownUrl);

@@ -188,7 +188,7 @@ final class Sweep {
     return Stream.concat(
         image.backup().remoteOf(id).spans().stream()
             .filter(it -> it.isCompleteAt(ownUrl) && it.from() < it.end())
-            .map(it -> it.plus(it.last().end(), 0, -1)),
+            .map(Span::throughNamedChunk),
         checked.stream()
             .filter(_ -> !isPurged.test(id.topic()))
             .flatMap(it -> it.ownSpansOf(id).stream()));

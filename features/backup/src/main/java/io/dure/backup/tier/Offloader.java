@@ -27,6 +27,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.CopiedTopics;
+import io.dure.metadata.backup.MeasuredSize;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.Chunk;
@@ -41,8 +42,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Maintains the {@link RemoteRange}s of the tiered partitions that this broker leads, as {@link
@@ -73,6 +76,11 @@ public final class Offloader {
   private final RecentProblems problems;
   private final RemoteCache cache;
   private final RemoteExpiry expiry;
+  private final RemoteSizes sizes;
+
+  /** The partitions whose measurement has failed. It is repeated when retention is due. */
+  private final Set<PartitionId> unmeasurable = new HashSet<>();
+
   private ClusterImage image = ClusterImage.EMPTY;
   private List<PartitionId> led = List.of();
   private long expiryDueMs = Long.MIN_VALUE;
@@ -89,6 +97,7 @@ public final class Offloader {
     this.problems = new RecentProblems(services);
     this.cache = new RemoteCache(services, downloads, problems);
     this.expiry = new RemoteExpiry(services);
+    this.sizes = new RemoteSizes(services);
   }
 
   /** Callable from any thread. */
@@ -142,7 +151,9 @@ public final class Offloader {
               .filter(it -> it.leader().equals(self))
               .map(PartitionImage::id)
               .toList();
-      expiry.retainOnly(new HashSet<>(led));
+      Set<PartitionId> kept = new HashSet<>(led);
+      expiry.retainOnly(kept);
+      sizes.retainOnly(kept);
     }
   }
 
@@ -171,7 +182,7 @@ public final class Offloader {
             view.history(log.epoch(), log.highWatermark()));
     Retention total =
         CopiedTopics.isReadOnly(now, id.topic()) ? Retention.FOREVER : log.retention();
-    return new State(id, log.epoch(), readings, log.sizeBytes(), total);
+    return new State(id, log.epoch(), readings, view.wholeSegmentBytes(), total);
   }
 
   /** A leader of release 0.2.0 would delete the remote records of a mirror's copy at the switch. */
@@ -188,6 +199,9 @@ public final class Offloader {
     boolean expires = services.nowMs() >= expiryDueMs;
     expiryDueMs = expires ? services.nowMs() + services.settings().intervalMs() : expiryDueMs;
     problems.expire();
+    if (expires) {
+      unmeasurable.clear();
+    }
     List<StepException> failed = new ArrayList<>();
     boolean[] hasChanged = {false};
     List<PartitionId> begun =
@@ -208,8 +222,8 @@ public final class Offloader {
   }
 
   /**
-   * Extends the range once, and returns whether it has changed. A failure to expire records does
-   * not keep others on disk.
+   * Extends and measures the range once, and returns whether that has made progress. A failure to
+   * expire records does not keep others on disk.
    */
   private Async<Boolean> step(PartitionId id, boolean expires) {
     long uploadedEnd = tips.apply(id).map(Chunk::end).orElse(0L);
@@ -217,6 +231,10 @@ public final class Offloader {
     Function<State, Async<Boolean>> rest =
         state ->
             Async.defer(() -> extend(state))
+                .then(isExtended ->
+                    (isExtended ? current : Async.of(state))
+                        .then(this::measure)
+                        .map(it -> it || isExtended))
                 .then(it -> (expires ? expireAll(current) : Async.DONE).map(_ -> it));
     // The log is not available during an election, which is no failure of tiered storage.
     return current.map(rest).orElse(Async.of(false), _ -> {}).then(it -> it);
@@ -230,9 +248,34 @@ public final class Offloader {
     return services.setRange(state.id(), state.epoch(), next, Optional.empty()).map(_ -> true);
   }
 
-  private Async<Boolean> expire(State state) {
+  /** Never fails, because records of unknown size still expire by their age. */
+  private Async<Boolean> measure(State state) {
+    PartitionId id = state.id();
+    RemoteRange known = sizes.known(id, state.readings().range());
+    return RemoteSizes.next(known, RemoteRetention.needsSizes(state.retention()))
+        .filter(_ -> !unmeasurable.contains(id) && known.end() == state.readings().localStart())
+        .map(span -> sizes.measure(id, known, span).then(_ -> commitSizes(state)))
+        .orElse(Async.of(false))
+        .orElse(
+            false,
+            e -> {
+              unmeasurable.add(id);
+              problems.onFailure(id, e);
+            });
+  }
+
+  /** If the range has changed meanwhile, the leader still remembers the sizes. */
+  private Async<Boolean> commitSizes(State state) {
     RemoteRange range = state.readings().range();
-    if (range.sizeBytes() == 0
+    RemoteRange known = sizes.known(state.id(), range);
+    return services.storable(known.spans()).equals(range.spans())
+        ? Async.of(true)
+        : commit(state, known.map(UnaryOperator.identity())).orElse(true, _ -> {});
+  }
+
+  private Async<Boolean> expire(State state) {
+    RemoteRange range = sizes.known(state.id(), state.readings().range());
+    if (!range.hasRecords()
         || range.end() != state.readings().localStart()
         || !state.retention().isLimited()) {
       return Async.of(false);
@@ -244,7 +287,11 @@ public final class Offloader {
             Optional.of(services.wallMs()).filter(_ -> services.clock().wallIsPlausible()));
     return expiry
         .next(state.id(), range, retention)
-        .then(next -> next.map(it -> commit(state, it)).orElse(Async.of(false)));
+        .then(next -> next.map(it -> commitExpiry(state, it)).orElse(Async.of(false)));
+  }
+
+  private Async<Boolean> commitExpiry(State state, RemoteRange next) {
+    return commit(state, next).accept(_ -> sizes.remember(state.id(), next)).map(_ -> true);
   }
 
   private Async<Boolean> extend(State state) {
@@ -270,8 +317,9 @@ public final class Offloader {
     Span[] verified = {begun};
     Function<Piece, Async<Boolean>> add =
         piece -> {
-          verified[0] = verified[0].plus(piece.end(), piece.sizeBytes(), piece.maxTimestampMs());
-          return Async.of(verified[0].sizeBytes() < STEP_BYTES);
+          var size = new MeasuredSize(verified[0].end(), piece.end(), piece.sizeBytes());
+          verified[0] = verified[0].plus(size, piece.maxTimestampMs());
+          return Async.of(verified[0].estimatedBytes() < STEP_BYTES);
         };
     return services
         .work(Workers.Lane.UPLOAD, () -> lastFooterIfClaimed(series))

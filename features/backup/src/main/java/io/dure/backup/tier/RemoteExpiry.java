@@ -2,18 +2,15 @@ package io.dure.backup.tier;
 
 import io.dure.backup.core.RemoteRetention;
 import io.dure.backup.core.RemoteRetention.Block;
-import io.dure.backup.format.ChunkFooter;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.read.GapException;
-import io.dure.backup.read.Series;
-import io.dure.backup.read.SeriesCursor;
 import io.dure.backup.store.Workers;
 import io.dure.base.PartitionId;
+import io.dure.metadata.backup.MeasuredSize;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.metadata.backup.RemoteRange.Span;
 import io.dure.model.ChunkSeries;
 import io.dure.runtime.loop.Async;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +22,9 @@ import java.util.Set;
  * partition, so the store is read only when that block is due. Confined to the home event loop.
  */
 final class RemoteExpiry {
-  /** These limit the duration and the memory of one task. */
-  private static final int MAX_CHUNKS = 100;
+  private record First(ChunkSeries series, Block block) {}
 
-  private static final int MAX_BLOCKS = 10_000;
-
-  private record First(ChunkSeries series, long from, Block block) {}
+  private record Scan(Block first, MeasuredSize expired) {}
 
   private final BackupServices services;
   private final Map<PartitionId, First> firstBlocks = new HashMap<>();
@@ -43,63 +37,51 @@ final class RemoteExpiry {
     firstBlocks.keySet().retainAll(led);
   }
 
-  /** Returns the range without some of its expired records, if it has any. */
+  /**
+   * Returns the range without some of its expired records, if it has any. Fails if its first offset
+   * is unreadable.
+   */
   Async<Optional<RemoteRange>> next(PartitionId id, RemoteRange range, RemoteRetention retention) {
     Optional<RemoteRange> rest = retention.withoutFirstSpan(range);
     Span span = range.spans().getFirst();
+    MeasuredSize none = MeasuredSize.emptyAt(span.from());
     boolean isKnownToStay =
         Optional.ofNullable(firstBlocks.get(id))
-            .filter(it -> it.series().equals(span.last().series()) && it.from() == span.from())
-            .filter(it -> retention.withoutFirstBlocks(range, List.of(it.block())).isEmpty())
+            .filter(it -> it.series().equals(span.last().series()))
+            .map(First::block)
+            .filter(it -> it.size().from() == span.from() && it.size().end() <= span.end())
+            .filter(it -> retention.expired(range, none, List.of(it)).equals(none))
             .isPresent();
     if (rest.isPresent() || isKnownToStay || span.from() == span.end()) {
       return Async.of(rest);
     }
-    Series series = Series.of(services::reader, services.ownUrl(), id, span);
+    var cursor = new BlockCursor(services, id, span);
     return services
-        .work(Workers.Lane.UPLOAD, () -> firstBlocks(series, range, retention))
-        .map(blocks -> {
-          firstBlocks.put(id, new First(span.last().series(), span.from(), blocks.getFirst()));
-          return retention.withoutFirstBlocks(range, blocks);
+        .work(Workers.Lane.UPLOAD, () -> scan(cursor, range, retention))
+        .map(scan -> {
+          firstBlocks.put(id, new First(span.last().series(), scan.first()));
+          return Optional.of(scan.expired())
+              .filter(it -> !it.equals(none))
+              .map(range::withoutFirst);
         });
   }
 
-  /** Returns the blocks up to the first that has not expired. Blocks. */
-  private static List<Block> firstBlocks(
-      Series series, RemoteRange range, RemoteRetention retention) {
+  /** Reads up to the first block that has not expired, or is unreadable. Blocks. */
+  private static Scan scan(BlockCursor cursor, RemoteRange range, RemoteRetention retention) {
     Span span = range.spans().getFirst();
-    var cursor = new SeriesCursor(series);
-    List<Block> blocks = new ArrayList<>();
-    long bytes = range.sizeBytes();
-    long next = span.from();
-    for (int i = 0; i < MAX_CHUNKS && blocks.size() < MAX_BLOCKS && next < span.end(); i++) {
-      for (Block block : blocksFrom(cursor, next, span)) {
-        blocks.add(block);
-        if (!retention.hasExpired(block, bytes)) {
-          return blocks;
-        }
-        bytes -= block.sizeBytes();
-        next = block.end();
+    List<Block> blocks = cursor.read(span.from(), span.end());
+    Block first = blocks.getFirst();
+    MeasuredSize expired = retention.expired(range, MeasuredSize.emptyAt(span.from()), blocks);
+    while (expired.end() == blocks.getLast().size().end()
+        && expired.end() < span.end()
+        && cursor.mayContinue()) {
+      try {
+        blocks = cursor.read(expired.end(), span.end());
+      } catch (GapException _) {
+        break; // the next scan begins here, and reports the gap
       }
+      expired = retention.expired(range, expired, blocks);
     }
-    return blocks;
-  }
-
-  /** Lost records must not stop retention. They expire with the block that follows them. */
-  private static List<Block> blocksFrom(SeriesCursor cursor, long offset, Span span) {
-    SeriesCursor.Opened chunk;
-    try {
-      chunk = cursor.open(offset);
-    } catch (GapException e) {
-      return e.gap().end() < span.end()
-          ? blocksFrom(cursor, e.gap().end(), span)
-          : List.of(new Block(span.end(), 0, span.maxTimestampMs()));
-    }
-    List<Block> blocks = new ArrayList<>();
-    for (long next = offset; next < chunk.stored().chunk().end(); next = blocks.getLast().end()) {
-      ChunkFooter.Range block = chunk.footer().range(next, next, 0);
-      blocks.add(new Block(block.end(), block.sizeBytes(), block.maxTimestampMs()));
-    }
-    return blocks;
+    return new Scan(first, expired);
   }
 }

@@ -10,6 +10,7 @@ import io.dure.model.ChunkSeries;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ class BorrowRulesTest {
   private static final ChunkSeries SERIES = new ChunkSeries(7, 1);
 
   private static Span span(String url, List<Origin> origins) {
-    return new Span(url, new Chunk(SERIES, 0, 9, 1, 0, 100), 0, 9, 100, 0, false, origins);
+    return new Span(
+        url, new Chunk(SERIES, 0, 9, 1, 0, 100), 0, 9, 100, 0, false, origins, Optional.empty());
   }
 
   private static Map<Integer, List<Span>> borrow(Map<Integer, List<Span>> spans) {

@@ -45,7 +45,8 @@ class SeriesRulesTest {
 
   @Test
   void seriesOfARestoredSpanEnds() {
-    var span = new RemoteRange.Span("file:///own", TIP, 0, 5, 1, 0, true, List.of());
+    var span =
+        new RemoteRange.Span("file:///own", TIP, 0, 5, 1, 0, true, List.of(), Optional.empty());
     remote = new RemoteRange(1, List.of(span), List.of());
     assertThat(decide()).isEqualTo(NEXT);
   }

@@ -232,7 +232,16 @@ class SeriesReaderTest {
     Chunk last = chunks.upload(List.of(batch(0, 2, 4), batch(2, 3, 9)), 0, 3);
     var origin = new RemoteRange.Origin("file:///backup", PARTITION.topic(), SERIES);
     var span =
-        new Span("file:///new", last.in(new ChunkSeries(7, 0)), 0, 3, 0, 0, true, List.of(origin));
+        new Span(
+            "file:///new",
+            last.in(new ChunkSeries(7, 0)),
+            0,
+            3,
+            0,
+            0,
+            true,
+            List.of(origin),
+            Optional.empty());
     var restored = new PartitionId(new TopicId(new UUID(8, 8)), PARTITION.index());
 
     Series series = Series.of(chunks.store::open, Optional.of("file:///new"), restored, span);

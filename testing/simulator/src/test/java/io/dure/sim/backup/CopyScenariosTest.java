@@ -42,7 +42,7 @@ class CopyScenariosTest extends SweepScenario {
     site.store.block(Lane.READ::equals);
     moveTo(true, false);
     assertThat(health().otherLocations())
-        .containsExactly(new BackupHealth.Location(OLD_URL, 1, range().sizeBytes()));
+        .containsExactly(new BackupHealth.Location(OLD_URL, 1, range().estimatedBytes()));
     site.store.block(_ -> false);
 
     awaitCopyAndGiveUpOldLocation();

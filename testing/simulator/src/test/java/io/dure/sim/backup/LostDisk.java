@@ -28,7 +28,7 @@ final class LostDisk {
 
   /** Runs after the faults, while no client writes. */
   void run() {
-    if (range().sizeBytes() == 0) {
+    if (!range().hasRecords()) {
       return;
     }
     PartitionImage before = current();

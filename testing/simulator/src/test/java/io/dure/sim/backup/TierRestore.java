@@ -62,7 +62,7 @@ final class TierRestore implements Incident {
           .borrowFrom(
               original.log, startOf(pointOf(site.image().backup().restore().orElseThrow())));
       RemoteRange range = site.image().backup().remoteOf(created.get());
-      if (range.sizeBytes() > 0) {
+      if (range.hasRecords()) {
         site.committed(created.get()).skipTo(range.end());
         site.count("histories borrowed");
       }

@@ -146,7 +146,7 @@ class TierScenariosTest extends TierScenario {
     removeChunks();
     site.await("the new upload", () -> localStart(leader) == 2);
 
-    site.configure("t", "retention.bytes", Long.toString(range().sizeBytes() / 2));
+    site.configure("t", "retention.bytes", Long.toString(range().estimatedBytes() / 2));
     site.point();
 
     site.await("the expiry", () -> offsetOf(new Locate.Earliest()) == 2);
@@ -161,7 +161,7 @@ class TierScenariosTest extends TierScenario {
     site.point();
     site.produce("t", "k=4");
     offload(4);
-    long recordBytes = range().sizeBytes() / 4;
+    long recordBytes = range().estimatedBytes() / 4;
 
     site.configure("t", "retention.bytes", Long.toString(3 * recordBytes));
     site.point();
