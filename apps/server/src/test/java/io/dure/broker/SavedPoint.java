@@ -76,7 +76,7 @@ final class SavedPoint {
     var scan = new ChunkScan(List.of(extent), 0, history, Integer.MAX_VALUE);
     var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes());
     Chunk chunk =
-        scan.upload(bucket, new PartitionId(id, 0), ChunkSeries.NONE, state, 1, List.of());
+        scan.upload(bucket, new PartitionId(id, 0), ChunkSeries.NONE, state, 1, List.of(), 0);
     var kind = name.equals(TOPIC) ? RestorePoint.Kind.USER : RestorePoint.Kind.GROUP_OFFSETS;
     var partition = new PartitionBackup(0, 1, Optional.of(chunk));
     return new RestorePoint.Topic(id, name, name, kind, -1, Map.of(), List.of(partition));

@@ -254,10 +254,6 @@ public record RemoteRange(long version, List<Span> spans, List<Epoch> epochs) {
     return spans.stream().mapToLong(Span::estimatedBytes).sum();
   }
 
-  public long maxTimestampMs() {
-    return spans.stream().mapToLong(Span::maxTimestampMs).max().orElse(-1);
-  }
-
   public int lastEpoch() {
     return epochs.isEmpty() ? -1 : epochs.getLast().epoch();
   }

@@ -29,7 +29,12 @@ public record ChunkFooter(
     SeriesState series,
     long lastStable,
     List<AbortedTxn> aborted) {
-  /** Consecutive batches, the first of which contains {@code offset}. */
+  /**
+   * Consecutive batches, the first of which contains {@code offset}.
+   *
+   * @param maxTimestampMs a record without a timestamp counts with the time of the upload. Releases
+   *     up to 0.3.0 have ignored it, and stored -1 if no record had one
+   */
   public record Block(long offset, int position, long maxTimestampMs) {}
 
   /** Consecutive blocks, with the offsets from {@code from} (inclusive) to {@code end}. */

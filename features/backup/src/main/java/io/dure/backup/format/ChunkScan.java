@@ -15,6 +15,7 @@ import io.dure.model.Chunk;
 import io.dure.model.ChunkSeries;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -39,6 +40,10 @@ public final class ChunkScan {
   private final int maxBytes;
   private final List<Content.Part> parts = new ArrayList<>();
   private final List<ChunkFooter.Block> blocks = new ArrayList<>();
+
+  /** The indexes of the blocks that have records without a timestamp. */
+  private final BitSet undated = new BitSet();
+
   private long windowPosition;
   private long blockBeginMs;
   private long next;
@@ -72,19 +77,25 @@ public final class ChunkScan {
     return records;
   }
 
-  /** Stores the chunk. */
+  /**
+   * Stores the chunk.
+   *
+   * @param wallMs the time from which the age of records without a timestamp counts
+   */
   public Chunk upload(
       Bucket bucket,
       PartitionId partition,
       ChunkSeries series,
       ChunkFooter.SeriesState state,
       long lastStable,
-      List<AbortedTxn> aborted) {
+      List<AbortedTxn> aborted,
+      long wallMs) {
     long from = blocks.getFirst().offset();
     var content =
         new Content(
             parts,
-            new ChunkFooter(partition, from, bytes, blocks, state, lastStable, aborted).encode());
+            new ChunkFooter(partition, from, bytes, datedBlocks(wallMs), state, lastStable, aborted)
+                .encode());
     long maxTimestampMs =
         blocks.stream().mapToLong(ChunkFooter.Block::maxTimestampMs).max().orElseThrow();
     var chunk =
@@ -92,6 +103,16 @@ public final class ChunkScan {
             series, from, next, history.epochAt(next - 1), maxTimestampMs, content.sizeBytes());
     bucket.put(Keys.ofChunk(partition, chunk), content);
     return chunk;
+  }
+
+  private List<ChunkFooter.Block> datedBlocks(long wallMs) {
+    List<ChunkFooter.Block> dated = new ArrayList<>();
+    for (ChunkFooter.Block it : blocks) {
+      boolean isUndated = undated.get(dated.size()) || it.maxTimestampMs() < 0;
+      long timeMs = isUndated ? Math.max(it.maxTimestampMs(), wallMs) : it.maxTimestampMs();
+      dated.add(new ChunkFooter.Block(it.offset(), it.position(), timeMs));
+    }
+    return dated;
   }
 
   private void scan(LogView.Extent extent) {
@@ -131,6 +152,9 @@ public final class ChunkScan {
     if (timestampMs > block.maxTimestampMs()) {
       blocks.set(
           blocks.size() - 1, new ChunkFooter.Block(block.offset(), block.position(), timestampMs));
+    }
+    if (timestampMs < 0 && BatchFormat.count(window, at) > 0) {
+      undated.set(blocks.size() - 1);
     }
     records += BatchFormat.count(window, at);
     long expected = BatchFormat.crcOf(window, at);

@@ -37,8 +37,9 @@ public final class Piece {
     return batches.limit() - batches.position();
   }
 
-  public long maxTimestampMs() {
-    return batches.maxTimestampMs();
+  /** Returns the largest timestamp, or -1. A record without one counts with {@code undatedMs}. */
+  public long maxTimestampMs(long undatedMs) {
+    return batches.maxTimestampMs(undatedMs);
   }
 
   /** Returns the aborted transactions that may have records here, by their first offsets. */

@@ -34,6 +34,7 @@ public final class Rewrite {
 
   private final Downloads downloads;
   private final Series source;
+  private final long wallMs;
   private final Set<AbortedTxn> aborted = new LinkedHashSet<>();
   private Optional<Gap> gap = Optional.empty();
   private long from;
@@ -41,7 +42,8 @@ public final class Rewrite {
   private long lastStable;
   private int sizeBytes;
 
-  private Rewrite(Downloads downloads, Series source) {
+  private Rewrite(Downloads downloads, Series source, long wallMs) {
+    this.wallMs = wallMs;
     this.downloads = downloads;
     this.source = source.unchanged();
   }
@@ -59,10 +61,13 @@ public final class Rewrite {
       long end,
       long maxBytes,
       Bucket target,
-      PartitionId partition) {
+      PartitionId partition,
+      long wallMs) {
     return downloads.withFile(
         maxBytes,
-        file -> new Rewrite(downloads, source).run(file, from, end, maxBytes, target, partition));
+        file ->
+            new Rewrite(downloads, source, wallMs)
+                .run(file, from, end, maxBytes, target, partition));
   }
 
   private Async<Result> run(
@@ -122,7 +127,8 @@ public final class Rewrite {
             source.last().series(),
             new SeriesState(history, last.purgedEnd(), last.bytes(), last.records()),
             lastStable,
-            List.copyOf(aborted));
+            List.copyOf(aborted),
+            wallMs);
   }
 
   private SeriesState stateAt(long offset) {

@@ -24,6 +24,7 @@ final class VerifiedBatches {
   private long end;
   private long maxTimestampMs = -1;
   private boolean hasEmptyBatches;
+  private boolean hasUndatedRecords;
 
   private VerifiedBatches(int sizeBytes) {
     offsets = new long[sizeBytes / INDEX_BYTES + 1];
@@ -108,6 +109,8 @@ final class VerifiedBatches {
     end = BatchFormat.endOffset(bytes, at);
     maxTimestampMs = Math.max(maxTimestampMs, BatchFormat.maxTimestamp(bytes, at));
     hasEmptyBatches |= BatchFormat.count(bytes, at) == 0;
+    hasUndatedRecords |=
+        BatchFormat.count(bytes, at) > 0 && BatchFormat.maxTimestamp(bytes, at) < 0;
   }
 
   int position() {
@@ -126,8 +129,8 @@ final class VerifiedBatches {
     return end;
   }
 
-  long maxTimestampMs() {
-    return maxTimestampMs;
+  long maxTimestampMs(long undatedMs) {
+    return hasUndatedRecords ? Math.max(maxTimestampMs, undatedMs) : maxTimestampMs;
   }
 
   /** Returns the batch that contains this offset, and as many more as fit. Reads only headers. */

@@ -114,7 +114,7 @@ final class Rewrites {
   private Async<Boolean> store(PartitionId id, long from, Chunk last, long maxBytes) {
     Bucket bucket = services.own();
     Series series = Series.of(bucket, id, last, false);
-    return Rewrite.run(downloads, series, from, last.end(), maxBytes, bucket, id)
+    return Rewrite.run(downloads, series, from, last.end(), maxBytes, bucket, id, services.wallMs())
         .map(Rewrite.Result::gap)
         .recover(
             e -> e instanceof GapException it ? Async.of(Optional.of(it.gap())) : Async.failure(e))

@@ -318,7 +318,7 @@ public final class Offloader {
     Function<Piece, Async<Boolean>> add =
         piece -> {
           var size = new MeasuredSize(verified[0].end(), piece.end(), piece.sizeBytes());
-          verified[0] = verified[0].plus(size, piece.maxTimestampMs());
+          verified[0] = verified[0].plus(size, piece.maxTimestampMs(services.wallMs()));
           return Async.of(verified[0].estimatedBytes() < STEP_BYTES);
         };
     return services

@@ -24,10 +24,26 @@ import java.util.Set;
 final class RemoteExpiry {
   private record First(ChunkSeries series, Block block) {}
 
+  /**
+   * The end of a range when this leader first saw it. That time bounds the age of the blocks that
+   * an earlier release has stored without one.
+   */
+  private record Seen(long end, long wallMs) {
+    List<Block> date(List<Block> blocks) {
+      return blocks.stream()
+          .map(it ->
+              it.timeMs().isEmpty() && it.size().end() <= end
+                  ? new Block(it.size(), Optional.of(wallMs))
+                  : it)
+          .toList();
+    }
+  }
+
   private record Scan(Block first, MeasuredSize expired) {}
 
   private final BackupServices services;
   private final Map<PartitionId, First> firstBlocks = new HashMap<>();
+  private final Map<PartitionId, Seen> firstSeen = new HashMap<>();
 
   RemoteExpiry(BackupServices services) {
     this.services = services;
@@ -35,6 +51,7 @@ final class RemoteExpiry {
 
   void retainOnly(Set<PartitionId> led) {
     firstBlocks.keySet().retainAll(led);
+    firstSeen.keySet().retainAll(led);
   }
 
   /**
@@ -50,14 +67,20 @@ final class RemoteExpiry {
             .filter(it -> it.series().equals(span.last().series()))
             .map(First::block)
             .filter(it -> it.size().from() == span.from() && it.size().end() <= span.end())
+            .filter(it -> it.timeMs().isPresent())
             .filter(it -> retention.expired(range, none, List.of(it)).equals(none))
             .isPresent();
     if (rest.isPresent() || isKnownToStay || span.from() == span.end()) {
       return Async.of(rest);
     }
     var cursor = new BlockCursor(services, id, span);
+    Seen seen =
+        Optional.ofNullable(firstSeen.get(id))
+            .filter(_ -> !isFirstUndated(id))
+            .orElseGet(() -> new Seen(range.end(), services.wallMs()));
+    firstSeen.put(id, seen);
     return services
-        .work(Workers.Lane.UPLOAD, () -> scan(cursor, range, retention))
+        .work(Workers.Lane.UPLOAD, () -> scan(cursor, seen, range, retention))
         .map(scan -> {
           firstBlocks.put(id, new First(span.last().series(), scan.first()));
           return Optional.of(scan.expired())
@@ -66,17 +89,24 @@ final class RemoteExpiry {
         });
   }
 
+  private boolean isFirstUndated(PartitionId id) {
+    return Optional.ofNullable(firstBlocks.get(id))
+        .filter(it -> it.block().timeMs().isEmpty())
+        .isPresent();
+  }
+
   /** Reads up to the first block that has not expired, or is unreadable. Blocks. */
-  private static Scan scan(BlockCursor cursor, RemoteRange range, RemoteRetention retention) {
+  private static Scan scan(
+      BlockCursor cursor, Seen seen, RemoteRange range, RemoteRetention retention) {
     Span span = range.spans().getFirst();
-    List<Block> blocks = cursor.read(span.from(), span.end());
+    List<Block> blocks = seen.date(cursor.read(span.from(), span.end()));
     Block first = blocks.getFirst();
     MeasuredSize expired = retention.expired(range, MeasuredSize.emptyAt(span.from()), blocks);
     while (expired.end() == blocks.getLast().size().end()
         && expired.end() < span.end()
         && cursor.mayContinue()) {
       try {
-        blocks = cursor.read(expired.end(), span.end());
+        blocks = seen.date(cursor.read(expired.end(), span.end()));
       } catch (GapException _) {
         break; // the next scan begins here, and reports the gap
       }

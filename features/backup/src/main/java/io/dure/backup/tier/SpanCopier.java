@@ -191,7 +191,8 @@ public final class SpanCopier {
               isLast ? end : Math.min(end, last.from()),
               isLast ? Math.max(maxBytes, last.sizeBytes()) : maxBytes,
               services.own(),
-              id)
+              id,
+              services.wallMs())
           .then(result -> {
             copiedFrom = isFirst ? from : copiedFrom;
             long reached = result.chunk().end();

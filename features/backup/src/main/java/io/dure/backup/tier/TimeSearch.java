@@ -26,8 +26,8 @@ record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
   TimedOffset largest(long minMs) {
     long highMs = spans.stream().mapToLong(Span::maxTimestampMs).max().orElseThrow();
     TimedOffset best = NONE;
-    // The first attempt succeeds, unless the newest record has been deleted.
-    for (long lowMs = minMs, ms = highMs; lowMs <= highMs; ms = lowMs + (highMs - lowMs) / 2) {
+    // The first attempt succeeds, unless the newest record has been deleted or has no timestamp.
+    for (long lowMs = minMs, ms = highMs; lowMs <= highMs; ) {
       TimedOffset found = first(ms);
       if (found.offset() < 0) {
         highMs = ms - 1;
@@ -37,6 +37,7 @@ record TimeSearch(BackupServices services, PartitionId id, List<Span> spans) {
         best = found;
         lowMs = found.timestampMs() + 1;
       }
+      ms = best.equals(NONE) ? lowMs : lowMs + (highMs - lowMs) / 2;
     }
     return best;
   }

@@ -117,7 +117,7 @@ record ChunkPlan(
   }
 
   /** Verifies and stores the chunk. Blocks. */
-  Tip write(Bucket bucket, int chunkBytes) {
+  Tip write(Bucket bucket, int chunkBytes, long wallMs) {
     var scan = new ChunkScan(extents, from, before.history(), chunkBytes);
     var state =
         new SeriesState(
@@ -127,6 +127,7 @@ record ChunkPlan(
             before.records().map(it -> it + scan.records()));
     List<AbortedTxn> inChunk =
         aborted.stream().filter(it -> it.firstOffset() < scan.end()).toList();
-    return new Tip(scan.upload(bucket, partition, series, state, lastStable, inChunk), state);
+    return new Tip(
+        scan.upload(bucket, partition, series, state, lastStable, inChunk, wallMs), state);
   }
 }

@@ -231,7 +231,7 @@ final class PartitionUpload {
   /** Runs on another thread. The cause of a corrupt batch may also be an incorrect index entry. */
   private UploadedEnd.Tip writeOrRepair(ChunkPlan plan, Bucket bucket) {
     try {
-      return plan.write(bucket, services.settings().chunkBytes());
+      return plan.write(bucket, services.settings().chunkBytes(), services.wallMs());
     } catch (DiskException e) {
       if (e.isCorrupt()) {
         services.home().execute(() -> usesIndex = false);

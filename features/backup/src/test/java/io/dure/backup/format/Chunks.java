@@ -63,7 +63,7 @@ public final class Chunks {
   }
 
   /** Writes a segment file. */
-  LogView.Extent extent(List<ByteBuffer> batches) {
+  public LogView.Extent extent(List<ByteBuffer> batches) {
     DiskFile file = disk.open("log/" + disk.files().size());
     int size = 0;
     for (ByteBuffer batch : batches) {
@@ -75,7 +75,7 @@ public final class Chunks {
 
   public Chunk upload(ChunkScan scan, EpochHistory history) {
     var state = new ChunkFooter.SeriesState(history.truncateTo(scan.end()), 0, scan.batchBytes());
-    return scan.upload(bucket, PARTITION, SERIES, state, scan.end(), List.of());
+    return scan.upload(bucket, PARTITION, SERIES, state, scan.end(), List.of(), 0);
   }
 
   /** Stores the offsets of a log from {@code from} up to {@code end} as one chunk. */
@@ -90,7 +90,7 @@ public final class Chunks {
     EpochHistory history = historyOf(log).truncateTo(end);
     var scan = new ChunkScan(List.of(extent(log)), from, history, Integer.MAX_VALUE);
     var state = new ChunkFooter.SeriesState(history, 0, scan.batchBytes());
-    return scan.upload(bucket, PARTITION, SERIES, state, lastStable, aborted);
+    return scan.upload(bucket, PARTITION, SERIES, state, lastStable, aborted, 0);
   }
 
   public Series series(Chunk last) {

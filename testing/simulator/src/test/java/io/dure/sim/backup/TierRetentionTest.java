@@ -2,11 +2,19 @@ package io.dure.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.ChunkFooter;
+import io.dure.backup.format.ChunkScan;
+import io.dure.backup.format.Chunks;
+import io.dure.backup.format.Keys;
+import io.dure.backup.store.Bucket;
 import io.dure.config.BackupKeys;
+import io.dure.log.LogView;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.backup.RemoteRange.Span;
+import io.dure.model.Chunk;
 import io.dure.runtime.partition.api.Partitions.Locate;
 import io.dure.sim.broker.Client;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -173,5 +181,72 @@ class TierRetentionTest extends SweepScenario {
     limitBytes(4 * SMALL_BYTES);
 
     assertThat(start()).isZero();
+  }
+
+  @Test
+  void recordsWithoutTimestampsExpireByTheTimeOfTheirUpload() {
+    create();
+    site.configure("t", "retention.ms", "9000");
+    produceAt(-1);
+    produceAt(-1);
+    offload(1);
+    site.cluster.runForMs(3_000);
+    produceAt(-1);
+    produceAt(-1);
+    offload(3);
+    site.electFirstOf("t", follower, leader, site.node(0));
+    applyRetention();
+    assertThat(start()).isZero();
+
+    site.cluster.runForMs(2_000);
+    applyRetention();
+
+    assertThat(start()).isEqualTo(2);
+  }
+
+  @Test
+  void recordWithoutATimestampDoesNotExpireWithAnOldOne() {
+    create();
+    produceAt(site.wallMs() - 600_000);
+    produceAt(-1);
+    produceAt(site.wallMs() - 600_000);
+    offload(2);
+
+    site.configure("t", "retention.ms", "60000");
+    applyRetention();
+
+    assertThat(start()).isLessThanOrEqualTo(1);
+  }
+
+  /** Stores a chunk's footer as release 0.3.0 did for records without timestamps. */
+  private void removeTimesFromFooter(Chunk chunk) {
+    Bucket bucket = site.store.objects().open(site.url());
+    ChunkFooter footer = ChunkFooter.read(bucket, id(), chunk);
+    String key = Keys.ofChunk(id(), chunk);
+    LogView.Extent batches = new Chunks().extent(List.of(bucket.get(key, 0, footer.batchBytes())));
+    bucket.delete(key);
+    new ChunkScan(List.of(batches), chunk.from(), footer.series().history(), Integer.MAX_VALUE)
+        .upload(bucket, id(), chunk.series(), footer.series(), footer.lastStable(), List.of(), -1);
+  }
+
+  @Test
+  void blockWithoutATimeExpiresOneRetentionAfterItsLeaderHasFirstSeenIt() {
+    create();
+    produceAt(-1);
+    site.point();
+    produceAt(site.wallMs() + 600_000);
+    produceAt(site.wallMs() + 600_000);
+    offload(2);
+    removeTimesFromFooter(chunksOf("t").getFirst());
+    site.cluster.runForMs(3_000);
+    site.electFirstOf("t", follower, leader, site.node(0));
+
+    site.configure("t", "retention.ms", "3000");
+    applyRetention();
+    assertThat(start()).isZero();
+
+    site.cluster.runForMs(2_000);
+    applyRetention();
+    assertThat(start()).isEqualTo(1);
   }
 }
