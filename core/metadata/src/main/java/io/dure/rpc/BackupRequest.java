@@ -134,10 +134,7 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
       @Tag(0) Map<PartitionId, ShareRequest.DeliveryState> states)
       implements BackupRequest<Step> {}
 
-  /**
-   * Notifies the active controller of offsets in a series that cannot be read. Release 0.2.0 sends
-   * no offsets, and both are then 0.
-   */
+  /** Notifies the active controller of offsets in a series that cannot be read. */
   @Id(92)
   record Damaged(PartitionId partition, ChunkSeries series, @Tag(0) long from, @Tag(1) long end)
       implements BackupRequest<Step> {}

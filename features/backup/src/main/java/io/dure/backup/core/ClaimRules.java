@@ -40,7 +40,8 @@ public final class ClaimRules {
    * @param own the claim in the metadata, from before the store was listed
    * @param token a random token, which begins like the others of this controller's term
    * @param addresses the addresses of all brokers
-   * @param hasLostSpans whether a location with remote records has no claim
+   * @param hasDisappeared whether a location has no claim, although it has had one or holds remote
+   *     records
    * @param restarts whether all partitions must begin new series
    * @param keepsHistory whether every broker can store the {@link History} of a claim
    */
@@ -51,7 +52,7 @@ public final class ClaimRules {
       Set<String> addresses,
       long wallMs,
       long intervalMs,
-      boolean hasLostSpans,
+      boolean hasDisappeared,
       boolean restarts,
       boolean takesOver,
       boolean keepsHistory) {}
@@ -65,7 +66,9 @@ public final class ClaimRules {
   public enum Stop implements Decision {
     /** Another cluster has stored the newest claim. */
     FOREIGN,
-    /** The location is empty, and no other has the remote records. */
+    /**
+     * The location is empty, although it has had the backup, or no other has the remote records.
+     */
     DISAPPEARED,
     /** The cluster may be a copy whose original has yet to advance its claim. */
     NEW_ADDRESSES
@@ -78,7 +81,7 @@ public final class ClaimRules {
     if (!in.takesOver()) {
       if (isForeign) {
         return Stop.FOREIGN;
-      } else if (in.newest().isEmpty() && in.hasLostSpans()) {
+      } else if (in.newest().isEmpty() && in.hasDisappeared()) {
         return Stop.DISAPPEARED;
       } else if (in.newest().isPresent() && awaitsOriginal(in)) {
         return Stop.NEW_ADDRESSES;

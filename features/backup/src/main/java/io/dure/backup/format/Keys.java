@@ -4,6 +4,7 @@ import static java.util.HexFormat.fromHexDigits;
 import static java.util.HexFormat.fromHexDigitsToLong;
 
 import io.dure.backup.core.Gap;
+import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BucketReader;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -171,6 +172,11 @@ public final class Keys {
       }
       after = page.getLast().key();
     }
+  }
+
+  /** Returns the newest claim, and fails if the location has none. */
+  public static ClaimKey requireClaim(BucketReader bucket) {
+    return newestClaim(bucket).orElseThrow(() -> BackupException.disappeared(bucket.urlOf("")));
   }
 
   public static Optional<ClaimKey> claim(String key) {

@@ -46,6 +46,9 @@ final class Claims {
   private final ReportedSettings settings;
   private final long termId;
 
+  /** Before {@code dure.version} 2, only this shows that the location has had a claim. */
+  private boolean hasStoredClaim;
+
   Claims(BackupServices services) {
     this.services = services;
     this.settings = new ReportedSettings(services);
@@ -109,9 +112,9 @@ final class Claims {
       }
       case ClaimRules.Stop.DISAPPEARED ->
           throw permanent(
-              ("The backup in %s has disappeared, and with it the remote records of tiered topics."
-                      + " Mount or restore it, or set backup.url to its new location. To continue"
-                      + " without these records, run: %s backup create --take-over")
+              ("The backup in %s has disappeared. Mount or restore it, or set backup.url to its new"
+                      + " location. The backup then resumes by itself. To continue without its restore"
+                      + " points and tiered records, run: %s backup create --take-over")
                   .formatted(lostLocation.orElseThrow(), ProgramName.DURE));
       case ClaimRules.Stop.NEW_ADDRESSES ->
           throw retriable(
@@ -121,10 +124,14 @@ final class Claims {
   }
 
   /**
-   * Returns a location of remote records that has no claim. Its URL does not show whether it is the
-   * cluster's own, or whether its contents have moved there.
+   * Returns the cluster's empty location if it has had a claim, or else a location of remote
+   * records that has none. The URL of that does not show whether its contents have moved.
    */
   private Async<Optional<String>> lostLocation(ClusterImage image) {
+    if (hasStoredClaim
+        || image.backup().history().urls().contains(services.ownUrl().orElseThrow())) {
+      return Async.of(Optional.of(services.own().urlOf("")));
+    }
     List<BucketReader> locations =
         image.topics().stream()
             .filter(TopicImage::isTiered)
@@ -144,14 +151,19 @@ final class Claims {
                 .findFirst());
   }
 
-  /** Commits a claim, stores it in the backup, and lets the brokers upload. */
-  Async<Unit> advance(ClusterImage image, BackupClaim claim) {
+  /**
+   * Commits a claim, stores it in the backup, and lets the brokers upload.
+   *
+   * @param isFirst whether the claim begins a backup in an empty location
+   */
+  Async<Unit> advance(ClusterImage image, BackupClaim claim, boolean isFirst) {
     Bucket bucket = services.own();
     List<NodeId> hosts = NodeRoles.replicaHosts(image).stream().filter(image::isLive).toList();
     var request = new BackupRequest.Authorize(claim.token(), claim.firstSeries());
     long timeoutMs = services.settings().requestTimeoutMs() + BackupServices.PEER_TIMEOUT_MS;
     return commit(image.backup().claim().map(BackupClaim::token), claim)
-        .then(_ -> services.work(Workers.Lane.CONTROL, () -> store(bucket, claim)))
+        .then(_ -> services.work(Workers.Lane.CONTROL, () -> store(bucket, claim, isFirst)))
+        .accept(_ -> hasStoredClaim = true)
         .then(_ ->
             Async.all(
                 hosts,
@@ -161,7 +173,10 @@ final class Claims {
                         .accept(it -> BackupServices.require(it.problem()))));
   }
 
-  private static Unit store(Bucket bucket, BackupClaim claim) {
+  private static Unit store(Bucket bucket, BackupClaim claim, boolean isFirst) {
+    if (isFirst) {
+      bucket.create();
+    }
     bucket.put(Keys.ofClaim(claim.sequence(), claim.token()), Content.EMPTY);
     return Unit.UNIT;
   }

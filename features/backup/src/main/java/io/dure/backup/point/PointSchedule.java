@@ -100,12 +100,9 @@ public final class PointSchedule {
     services.home().execute(this::onTick);
   }
 
-  /** Records damage that a reader has found. Release 0.2.0 names only the series. */
+  /** Records damage that a reader has found. */
   public Async<Unit> onDamage(BackupRequest.Damaged damaged) {
-    if (damaged.from() >= damaged.end()) {
-      replace(damaged.partition(), damaged.series());
-      return Async.DONE;
-    }
+
     return maintenance.report(
         new Gap(damaged.partition(), damaged.series(), damaged.from(), damaged.end()));
   }
@@ -188,7 +185,8 @@ public final class PointSchedule {
           boolean isErased = known.isPresent() && listing.points().isEmpty();
           return claims
               .next(image, listing.claim(), full || isErased, takeOver)
-              .then(claim -> claims.advance(image, claim).map(_ -> claim))
+              .then(
+                  claim -> claims.advance(image, claim, listing.claim().isEmpty()).map(_ -> claim))
               .then(claim -> {
                 wanted =
                     new CreateRestorePoint(wanted.full() && !full, wanted.takeOver() && !takeOver);

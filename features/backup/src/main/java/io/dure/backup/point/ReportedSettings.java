@@ -6,7 +6,6 @@ import io.dure.base.NodeId;
 import io.dure.config.BackupKeys;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
 import io.dure.rpc.BackupRequest.DescribeSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,9 +30,8 @@ final class ReportedSettings {
     ClusterImage image = services.image();
     for (BrokerImage broker : image.brokers()) {
       NodeId node = broker.node();
-      if (image.isLive(node)
-          && FeatureLevel.RELEASE_0_3.isSupportedBy(broker)
-          && requested.add(node)) {
+      if (image.isLive(node) && requested.add(node)) {
+
         services
             .request(node, new DescribeSettings())
             .accept(it -> reported.put(node, it))

@@ -37,6 +37,10 @@ public class BackupException extends StepException {
     return new BackupException(Kind.PERMANENT, message);
   }
 
+  public static BackupException disappeared(String backupUrl) {
+    return permanent("The backup in %s has disappeared. Mount or restore it.".formatted(backupUrl));
+  }
+
   public static BackupException missing(String url) {
     return new BackupException(Kind.DAMAGE, "The object " + url + " is missing.");
   }

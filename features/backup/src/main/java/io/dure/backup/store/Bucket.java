@@ -10,6 +10,12 @@ public interface Bucket extends BucketReader {
     Bucket open(String url);
   }
 
+  /**
+   * Prepares the location for its first object. Without this, a directory that is not mounted
+   * rejects every upload.
+   */
+  default void create() {}
+
   /** Stores an object atomically and durably. */
   void put(String key, Content content);
 

@@ -37,11 +37,20 @@ record DirectoryBucket(String directory) implements Bucket {
   }
 
   @Override
-  public void put(String key, Content content) {
+  public void create() {
     var ownerOnly = PosixFilePermissions.fromString("rwx------");
     try {
-      Path root = create(Path.of(directory), PosixFilePermissions.asFileAttribute(ownerOnly));
-      Path incomplete = create(root.resolve(INCOMPLETE));
+      createDurably(Path.of(directory), PosixFilePermissions.asFileAttribute(ownerOnly));
+    } catch (IOException | InvalidPathException e) {
+      throw failed("write", "", e);
+    }
+  }
+
+  @Override
+  public void put(String key, Content content) {
+    try {
+      Path root = Path.of(directory);
+      Path incomplete = createBelow(root, root.resolve(INCOMPLETE));
       Path temporary = Files.createFile(incomplete.resolve(UUID.randomUUID().toString()));
       try (var file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         // Removes what a crash has left behind, by the clock of the file system.
@@ -53,6 +62,10 @@ record DirectoryBucket(String directory) implements Bucket {
       } finally {
         Files.deleteIfExists(temporary);
       }
+    } catch (NoSuchFileException e) {
+      throw Files.exists(Path.of(directory))
+          ? failed("write", key, e)
+          : BackupException.disappeared(urlOf(""));
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
       throw failed("write", key, e);
     }
@@ -64,7 +77,7 @@ record DirectoryBucket(String directory) implements Bucket {
     for (int attempt = 0; ; attempt++) {
       try {
         Path lastChanged = attempt == 0 && Files.isDirectory(parent) ? parent : root;
-        Files.createDirectories(parent);
+        createBelow(root, parent);
         Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
         for (Path it = parent; it != null && it.startsWith(lastChanged); it = it.getParent()) {
           flush(it);
@@ -78,14 +91,26 @@ record DirectoryBucket(String directory) implements Bucket {
     }
   }
 
-  private static Path create(Path path, FileAttribute<?>... attributes) throws IOException {
+  /** Creates the missing directories of a path, but never the root. */
+  private static Path createBelow(Path root, Path path) throws IOException {
+    if (!path.equals(root) && !Files.isDirectory(path)) {
+      createBelow(root, Objects.requireNonNull(path.getParent()));
+      try {
+        Files.createDirectory(path);
+      } catch (FileAlreadyExistsException _) {
+        // Another upload has created it. If it is a file, the next step fails.
+      }
+    }
+    return path;
+  }
+
+  private static void createDurably(Path path, FileAttribute<?>... attributes) throws IOException {
     Path parent = path.getParent();
     if (parent != null && !Files.isDirectory(path)) {
-      create(parent);
+      createDurably(parent);
       Files.createDirectories(path, attributes);
       flush(parent);
     }
-    return path;
   }
 
   private static void flush(Path path) throws IOException {

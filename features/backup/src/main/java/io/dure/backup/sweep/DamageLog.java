@@ -136,8 +136,9 @@ final class DamageLog {
   /** Replaces the findings that touch these offsets, and stores their markers. */
   private Async<List<Finding>> confirm(Gap suspected) {
     Gap all = findings.keySet().stream().filter(suspected::overlaps).reduce(suspected, Gap::hull);
-    return check
-        .run(all)
+    return requireBackup()
+        .then(_ -> check.run(all))
+        .then(results -> requireBackup().map(_ -> results))
         .then(results -> {
           List<Finding> found = results.stream().flatMap(it -> current(it).stream()).toList();
           found.stream()
@@ -157,6 +158,12 @@ final class DamageLog {
           }
           return Async.each(found, 1, it -> mark(new DamageKey(it.gap(), false))).map(_ -> found);
         });
+  }
+
+  /** While the whole backup is absent, a failed read says nothing about its objects. */
+  private Async<Keys.ClaimKey> requireBackup() {
+    Bucket bucket = services.own();
+    return services.work(Workers.Lane.CONTROL, () -> Keys.requireClaim(bucket));
   }
 
   private Async<Unit> mark(DamageKey marker) {

@@ -12,7 +12,6 @@ import io.dure.backup.read.Piece;
 import io.dure.backup.read.Series;
 import io.dure.backup.read.SeriesCursor;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers;
 import io.dure.base.Identity;
 import io.dure.base.NodeId;
@@ -330,17 +329,9 @@ public final class Offloader {
         .map(_ -> verified[0]);
   }
 
-  /** Uploads continue until the next claim, also to the mount point of an unmounted directory. */
+  /** Uploads continue until the next claim, also to a bucket that has been emptied. */
   private static ChunkFooter lastFooterIfClaimed(Series series) {
-    requireClaim(series.home().bucket());
+    Keys.requireClaim(series.home().bucket());
     return new SeriesCursor(series).open(series.last().end() - 1).footer();
-  }
-
-  /** Blocks. */
-  static void requireClaim(BucketReader bucket) {
-    if (Keys.newestClaim(bucket).isEmpty()) {
-      throw BackupException.permanent(
-          "The backup in %s has disappeared. Mount or restore it.".formatted(bucket.urlOf("")));
-    }
   }
 }

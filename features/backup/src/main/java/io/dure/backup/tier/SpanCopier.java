@@ -1,6 +1,7 @@
 package io.dure.backup.tier;
 
 import io.dure.backup.core.RangeRules;
+import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.host.Failures;
 import io.dure.backup.read.Downloads;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Copies the remote records that are not known to be in the cluster's own backup, after a change of
@@ -202,16 +202,12 @@ public final class SpanCopier {
           });
     }
 
-    /** Writes to the mount point of an unmounted directory succeed, but it has no claim. */
+    /** Writes to a bucket that has been emptied succeed, but it has no claim. */
     private Async<Unit> commit(Span verified) {
       Bucket bucket = services.own();
-      Supplier<Unit> check =
-          () -> {
-            Offloader.requireClaim(bucket);
-            return Unit.UNIT;
-          };
+
       return services
-          .work(Workers.Lane.UPLOAD, check)
+          .work(Workers.Lane.UPLOAD, () -> Keys.requireClaim(bucket))
           .then(_ ->
               RangeRules.complete(range(), verified, ownUrl)
                   .map(it -> services.setRange(id, epoch, it, Optional.empty()))

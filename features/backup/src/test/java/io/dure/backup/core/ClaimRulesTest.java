@@ -17,7 +17,7 @@ class ClaimRulesTest {
   private long tokens;
   private Set<String> addresses = Set.of("a:1");
   private long wallMs;
-  private boolean hasLostSpans;
+  private boolean hasDisappeared;
   private boolean takesOver;
   private final BackupClaim first = confirmed(claim(Optional.empty(), Optional.empty(), 1));
 
@@ -31,7 +31,7 @@ class ClaimRulesTest {
             addresses,
             wallMs,
             INTERVAL_MS,
-            hasLostSpans,
+            hasDisappeared,
             false,
             takesOver,
             true));
@@ -107,11 +107,11 @@ class ClaimRulesTest {
   }
 
   @Test
-  void emptyLocationIsClaimedOnlyIfNoRemoteRecordsAreLost() {
+  void emptyLocationIsClaimedOnlyIfNoBackupHasDisappeared() {
     assertThat(claim(Optional.of(first), Optional.empty(), 1).firstSeries())
         .isGreaterThan(first.firstSeries());
 
-    hasLostSpans = true;
+    hasDisappeared = true;
     assertThat(decide(Optional.of(first), Optional.empty(), 1)).isEqualTo(Stop.DISAPPEARED);
   }
 

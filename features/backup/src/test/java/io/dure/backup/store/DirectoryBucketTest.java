@@ -17,7 +17,21 @@ class DirectoryBucketTest extends BucketContract {
 
   @Override
   protected Bucket open(String prefix) {
+    Bucket bucket = withoutCreating(prefix);
+    bucket.create();
+    return bucket;
+  }
+
+  private Bucket withoutCreating(String prefix) {
     return new Stores(TestSettings.DISABLED).open("file://" + directory + "/" + prefix);
+  }
+
+  @Test
+  void putLeavesAnEmptyMountPointEmpty() {
+    assertThat(failureOf(() -> withoutCreating("cluster").put("log/t/1", text("x"))))
+        .hasMessageContaining("has disappeared")
+        .matches(it -> it.isPermanent() && !it.isDamage());
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test
@@ -84,18 +98,19 @@ class DirectoryBucketTest extends BucketContract {
   void fileInThePathFailsEveryRequestPermanently() throws IOException {
     Files.createFile(directory.resolve("file"));
 
-    assertAllFail(open("file"), "is not a directory");
-    assertAllFail(open("file/cluster"), "is not a directory");
+    assertAllFail(withoutCreating("file"), "is not a directory");
+    assertAllFail(withoutCreating("file/cluster"), "is not a directory");
   }
 
   @Test
   void invalidPathFailsEveryRequestPermanently() {
-    assertAllFail(open("a\0b"), "is invalid");
+    assertAllFail(withoutCreating("a\0b"), "is invalid");
   }
 
   private static void assertAllFail(Bucket bucket, String cause) {
     for (Runnable request :
         List.<Runnable>of(
+            bucket::create,
             () -> bucket.put("a/b", text("x")),
             () -> bucket.get("a/b", 0, 1),
             () -> bucket.listAll("a/"),

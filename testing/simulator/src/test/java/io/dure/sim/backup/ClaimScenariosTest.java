@@ -137,7 +137,9 @@ class ClaimScenariosTest {
     original.admin.awaitServing();
     original.point();
     copy.cluster.runForMs(original.cluster.scheduler().nowMs());
-    copy.start();
+    copy.cluster.startAll();
+    copy.admin.awaitServing();
+    copy.awaitPoint(copy.requestPoint(false, true));
     for (int i = 0; i < 20; i++) {
       copy.point();
     }

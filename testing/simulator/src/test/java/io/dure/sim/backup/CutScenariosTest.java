@@ -188,10 +188,12 @@ class CutScenariosTest {
     site.pause((_, request) -> request instanceof BackupRequest.Authorize);
     long requestedMs = site.requestPoint();
     site.awaitPause();
+    Map<String, byte[]> objects = Map.copyOf(site.store.objects().objects);
     site.store.objects().objects.keySet().removeIf(it -> it.contains(Keys.CLAIMS));
     site.step();
     site.cluster.runForMs(1_000);
     assertThat(site.hasPoint(requestedMs)).isFalse();
+    site.store.objects().objects.putAll(objects);
 
     site.resume();
     site.awaitPoint(requestedMs);
