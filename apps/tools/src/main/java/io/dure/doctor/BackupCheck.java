@@ -60,6 +60,10 @@ public final class BackupCheck {
         .health()
         .ifPresent(health -> {
           found.addAll(damage(health));
+          if (health.missingPoints() > 0) {
+            String count = String.valueOf(health.missingPoints());
+            found.add(Finding.of(Code.BACKUP_POINTS_MISSING, Severity.MEDIUM, "count", count));
+          }
           purge(health, status.nowMs()).ifPresent(found::add);
           health.otherLocations().forEach(it -> found.add(needs(it)));
         });

@@ -400,6 +400,10 @@ final class EnglishFindings {
           new FindingText(
               "Tiered records of {count} {count:partition|partitions} are still read from {url}.",
               "Keep that location until the cluster has copied them. " + SEE_BACKUP);
+      case BACKUP_POINTS_MISSING ->
+          new FindingText(
+              "{count} restore {count:point has|points have} disappeared from the backup.",
+              "Check the store's lifecycle rules. " + SEE_BACKUP);
       case BACKUP_NO_POINT -> new FindingText("No restore point is known yet.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("The newest restore point is {time} old.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING ->

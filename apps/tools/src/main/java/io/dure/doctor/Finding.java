@@ -97,6 +97,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_CHECK_UNSUPPORTED,
     BACKUP_PURGE_PENDING,
     BACKUP_NEEDS_LOCATION,
+    BACKUP_POINTS_MISSING,
     BACKUP_NO_POINT,
     BACKUP_OLD,
     BACKUP_EXPIRY_FAILING,

@@ -180,4 +180,14 @@ class BackupCheckTest {
     assertThat(findings(disabled().restoring(Phase.FINISHED, Optional.empty()))).isEmpty();
     assertThat(findings(disabled().restoring(Phase.CANCELED, Optional.empty()))).isEmpty();
   }
+
+  @Test
+  void missingPointsAreReported() {
+    SampleBackup sample = new SampleBackup().withPoint(5_000);
+    sample.missingPoints = 3;
+
+    assertThat(BackupCheck.of(sample.reported().orElseThrow()))
+        .map(Finding::code)
+        .containsExactly(Finding.Code.BACKUP_POINTS_MISSING);
+  }
 }

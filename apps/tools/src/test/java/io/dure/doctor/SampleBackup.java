@@ -22,6 +22,7 @@ public final class SampleBackup {
   public List<BackupHealth.Location> otherLocations = List.of();
   public List<TopicId> pendingPurges = List.of();
   public long purgeAgeMs;
+  public int missingPoints;
   public boolean isEarlierRelease;
   private final List<BackupHealth.Damage> damage = new ArrayList<>();
   private Optional<String> url = Optional.of("s3://bucket/id");
@@ -63,7 +64,8 @@ public final class SampleBackup {
         List.copyOf(damage),
         otherLocations,
         pendingPurges,
-        pendingPurges.stream().findAny().map(_ -> NOW_MS - purgeAgeMs));
+        pendingPurges.stream().findAny().map(_ -> NOW_MS - purgeAgeMs),
+        missingPoints);
   }
 
   public SampleBackup restoring(BackupStatus.Phase phase, Optional<BackupStatus.Problem> failure) {

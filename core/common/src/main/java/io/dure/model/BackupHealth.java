@@ -1,6 +1,7 @@
 package io.dure.model;
 
 import io.dure.base.TopicId;
+import io.dure.codec.Tag;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,6 +18,8 @@ import java.util.function.Predicate;
  * @param otherLocations the other backups from which tiered records are still read
  * @param pendingPurges the IDs of the first purged topics that still have objects
  * @param purgeSinceMs the time since which this controller has seen one of these purges pending
+ * @param missingPoints the number of restore points that have disappeared before the cluster
+ *     deleted them
  */
 public record BackupHealth(
     Optional<Long> checkedMs,
@@ -26,7 +29,8 @@ public record BackupHealth(
     List<Damage> damage,
     List<Location> otherLocations,
     List<TopicId> pendingPurges,
-    Optional<Long> purgeSinceMs) {
+    Optional<Long> purgeSinceMs,
+    @Tag(0) int missingPoints) {
 
   /**
    * Offsets whose objects are missing or damaged.
@@ -73,6 +77,7 @@ public record BackupHealth(
         damage.stream().filter(it -> topics.test(it.topic())).toList(),
         otherLocations,
         pendingPurges,
-        purgeSinceMs);
+        purgeSinceMs,
+        missingPoints);
   }
 }

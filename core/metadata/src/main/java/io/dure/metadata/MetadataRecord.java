@@ -81,6 +81,9 @@ public sealed interface MetadataRecord {
       case RestoreChanged r
           when r.restore().options().needsTags() || !r.restore().gaps().isEmpty() ->
           FeatureLevel.RELEASE_0_3;
+      case BackupClaimed r
+          when r.claim().history().flatMap(BackupClaim.History::points).isPresent() ->
+          FeatureLevel.RELEASE_0_4;
       case BackupClaimed r when r.claim().history().isPresent() -> FeatureLevel.RELEASE_0_3;
       case TopicRestoredFromBackup r when !r.topic().ends().isEmpty() -> FeatureLevel.RELEASE_0_3;
       case OfBackup _ -> FeatureLevel.RELEASE_0_2;

@@ -102,7 +102,7 @@ class JsonOutputIT {
         {'ageMs':0,'checkAgeMs':0,'controller':'n1','nowMs':0,'requestedMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
          'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s,
          'settingNotices':[],'health':{'checkedMs':0,'checkProblem':null,'damagedRanges':0,'unreadableRanges':0,
-          'damage':[],'otherLocations':[],'pendingPurges':[],'purgeSinceMs':null}}
+          'damage':[],'otherLocations':[],'pendingPurges':[],'purgeSinceMs':null,'missingPoints':0}}
         """
             .formatted(point, restore));
   }

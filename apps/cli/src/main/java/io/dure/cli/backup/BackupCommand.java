@@ -92,7 +92,10 @@ public final class BackupCommand {
     @Option(names = "--full", description = "Upload all records again, to replace damaged objects.")
     boolean full;
 
-    @Option(names = "--take-over", description = "Claim the backup from a copy of this cluster.")
+    @Option(
+        names = "--take-over",
+        description =
+            "Claim the backup from a copy of this cluster, or continue without lost points.")
     boolean takeOver;
 
     private Optional<CreateRestorePoint.Response> request = Optional.empty();

@@ -9,6 +9,7 @@ import io.dure.doctor.BackupCheck;
 import io.dure.model.BackupHealth;
 import io.dure.model.BackupHealth.Damage;
 import io.dure.model.BackupStatus;
+import io.dure.text.ProgramName;
 import java.util.function.BiConsumer;
 
 /**
@@ -30,6 +31,12 @@ record HealthLines(BiConsumer<String, String> show) {
             .orElse("unknown; this controller has not completed a check yet"));
     health.checkProblem().ifPresent(it -> show.accept("check failing", it.text()));
     printDamage(health);
+    if (health.missingPoints() > 0) {
+      show.accept(
+          "missing points",
+          "%d disappeared before the cluster deleted them. Put them back, or accept the loss with: %s backup create --take-over"
+              .formatted(health.missingPoints(), ProgramName.DURE));
+    }
     printLocations(health);
     if (!health.pendingPurges().isEmpty()) {
       show.accept(

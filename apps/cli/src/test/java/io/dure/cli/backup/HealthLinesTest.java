@@ -73,4 +73,12 @@ class HealthLinesTest {
         .asString()
         .contains("pending purges", TopicId.METADATA.toString());
   }
+
+  @Test
+  void missingPointsAreShownWithTheirRemedy() {
+    backup.missingPoints = 3;
+
+    assertThat(lines())
+        .anyMatch(it -> it.startsWith("missing points: 3") && it.endsWith("--take-over"));
+  }
 }

@@ -151,7 +151,9 @@ class DeletedTopicRequestsTest {
   @ValueSource(booleans = {true, false})
   void onlyAnAdministratorLearnsTheEarlierLocations(boolean isAdministrator) {
     List<String> urls = List.of("file:///backup/" + cluster.image().clusterIdText(), "file:///old");
-    var history = Optional.of(new BackupClaim.History(List.of(), 1, urls, Optional.empty()));
+    var history =
+        Optional.of(
+            new BackupClaim.History(List.of(), 1, urls, Optional.empty(), Optional.empty()));
     var claim =
         new BackupClaim(1, new UUID(1, 1), List.of(), ChunkSeries.NONE, Set.of(), 0, history);
     var span =

@@ -33,10 +33,16 @@ public record BackupClaim(
    * @param storedSequence the highest claim that is known to have reached a store
    * @param urls the most recent locations of the backup, the newest first
    * @param retentionMs the longest startup value of {@code backup.retention.ms} among the nodes
+   * @param points those in the newest location; empty before {@code dure.version} 3
    */
   public record History(
-      List<Term> terms, long storedSequence, List<String> urls, Optional<Long> retentionMs) {
-    public static final History NONE = new History(List.of(), 0, List.of(), Optional.empty());
+      List<Term> terms,
+      long storedSequence,
+      List<String> urls,
+      Optional<Long> retentionMs,
+      @Tag(0) Optional<PointCount> points) {
+    public static final History NONE =
+        new History(List.of(), 0, List.of(), Optional.empty(), Optional.empty());
   }
 
   /**

@@ -4,6 +4,7 @@ import io.dure.base.Check;
 import io.dure.metadata.backup.BackupClaim;
 import io.dure.metadata.backup.BackupClaim.History;
 import io.dure.metadata.backup.BackupClaim.Term;
+import io.dure.metadata.backup.PointCount;
 import io.dure.model.ChunkSeries;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -156,8 +157,10 @@ public final class ClaimRules {
    * Returns a claim again, once it has reached the store.
    *
    * @param retentionMs the longest startup value of {@code backup.retention.ms}, if it is known
+   * @param points empty if the metadata cannot store them yet
    */
-  public static BackupClaim confirmed(BackupClaim claim, String url, Optional<Long> retentionMs) {
+  public static BackupClaim confirmed(
+      BackupClaim claim, String url, Optional<Long> retentionMs, Optional<PointCount> points) {
     return new BackupClaim(
         claim.sequence(),
         claim.token(),
@@ -175,7 +178,8 @@ public final class ClaimRules {
                         .distinct()
                         .limit(MAX_URLS)
                         .toList(),
-                    retentionMs.or(it::retentionMs))));
+                    retentionMs.or(it::retentionMs),
+                    points)));
   }
 
   private static History history(Readings in, long sequence, long stored) {
@@ -187,6 +191,10 @@ public final class ClaimRules {
             .limit(MAX_TERMS)
             .toList();
     return new History(
-        terms, Math.max(before.storedSequence(), stored), before.urls(), before.retentionMs());
+        terms,
+        Math.max(before.storedSequence(), stored),
+        before.urls(),
+        before.retentionMs(),
+        before.points().filter(_ -> !in.takesOver()));
   }
 }

@@ -18,6 +18,7 @@ import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupChange;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.PointCount;
 import io.dure.metadata.backup.RemoteRange;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
@@ -49,6 +50,9 @@ final class Claims {
   /** Before {@code dure.version} 2, only this shows that the location has had a claim. */
   private boolean hasStoredClaim;
 
+  /** Empty until this controller has counted the points. */
+  private Optional<PointCount> counted = Optional.empty();
+
   Claims(BackupServices services) {
     this.services = services;
     this.settings = new ReportedSettings(services);
@@ -58,6 +62,17 @@ final class Claims {
   /** Returns the age at which points expire, or empty if it is unknown and none may expire. */
   Optional<Long> retentionMs() {
     return SettingRules.retentionMs(settings.readings());
+  }
+
+  /** Returns the last count of the points in the cluster's current location. */
+  PointCount points() {
+    BackupClaim.History history = services.image().backup().history();
+    boolean isSameLocation = history.urls().stream().findFirst().equals(services.ownUrl());
+    return counted.or(() -> history.points().filter(_ -> isSameLocation)).orElse(PointCount.NONE);
+  }
+
+  void onPointStored(long timeMs) {
+    counted = Optional.of(points().plus(timeMs));
   }
 
   /** Returns a sentence for each setting that differs between the nodes. */
@@ -74,6 +89,7 @@ final class Claims {
   Async<BackupClaim> next(
       ClusterImage image, Optional<Keys.ClaimKey> newest, boolean restarts, boolean takesOver) {
     settings.refresh();
+    counted = counted.filter(_ -> !takesOver);
     Set<String> addresses = new TreeSet<>();
     image.brokers().forEach(it -> addresses.add(it.endpoint().toString()));
     Async<Optional<String>> lostLocation =
@@ -184,12 +200,17 @@ final class Claims {
   /**
    * Commits the claim again. This broker's image then has everything that was committed before the
    * call, and no other controller has begun a point.
+   *
+   * @param listed the times of the points in the backup
    */
-  Async<Unit> confirm(BackupClaim claim) {
+  Async<Unit> confirm(BackupClaim claim, List<Long> listed) {
+    counted = Optional.of(points().after(listed, services.wallMs(), retentionMs()));
+    Optional<PointCount> stored =
+        counted.filter(_ -> FeatureLevel.RELEASE_0_4.isReached(services.image()));
     Optional<Long> retentionMs = SettingRules.longestStartupMs(settings.readings());
     return commit(
         Optional.of(claim.token()),
-        ClaimRules.confirmed(claim, services.ownUrl().orElseThrow(), retentionMs));
+        ClaimRules.confirmed(claim, services.ownUrl().orElseThrow(), retentionMs, stored));
   }
 
   private Async<Unit> commit(Optional<UUID> expected, BackupClaim claim) {

@@ -145,7 +145,10 @@ public final class PointSchedule {
               scheduleAt(startedMs + services.settings().intervalMs(), wallMs);
               maintenance.onPoint(
                   new Maintenance.State(
-                      points.orElseThrow(), newest.orElseThrow(), claims.retentionMs()),
+                      points.orElseThrow(),
+                      newest.orElseThrow(),
+                      claims.retentionMs(),
+                      claims.points().fromMs()),
                   this::forgetPointsBefore);
             },
             e -> scheduleAt(services.nowMs() + failures.add(e, wallMs), wallMs));
@@ -226,7 +229,7 @@ public final class PointSchedule {
     long oldestMs = listing.points().stream().findFirst().orElse(timeMs);
     return current
         .take(before, claim.token())
-        .then(_ -> claims.confirm(claim))
+        .then(_ -> claims.confirm(claim, listing.points()))
         .map(_ -> services.image())
         .then(after ->
             current
@@ -240,6 +243,7 @@ public final class PointSchedule {
         })
         .accept(point -> {
           newest = Optional.of(point);
+          claims.onPointStored(timeMs);
           points =
               Optional.of(Stream.concat(listing.points().stream(), Stream.of(timeMs)).toList());
         });
@@ -277,6 +281,6 @@ public final class PointSchedule {
         maintenance.deletionProblem(),
         restore,
         services.ownUrl().map(_ -> claims.notices()).orElse(List.of()),
-        services.ownUrl().map(maintenance::health));
+        services.ownUrl().map(it -> maintenance.health(it, claims.points().missing())));
   }
 }

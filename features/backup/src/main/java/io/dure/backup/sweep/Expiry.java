@@ -35,7 +35,12 @@ final class Expiry {
     this.points = state.points();
     Optional<Long> wallMs =
         Optional.of(services.wallMs()).filter(_ -> services.clock().wallIsPlausible());
-    this.expired = ExpiryRules.expired(points, wallMs, state.retentionMs());
+    this.expired =
+        (int)
+            points.stream()
+                .limit(ExpiryRules.expired(points, wallMs, state.retentionMs()))
+                .filter(ms -> ms < state.keptFromMs())
+                .count();
   }
 
   /** Returns the time of the oldest point that has not been deleted. */

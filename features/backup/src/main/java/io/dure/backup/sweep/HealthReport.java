@@ -31,7 +31,8 @@ final class HealthReport {
       Optional<BackupStatus.Problem> problem,
       List<Finding> findings,
       Set<TopicId> unfinishedPurges,
-      Optional<Long> purgeSinceMs) {
+      Optional<Long> purgeSinceMs,
+      int missingPoints) {
     return new BackupHealth(
         checkedMs,
         problem,
@@ -51,7 +52,8 @@ final class HealthReport {
             .distinct()
             .limit(MAX_LISTED)
             .toList(),
-        purgeSinceMs);
+        purgeSinceMs,
+        missingPoints);
   }
 
   private static BackupHealth.Damage damageOf(ClusterImage image, Finding finding) {

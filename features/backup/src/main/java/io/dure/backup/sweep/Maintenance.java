@@ -54,8 +54,10 @@ public final class Maintenance {
    *
    * @param points the times of all points, as listed before the newest was stored, and its own
    * @param retentionMs empty if it is not known yet
+   * @param keptFromMs no point from this time on expires, whatever its age
    */
-  public record State(List<Long> points, RestorePoint newest, Optional<Long> retentionMs) {}
+  public record State(
+      List<Long> points, RestorePoint newest, Optional<Long> retentionMs, long keptFromMs) {}
 
   /**
    * One pending purge stands for all, so that a series of quick purges is not taken for a slow one.
@@ -276,7 +278,7 @@ public final class Maintenance {
     return deletionFailures.problem();
   }
 
-  public BackupHealth health(String ownUrl) {
+  public BackupHealth health(String ownUrl, int missingPoints) {
     return HealthReport.of(
         services.image(),
         ownUrl,
@@ -284,7 +286,8 @@ public final class Maintenance {
         checkFailures.problem(),
         damage.findings(),
         unfinishedPurges,
-        watchedPurge.map(WatchedPurge::sinceMs));
+        watchedPurge.map(WatchedPurge::sinceMs),
+        missingPoints);
   }
 
   public void close() {

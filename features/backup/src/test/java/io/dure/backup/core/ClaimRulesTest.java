@@ -50,7 +50,7 @@ class ClaimRulesTest {
   }
 
   private static BackupClaim confirmed(BackupClaim claim) {
-    return ClaimRules.confirmed(claim, "file:///backup", Optional.empty());
+    return ClaimRules.confirmed(claim, "file:///backup", Optional.empty(), Optional.empty());
   }
 
   private BackupClaim afterPoints(BackupClaim from, int points, long term) {
@@ -128,7 +128,9 @@ class ClaimRulesTest {
   void historyIsBounded() {
     BackupClaim own = first;
     for (int term = 2; term < 200; term++) {
-      own = ClaimRules.confirmed(afterPoints(own, 1, term), "file:///" + term, Optional.empty());
+      own =
+          ClaimRules.confirmed(
+              afterPoints(own, 1, term), "file:///" + term, Optional.empty(), Optional.empty());
     }
 
     assertThat(own.earlier()).hasSize(16);

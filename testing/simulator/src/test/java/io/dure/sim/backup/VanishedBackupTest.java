@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.Keys;
 import io.dure.config.BackupKeys;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupRequest;
@@ -51,5 +52,47 @@ class VanishedBackupTest extends SweepScenario {
 
     assertThat(damage()).isEmpty();
     assertThat(objects()).isEmpty();
+  }
+
+  private String urlOf(StoredPoint point) {
+    return site.url() + "/" + Keys.POINTS + point.point().name();
+  }
+
+  @Test
+  void nextControllerReportsAMissingPointUntilItIsBack() {
+    String url = urlOf(site.point());
+    site.point();
+    byte[] point = objects().remove(url);
+
+    restart();
+    site.point();
+    assertThat(health().missingPoints()).isEqualTo(1);
+
+    objects().put(url, point);
+    site.point();
+    assertThat(health().missingPoints()).isZero();
+  }
+
+  @Test
+  void takeOverAcceptsTheLossOfPoints() {
+    objects().remove(urlOf(site.point()));
+    site.point();
+    assertThat(health().missingPoints()).isEqualTo(1);
+
+    site.awaitPoint(site.requestPoint(false, true));
+
+    assertThat(health().missingPoints()).isZero();
+  }
+
+  @Test
+  void pointsThatAreDueAreNotMissingEvenIfTheRetentionIsRaised() {
+    objects().remove(urlOf(site.point()));
+    expirePoints();
+    assertThat(site.points()).hasSize(1);
+
+    restart();
+    site.point();
+
+    assertThat(health().missingPoints()).isZero();
   }
 }
