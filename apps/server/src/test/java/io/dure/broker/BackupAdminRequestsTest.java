@@ -66,6 +66,7 @@ class BackupAdminRequestsTest {
             List.of(),
             Optional.empty(),
             List.of(),
+            List.of(),
             List.of())
         .write(fixture.buckets.open(url));
   }

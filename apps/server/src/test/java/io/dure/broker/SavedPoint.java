@@ -61,7 +61,18 @@ final class SavedPoint {
     var records = metadata.stream().map(it -> ByteBuffer.wrap(MetadataCodec.encode(it))).toList();
     var source = new BackupChange.Source("old", 0, false);
     new RestorePoint(
-            source, 0, -1, 1, 0, topics, Map.of(), records, Optional.empty(), List.of(), List.of())
+            source,
+            0,
+            -1,
+            1,
+            0,
+            topics,
+            Map.of(),
+            records,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            List.of())
         .write(bucket);
   }
 

@@ -55,6 +55,13 @@ public final class BackupCheck {
         .ifPresent(age -> found.add(Finding.of(Code.BACKUP_OLD, Severity.MEDIUM, "time", age)));
     failure(Code.BACKUP_FAILING, status.problem(), status).ifPresent(found::add);
     failure(Code.BACKUP_EXPIRY_FAILING, status.expiryProblem(), status).ifPresent(found::add);
+    status
+        .newest()
+        .map(BackupStatus.Point::unavailableTopics)
+        .filter(count -> count > 0)
+        .map(count ->
+            Finding.of(Code.BACKUP_OMITS_TOPICS, Severity.MEDIUM, "count", count.toString()))
+        .ifPresent(found::add);
     check(status).ifPresent(found::add);
     status
         .health()

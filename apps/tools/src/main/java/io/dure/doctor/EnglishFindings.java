@@ -404,6 +404,10 @@ final class EnglishFindings {
           new FindingText(
               "{count} restore {count:point has|points have} disappeared from the backup.",
               "Check the store's lifecycle rules. " + SEE_BACKUP);
+      case BACKUP_OMITS_TOPICS ->
+          new FindingText(
+              "The newest restore point omits {count} unavailable {count:topic|topics}.",
+              SEE_BACKUP);
       case BACKUP_NO_POINT -> new FindingText("No restore point is known yet.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("The newest restore point is {time} old.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING ->

@@ -98,6 +98,7 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     BACKUP_PURGE_PENDING,
     BACKUP_NEEDS_LOCATION,
     BACKUP_POINTS_MISSING,
+    BACKUP_OMITS_TOPICS,
     BACKUP_NO_POINT,
     BACKUP_OLD,
     BACKUP_EXPIRY_FAILING,

@@ -343,6 +343,8 @@ final class KoreanFindings {
               "클러스터가 복사를 마칠 때까지 해당 위치를 유지하세요. " + SEE_BACKUP);
       case BACKUP_POINTS_MISSING ->
           new FindingText("복원 지점 {count}개가 백업에서 사라졌습니다.", "저장소의 수명 주기 규칙을 확인하세요. " + SEE_BACKUP);
+      case BACKUP_OMITS_TOPICS ->
+          new FindingText("최신 복원 지점에 사용할 수 없는 토픽 {count}개가 빠져 있습니다.", SEE_BACKUP);
       case BACKUP_NO_POINT -> new FindingText("아직 확인된 복원 지점이 없습니다.", SEE_BACKUP);
       case BACKUP_OLD -> new FindingText("최신 복원 지점이 {time} 전의 것입니다.", SEE_BACKUP);
       case BACKUP_EXPIRY_FAILING -> new FindingText("만료되거나 영구 삭제된 데이터가 백업에 남아 있습니다.", "{detail}");

@@ -190,4 +190,14 @@ class BackupCheckTest {
         .map(Finding::code)
         .containsExactly(Finding.Code.BACKUP_POINTS_MISSING);
   }
+
+  @Test
+  void pointThatOmitsAnUnavailableTopicIsReported() {
+    var sample = new SampleBackup();
+    sample.unavailableTopics = 1;
+
+    assertThat(BackupCheck.of(sample.withPoint(5_000).reported().orElseThrow()))
+        .map(Finding::code)
+        .containsExactly(Finding.Code.BACKUP_OMITS_TOPICS);
+  }
 }

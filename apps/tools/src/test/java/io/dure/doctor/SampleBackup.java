@@ -23,6 +23,7 @@ public final class SampleBackup {
   public List<TopicId> pendingPurges = List.of();
   public long purgeAgeMs;
   public int missingPoints;
+  public int unavailableTopics;
   public boolean isEarlierRelease;
   private final List<BackupHealth.Damage> damage = new ArrayList<>();
   private Optional<String> url = Optional.of("s3://bucket/id");
@@ -42,7 +43,10 @@ public final class SampleBackup {
 
   /** Adds a point, and a check of the objects that is as old. */
   public SampleBackup withPoint(long ageMs, String... notices) {
-    newest = Optional.of(new BackupStatus.Point("point", NOW_MS - ageMs, 20, List.of(notices)));
+    newest =
+        Optional.of(
+            new BackupStatus.Point(
+                "point", NOW_MS - ageMs, 20, List.of(notices), unavailableTopics));
     checkAgeMs = Optional.of(ageMs);
     return this;
   }

@@ -63,8 +63,10 @@ public record BackupStatus(
   /**
    * @param holdMs the longest time for which a coordinator held commits
    * @param notices what the point omits
+   * @param unavailableTopics the number of topics that it omits because a partition was unavailable
    */
-  public record Point(String name, long timeMs, long holdMs, List<String> notices) {}
+  public record Point(
+      String name, long timeMs, long holdMs, List<String> notices, @Tag(0) int unavailableTopics) {}
 
   /**
    * @param pendingBytes an estimate of what has yet to be uploaded

@@ -60,7 +60,10 @@ public enum FeatureLevel {
    * chunks that a rewritten one has replaced.
    */
   RELEASE_0_3(Feature.DURE_VERSION, 2, WireError.INVALID_CONFIG, "the features of release 0.3.0"),
-  /** Release 0.3.0 would take a restore point that omits a topic for a complete one. */
+  /**
+   * Release 0.3.0 would expire the last restore point that has an unavailable topic, and drop the
+   * measured sizes of spans and the count of points.
+   */
   RELEASE_0_4(Feature.DURE_VERSION, 3, WireError.INVALID_CONFIG, "the features of release 0.4.0");
 
   private final Feature feature;

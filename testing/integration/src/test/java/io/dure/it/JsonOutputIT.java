@@ -77,7 +77,7 @@ class JsonOutputIT {
 
   @Test
   void backupCommands() throws Exception {
-    String point = "{'name':'P','timeMs':0,'holdMs':0,'notices':[]}";
+    String point = "{'name':'P','timeMs':0,'holdMs':0,'notices':[],'unavailableTopics':0}";
     String ref = "{'url':'U','name':'P'}";
 
     assertJson(backup("create"), point);

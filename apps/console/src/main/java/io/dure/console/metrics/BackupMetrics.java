@@ -31,6 +31,10 @@ final class BackupMetrics {
           page.gauge(
               "dure_backup_point_timestamp_seconds", "Time of that point", it.timeMs() / 1e3);
           page.gauge("dure_backup_hold_seconds", "Time that it held commits", it.holdMs() / 1e3);
+          page.gauge(
+              "dure_backup_unavailable_topics",
+              "Unavailable topics that it omits",
+              it.unavailableTopics());
         });
     status.health().ifPresent(it -> addHealth(page, status, it));
     Optional<BackupStatus.Restore> running =
@@ -60,6 +64,8 @@ final class BackupMetrics {
           "dure_backup_check_timestamp_seconds",
           "Time of that check",
           health.checkedMs().get() / 1e3);
+      page.gauge(
+          "dure_backup_missing_points", "Points that have disappeared", health.missingPoints());
     }
     if (isChecked || health.checkProblem().isPresent()) {
       int failing = health.checkProblem().isPresent() ? 1 : 0;

@@ -18,7 +18,7 @@ public final class CutRules {
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   /**
-   * @param range the offsets in the cut; empty if the topic is deleted
+   * @param range the offsets in the cut; empty if the topic is deleted or unavailable
    * @param previous the partition in the previous point
    * @param previousFloor its floor in that point
    * @param firstSeries the lowest series whose chunks are known to be intact and the cluster's own
@@ -52,7 +52,7 @@ public final class CutRules {
   public static Decision decide(Readings in) {
     BackupFloor floor = in.previousFloor().atLeast(in.firstSeries());
     Decision decision =
-        in.range().map(it -> ofLiveTopic(in, it, floor)).orElseGet(() -> ofDeletedTopic(in, floor));
+        in.range().map(it -> ofLiveTopic(in, it, floor)).orElseGet(() -> ofHiddenTopic(in, floor));
     BackupFloor used =
         switch (decision) {
           case Reuse it -> floorOf(it.offsets()).orElse(floor);
@@ -89,10 +89,10 @@ public final class CutRules {
   }
 
   /**
-   * No point restores a deleted topic, so it needs no leader. It keeps its floor, so that its
-   * series continues if the deletion is undone.
+   * The point does not restore this topic, so it needs no leader. It keeps its floor, so that its
+   * series continues when it returns.
    */
-  private static Decision ofDeletedTopic(Readings in, BackupFloor floor) {
+  private static Decision ofHiddenTopic(Readings in, BackupFloor floor) {
     return new Reuse(
         in.previous()
             .filter(it ->

@@ -44,6 +44,7 @@ import java.util.zip.InflaterInputStream;
  * @param users the records of users, as {@link Secrets} encrypts them
  * @param notices what the point omits
  * @param loans the chunks that the restored topics of this point or an earlier one borrow
+ * @param omissions the topics that were unavailable; empty before {@code dure.version} 3
  */
 public record RestorePoint(
     BackupChange.Source source,
@@ -56,7 +57,8 @@ public record RestorePoint(
     List<ByteBuffer> records,
     Optional<ByteBuffer> users,
     List<String> notices,
-    @Tag(0) List<Loan> loans) {
+    @Tag(0) List<Loan> loans,
+    @Tag(1) List<Omission> omissions) {
   /** Each entry takes several times as much in the metadata, which has a budget. */
   private static final int MAX_ENTRIES = Trailer.MAX_BYTES / 128;
 
@@ -66,7 +68,10 @@ public record RestorePoint(
   public enum Kind {
     USER,
     GROUP_OFFSETS,
-    /** A topic that is deleted or being restored. It is not restored, but keeps its series. */
+    /**
+     * A topic that is deleted, unavailable or being restored. It is not restored, but keeps its
+     * series.
+     */
     HIDDEN
   }
 
@@ -81,6 +86,32 @@ public record RestorePoint(
       int replicationFactor,
       Map<String, String> settings,
       List<PartitionBackup> partitions) {}
+
+  /**
+   * A topic that the point omits, because one of its partitions was unavailable.
+   *
+   * @param lastMs the time of the last point that has the topic, if one is known
+   */
+  public record Omission(TopicId id, String name, Optional<Long> lastMs) {
+    public String text() {
+      return name + lastMs.map(ms -> " (last in point " + Keys.pointName(ms) + ")").orElse("");
+    }
+  }
+
+  /** Returns the time of the last point, up to this one, that can restore each topic. */
+  public Map<TopicId, Long> lastPoints() {
+    Map<TopicId, Long> times = new HashMap<>();
+    topics.stream()
+        .filter(it -> it.kind() != Kind.HIDDEN)
+        .forEach(it -> times.put(it.id(), timeMs));
+    omissions.forEach(it -> it.lastMs().ifPresent(ms -> times.put(it.id(), ms)));
+    return times;
+  }
+
+  /** Returns the time of the oldest point that may have the last copy of a topic. */
+  public long neededFromMs() {
+    return omissions.stream().mapToLong(it -> it.lastMs().orElse(0L)).min().orElse(timeMs);
+  }
 
   /** Returns the first names of a list, for a notice. */
   public static String listed(List<String> names) {

@@ -9,6 +9,7 @@ import io.dure.backup.format.RestorePoint;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.broker.request.InternalTopics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -50,6 +52,7 @@ import java.util.stream.Stream;
 final class Cut {
   private final BackupServices services;
   private final UUID id;
+  private final Set<TopicId> omitted;
   private final Map<NodeId, List<PartitionId>> byLeader = new TreeMap<>();
   private final Map<PartitionId, NodeId> leaders = new HashMap<>();
   private final Map<PartitionId, BackupRequest.Range> ranges = new HashMap<>();
@@ -60,7 +63,11 @@ final class Cut {
   private long holdMs;
   private boolean isAbandoned;
 
-  Cut(BackupServices services) {
+  /**
+   * @param omitted the topics that are unavailable
+   */
+  Cut(BackupServices services, Set<TopicId> omitted) {
+    this.omitted = omitted;
     this.services = services;
     this.id = services.newId();
   }
@@ -76,10 +83,14 @@ final class Cut {
         progress.values().stream().mapToLong(BackupRequest.Upload.Response::pendingBytes).sum());
   }
 
-  /** Omits deleted topics, which no point restores, and whose partitions may have no leader. */
+  /** No point restores a deleted topic, and its partitions may have no leader. */
+  private boolean includes(TopicImage topic) {
+    return !topic.isDeleted() && !omitted.contains(topic.id());
+  }
+
   private List<PartitionImage> partitionsOf(ClusterImage image) {
     return Stream.concat(
-            services.backedUpTopics(image).stream().filter(it -> !it.isDeleted()),
+            services.backedUpTopics(image).stream().filter(this::includes),
             image.topic(InternalTopics.TRANSACTIONS).stream())
         .flatMap(topic -> topic.partitions().stream())
         .toList();
@@ -148,9 +159,9 @@ final class Cut {
       for (PartitionImage partition : topic.partitions()) {
         PartitionId it = partition.id();
         Optional<BackupRequest.Range> range =
-            topic.isDeleted()
-                ? Optional.empty()
-                : Optional.of(Objects.requireNonNull(ranges.get(it)));
+            includes(topic)
+                ? Optional.of(Objects.requireNonNull(ranges.get(it)))
+                : Optional.empty();
         long start = range.map(BackupRequest.Range::start).orElse(Long.MAX_VALUE);
         var readings =
             new CutRules.Readings(

@@ -3,9 +3,11 @@ package io.dure.backup.point;
 import io.dure.backup.core.Loan;
 import io.dure.backup.format.RestorePoint;
 import io.dure.backup.format.RestorePoint.Kind;
+import io.dure.backup.format.RestorePoint.Omission;
 import io.dure.backup.format.Secrets;
 import io.dure.backup.host.BackupServices;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.config.BackupKeys;
 import io.dure.config.BalanceKeys;
 import io.dure.config.Scope;
@@ -40,12 +42,14 @@ import java.util.stream.Stream;
  * Selects the metadata of a restore point. Blocks while it encrypts the users.
  *
  * @param beforeCut a topic that was being restored at that time may be incomplete in the cut
+ * @param unavailable the topics that the cut omits
  */
 record PointContents(
     BackupServices services,
     ClusterImage beforeCut,
     ClusterImage image,
-    Map<PartitionId, PartitionBackup> partitions) {
+    Map<PartitionId, PartitionBackup> partitions,
+    Set<TopicId> unavailable) {
   /** These settings name brokers, racks or files that another cluster does not have. */
   private static final Set<String> LOCAL_SETTINGS =
       Set.of(
@@ -63,12 +67,17 @@ record PointContents(
     var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
     Set<String> omitted = new TreeSet<>();
     image.forClients().topics().stream()
-        .filter(it -> !it.internal())
+        .filter(it -> !it.internal() && !unavailable.contains(it.id()))
         .forEach(it -> omitted.add(it.name()));
     topics.stream().filter(it -> it.kind() == Kind.USER).forEach(it -> omitted.remove(it.name()));
     if (!omitted.isEmpty()) {
       String names = RestorePoint.listed(List.copyOf(omitted));
       notices.add("Omitted, because of backup.enable=false or a running restore: " + names + ".");
+    }
+    List<Omission> omissions = omissions(previous);
+    if (!omissions.isEmpty()) {
+      String names = RestorePoint.listed(omissions.stream().map(Omission::text).toList());
+      notices.add("Omitted, because a partition had no leader or no quorum: " + names + ".");
     }
     if (!image.mirrors().all().isEmpty()) {
       notices.add(
@@ -97,12 +106,22 @@ record PointContents(
             previous.map(RestorePoint::loans).orElse(List.of()),
             oldestMs,
             beforeCut.backup().remote().values(),
-            timeMs));
+            timeMs),
+        omissions);
+  }
+
+  private List<Omission> omissions(Optional<RestorePoint> previous) {
+    Map<TopicId, Long> lastPoints = previous.map(RestorePoint::lastPoints).orElse(Map.of());
+    return image.forClients().topics().stream()
+        .filter(it -> unavailable.contains(it.id()))
+        .map(it -> new Omission(it.id(), it.name(), Optional.ofNullable(lastPoints.get(it.id()))))
+        .toList();
   }
 
   private RestorePoint.Topic topic(TopicImage topic) {
     boolean isHidden =
         topic.isDeleted()
+            || unavailable.contains(topic.id())
             || beforeCut.backup().restoring(topic.id()).isPresent()
             || image.backup().restoring(topic.id()).isPresent();
     PartitionImage first = topic.partitions().getFirst();

@@ -12,6 +12,7 @@ import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.backup.sweep.Maintenance;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public final class PointSchedule {
   private final Claims claims;
   private final Failures failures;
   private final Maintenance maintenance;
+  private final UnavailableTopics unavailable;
 
   /** The lowest series that may be used by each partition in which damage was found. */
   private final Map<PartitionId, ChunkSeries> firstSeries = new HashMap<>();
@@ -81,6 +84,7 @@ public final class PointSchedule {
         new Failures(
             "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
     this.dueMs = services.nowMs();
+    this.unavailable = new UnavailableTopics(services);
     this.maintenance = new Maintenance(services, downloads, this::replace);
   }
 
@@ -143,15 +147,16 @@ public final class PointSchedule {
             _ -> {
               failures.clear();
               scheduleAt(startedMs + services.settings().intervalMs(), wallMs);
-              maintenance.onPoint(
-                  new Maintenance.State(
-                      points.orElseThrow(),
-                      newest.orElseThrow(),
-                      claims.retentionMs(),
-                      claims.points().fromMs()),
-                  this::forgetPointsBefore);
+              maintain(newest.orElseThrow());
             },
             e -> scheduleAt(services.nowMs() + failures.add(e, wallMs), wallMs));
+  }
+
+  private void maintain(RestorePoint point) {
+    long keptFromMs = Math.min(claims.points().fromMs(), point.neededFromMs());
+    maintenance.onPoint(
+        new Maintenance.State(points.orElseThrow(), point, claims.retentionMs(), keptFromMs),
+        this::forgetPointsBefore);
   }
 
   private void scheduleAt(long nextMs, long lastAttemptMs) {
@@ -222,9 +227,10 @@ public final class PointSchedule {
     if (phase instanceof Phase.Closed) {
       throw BackupException.retriable("The controller has changed.");
     }
-    var current = new Cut(services);
-    phase = new Phase.Cutting(current);
     ClusterImage before = services.image();
+    Set<TopicId> omitted = unavailable.omitted(before);
+    var current = new Cut(services, omitted);
+    phase = new Phase.Cutting(current);
     long timeMs = listing.points().stream().map(ms -> ms + 1).reduce(attemptMs, Math::max);
     long oldestMs = listing.points().stream().findFirst().orElse(timeMs);
     return current
@@ -234,7 +240,7 @@ public final class PointSchedule {
         .then(after ->
             current
                 .upload(after, listing.newest(), claim.firstSeries(), firstSeries)
-                .map(partitions -> new PointContents(services, before, after, partitions)))
+                .map(partitions -> new PointContents(services, before, after, partitions, omitted)))
         .then(contents -> {
           long holdMs = current.holdMs();
           return services.work(
@@ -263,6 +269,11 @@ public final class PointSchedule {
     };
   }
 
+  private static BackupStatus.Point statusOf(RestorePoint point) {
+    return new BackupStatus.Point(
+        point.name(), point.timeMs(), point.holdMs(), point.notices(), point.omissions().size());
+  }
+
   public BackupStatus status(Optional<BackupStatus.Restore> restore) {
     BackupSettings settings = services.settings();
     return new BackupStatus(
@@ -275,7 +286,7 @@ public final class PointSchedule {
         points.isPresent(),
         points.map(List::size).orElse(0),
         points.flatMap(it -> it.stream().findFirst()),
-        newest.map(it -> new BackupStatus.Point(it.name(), it.timeMs(), it.holdMs(), it.notices())),
+        newest.map(PointSchedule::statusOf),
         progress(),
         failures.problem(),
         maintenance.deletionProblem(),

@@ -78,6 +78,13 @@ public record RestorePlan(
     RestorePoint point = opened.point();
     List<RestorePoint.Topic> all = opened.topics(RestorePoint.Kind.USER);
     Set<String> available = all.stream().map(RestorePoint.Topic::name).collect(toSet());
+    for (RestorePoint.Omission it : point.omissions()) {
+      if (options.topics().contains(it.name())) {
+        throw permanent(
+            "The restore point %s omits the unavailable topic %s. Select another with --point."
+                .formatted(point.name(), it.text()));
+      }
+    }
     Optional<String> unknown = RestoreSelection.unknown(options.topics(), available, point.name());
     if (unknown.isPresent()) {
       throw permanent(unknown.get());

@@ -60,6 +60,7 @@ class RestorePointTest {
         List.of(ByteBuffer.allocate(3)),
         Optional.of(ByteBuffer.allocate(50)),
         List.of("A notice."),
+        List.of(),
         List.of());
   }
 

@@ -91,6 +91,7 @@ class RestorePlanTest {
             List.of(ByteBuffer.wrap(MetadataCodec.encode(record))),
             users,
             List.of(),
+            List.of(),
             List.of());
     var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
     var opened = new OpenedPoint(REF.url(), new MemoryBuckets().open(REF.url()), point, markers);

@@ -85,7 +85,12 @@ final class BackupWorld {
     source.scheduler.runForMs(STABLE_MS);
     if (restoresTopic) {
       source.scheduler.afterMs(
-          rng.between(0, FAULTS_MS), () -> rules.newest().ifPresent(this::restoreTopic));
+          rng.between(0, FAULTS_MS),
+          () ->
+              rules
+                  .newest()
+                  .filter(it -> it.point().omissions().isEmpty())
+                  .ifPresent(this::restoreTopic));
     }
     source.cluster.runFaults(FAULTS_MS, () -> {});
     var erasure = new Erasure(source);
@@ -133,7 +138,7 @@ final class BackupWorld {
 
   private void onPoint(StoredPoint point) {
     topicRestore.ifPresent(it -> it.checkOwnPoint(point));
-    if (point.topic(Applications.COPIES).isPresent()) {
+    if (point.topic(Applications.COPIES).isPresent() && point.point().omissions().isEmpty()) {
       PointRules.checkApplications(source, point);
       if (rng.below(++candidates) == 0) {
         chosen = Optional.of(point.copy());

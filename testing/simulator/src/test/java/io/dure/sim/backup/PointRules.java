@@ -145,6 +145,7 @@ final class PointRules {
       StoredPoint found = StoredPoint.read(site.store.objects(), url, timeMs);
       points.put(timeMs, found);
       stored++;
+      site.count("topics omitted", found.point().omissions().size());
       for (RestorePoint.Topic topic : found.point().topics()) {
         require(
             !"false".equals(topic.settings().get("backup.enable")),
