@@ -23,6 +23,9 @@ public final class RangeRules {
 
   private static final int MAX_SERIES = 100;
 
+  /** The other series are reserved for the repair of damage and for changes of the location. */
+  private static final int MAX_REQUESTED_SERIES = 10;
+
   /**
    * A partition as of one task of its event loop.
    *
@@ -94,13 +97,19 @@ public final class RangeRules {
         || Math.min(now.wanted(), tip.get().end()) <= range.end()) {
       return new Step.Wait();
     }
-    boolean isFull =
-        range.spans().size() >= MAX_SPANS
-            || range.spans().stream().map(it -> it.last().series()).distinct().count()
-                >= MAX_SERIES;
+    boolean isFull = range.spans().size() >= MAX_SPANS || seriesIn(range) >= MAX_SERIES;
     return isFull && !tip.get().series().equals(last.last().series())
         ? new Step.Reject()
         : new Step.Verify(Span.of(last.url(), tip.get(), range.end(), range.end(), 0, -1));
+  }
+
+  /** Returns whether a partition may begin a series that it does not need. */
+  public static boolean hasSpareSeries(RemoteRange range) {
+    return seriesIn(range) < MAX_REQUESTED_SERIES;
+  }
+
+  private static long seriesIn(RemoteRange range) {
+    return range.spans().stream().map(it -> it.last().series()).distinct().count();
   }
 
   /**

@@ -22,9 +22,7 @@ import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -46,8 +44,7 @@ public final class PointSchedule {
   private final Maintenance maintenance;
   private final UnavailableTopics unavailable;
 
-  /** The lowest series that may be used by each partition in which damage was found. */
-  private final Map<PartitionId, ChunkSeries> firstSeries = new HashMap<>();
+  private final ReplacedSeries replaced;
 
   /** The times of the points in the backup; empty until it has been listed. */
   private Optional<List<Long>> points = Optional.empty();
@@ -84,6 +81,7 @@ public final class PointSchedule {
         new Failures(
             "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
     this.dueMs = services.nowMs();
+    this.replaced = new ReplacedSeries(services, downloads);
     this.unavailable = new UnavailableTopics(services);
     this.maintenance = new Maintenance(services, downloads, this::replace);
   }
@@ -119,10 +117,7 @@ public final class PointSchedule {
 
   /** Makes the next point begin now, and upload a partition again. */
   private void replace(PartitionId partition, ChunkSeries series) {
-    var next = new ChunkSeries(series.number() + 1, 0);
-    if (services.image().partition(partition).isPresent()
-        && next.compareTo(firstSeries.getOrDefault(partition, ChunkSeries.NONE)) > 0) {
-      firstSeries.put(partition, next);
+    if (replaced.add(partition, series)) {
       beginNow();
     }
   }
@@ -192,9 +187,15 @@ public final class PointSchedule {
           // The objects of a point that has disappeared may have disappeared too.
           boolean isErased = known.isPresent() && listing.points().isEmpty();
           return claims
-              .next(image, listing.claim(), full || isErased, takeOver)
+              .next(image, listing.claim(), isErased, takeOver)
               .then(
                   claim -> claims.advance(image, claim, listing.claim().isEmpty()).map(_ -> claim))
+              .then(claim ->
+                  newest
+                      .filter(_ -> full)
+                      .map(it -> replaced.addAll(it.needs()))
+                      .orElse(Async.DONE)
+                      .map(_ -> claim))
               .then(claim -> {
                 wanted =
                     new CreateRestorePoint(wanted.full() && !full, wanted.takeOver() && !takeOver);
@@ -239,7 +240,7 @@ public final class PointSchedule {
         .map(_ -> services.image())
         .then(after ->
             current
-                .upload(after, listing.newest(), claim.firstSeries(), firstSeries)
+                .upload(after, listing.newest(), claim.firstSeries(), replaced.firstSeries())
                 .map(partitions -> new PointContents(services, before, after, partitions, omitted)))
         .then(contents -> {
           long holdMs = current.holdMs();
