@@ -15,6 +15,7 @@ addWords({
     bk_locations: 'Other locations',
     bk_nolocation: 'None is needed',
     bk_location: '{url} ({bytes} left to copy)',
+    bk_awaited: '{url} (until the next restore point)',
     bk_purges: 'Pending purges',
     bk_partition: 'Partition',
     bk_offsets: 'Offsets',
@@ -33,6 +34,7 @@ addWords({
     bk_locations: '다른 위치',
     bk_nolocation: '필요한 위치 없음',
     bk_location: '{url} (복사할 데이터 {bytes})',
+    bk_awaited: '{url} (다음 복원 지점까지)',
     bk_purges: '대기 중인 영구 삭제',
     bk_partition: '파티션',
     bk_offsets: '오프셋',
@@ -45,10 +47,10 @@ addWords({
 
 const ago = ms => (ms === undefined ? t('unknown') : t('bk_ago', {age: age(Math.max(1, ms) / 1000)}));
 
-const locations = all =>
+const locations = (all, isChecked) =>
   all.length
-    ? all.map(it => h('div', {}, t('bk_location', {url: it.url, bytes: bytes(it.bytes)})))
-    : t('bk_nolocation');
+    ? all.map(it => h('div', {}, t(it.bytes ? 'bk_location' : 'bk_awaited', {url: it.url, bytes: bytes(it.bytes)})))
+    : t(isChecked ? 'bk_nolocation' : 'unknown');
 
 const damageTable = damage =>
   table(
@@ -63,14 +65,15 @@ const damageTable = damage =>
 
 /** Returns the content of the backup's card. The absence of damage is unknown until the first check. */
 export function backupFacts({ageMs, checkAgeMs, health}) {
-  const ranges = n =>
-    n > 0 ? h('b', {class: 'badtext'}, count(n)) : checkAgeMs === undefined ? t('unknown') : count(0);
+  const isChecked = ageMs !== undefined && checkAgeMs !== undefined;
+  const none = isChecked && !health?.checkProblem ? count(0) : t('unknown');
+  const ranges = n => (n > 0 ? h('b', {class: 'badtext'}, count(n)) : none);
   const facts = [
     ['bk_point', ago(ageMs)],
     ['bk_checked', ago(checkAgeMs)],
     ['bk_damaged', ranges(health?.damagedRanges)],
     ['bk_unreadable', ranges(health?.unreadableRanges)],
-    ['bk_locations', health ? locations(health.otherLocations) : t('unknown')],
+    ['bk_locations', health ? locations(health.otherLocations, isChecked) : t('unknown')],
     ['bk_purges', health ? count(health.pendingPurges.length) : t('unknown')],
   ];
   return [

@@ -398,8 +398,8 @@ final class EnglishFindings {
               SEE_BACKUP);
       case BACKUP_NEEDS_LOCATION ->
           new FindingText(
-              "Tiered records of {count} {count:partition|partitions} are still read from {url}.",
-              "Keep that location until the cluster has copied them. " + SEE_BACKUP);
+              "{url} is still needed for {count} {count:partition|partitions}.",
+              "Keep that location until a restore point has their records. " + SEE_BACKUP);
       case BACKUP_POINTS_MISSING ->
           new FindingText(
               "{count} restore {count:point has|points have} disappeared from the backup.",

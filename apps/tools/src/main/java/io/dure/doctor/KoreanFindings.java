@@ -339,8 +339,8 @@ final class KoreanFindings {
           new FindingText("영구 삭제한 토픽 {count}개의 레코드가 {time} 후에도 백업에 남아 있습니다.", SEE_BACKUP);
       case BACKUP_NEEDS_LOCATION ->
           new FindingText(
-              "파티션 {count}개의 원격 레코드를 아직 {url}에서 읽고 있습니다.",
-              "클러스터가 복사를 마칠 때까지 해당 위치를 유지하세요. " + SEE_BACKUP);
+              "파티션 {count}개에 아직 {url} 위치가 필요합니다.",
+              "레코드가 복원 지점에 포함될 때까지 해당 위치를 유지하세요. " + SEE_BACKUP);
       case BACKUP_POINTS_MISSING ->
           new FindingText("복원 지점 {count}개가 백업에서 사라졌습니다.", "저장소의 수명 주기 규칙을 확인하세요. " + SEE_BACKUP);
       case BACKUP_OMITS_TOPICS ->

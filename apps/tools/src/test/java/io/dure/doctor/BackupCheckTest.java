@@ -155,7 +155,7 @@ class BackupCheckTest {
     assertThat(findings(backup))
         .singleElement()
         .asString()
-        .startsWith("LOW Tiered records of 3 partitions are still read from s3://old/id.");
+        .startsWith("LOW s3://old/id is still needed for 3 partitions.");
   }
 
   @Test

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * @param damagedRanges the number of ranges of offsets that are neither repaired nor accepted
  * @param unreadableRanges those of them that consumers cannot read
  * @param damage the first of these ranges, beginning with the unreadable ones
- * @param otherLocations the other backups from which tiered records are still read
+ * @param otherLocations the other backups that the tiered records or the newest point still need
  * @param pendingPurges the IDs of the first purged topics that still have objects
  * @param purgeSinceMs the time since which this controller has seen one of these purges pending
  * @param missingPoints the number of restore points that have disappeared before the cluster
@@ -56,9 +56,10 @@ public record BackupHealth(
   }
 
   /**
-   * A backup that must be kept until its records have been copied.
+   * A backup that must be kept until a point of the cluster has its records.
    *
-   * @param bytes the size of the spans whose copies are not complete
+   * @param bytes the size of the spans whose copies are not complete; 0 if only the point is
+   *     missing
    */
   public record Location(String url, int partitions, long bytes) {}
 

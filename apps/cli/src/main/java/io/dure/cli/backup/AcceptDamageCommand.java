@@ -83,6 +83,9 @@ final class AcceptDamageCommand extends BackupClient {
     BackupStatus status = status();
     if (status.url().isEmpty()) {
       throw failure("the cluster has no backup");
+    } else if (status.newest().isEmpty() && status.problem().isPresent()) {
+      throw failure(
+          "damage is unknown, because the backup fails: " + status.problem().get().text());
     }
     return status
         .health()
@@ -100,6 +103,9 @@ final class AcceptDamageCommand extends BackupClient {
       throw failure(
           "damage is unknown, because the controller has not completed a check yet; wait for it, or run %s backup verify"
               .formatted(DURE));
+    } else if (selected.isEmpty() && health.checkProblem().isPresent()) {
+      throw failure(
+          "damage is unknown, because the check fails: " + health.checkProblem().get().text());
     }
     return selected;
   }

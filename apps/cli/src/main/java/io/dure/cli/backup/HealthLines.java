@@ -30,14 +30,16 @@ record HealthLines(BiConsumer<String, String> show) {
             .map(ms -> formatDuration(ms) + " ago")
             .orElse("unknown; this controller has not completed a check yet"));
     health.checkProblem().ifPresent(it -> show.accept("check failing", it.text()));
-    printDamage(health);
+    // Without a point, the backup has disappeared since its last check.
+    boolean isChecked = health.checkedMs().isPresent() && status.newest().isPresent();
+    printDamage(health, isChecked && health.checkProblem().isEmpty());
     if (health.missingPoints() > 0) {
       show.accept(
           "missing points",
           "%d disappeared before the cluster deleted them. Put them back, or accept the loss with: %s backup create --take-over"
               .formatted(health.missingPoints(), ProgramName.DURE));
     }
-    printLocations(health);
+    printLocations(health, isChecked);
     if (!health.pendingPurges().isEmpty()) {
       show.accept(
           "pending purges",
@@ -46,9 +48,9 @@ record HealthLines(BiConsumer<String, String> show) {
     }
   }
 
-  private void printDamage(BackupHealth health) {
+  private void printDamage(BackupHealth health, boolean isChecked) {
     if (health.damagedRanges() == 0) {
-      show.accept("damage", health.checkedMs().isPresent() ? "none found" : "unknown");
+      show.accept("damage", isChecked ? "none found" : "unknown");
     }
     for (Damage damage : health.damage()) {
       printRange(damage);
@@ -82,18 +84,20 @@ record HealthLines(BiConsumer<String, String> show) {
             health.unreadableRanges() - listed);
   }
 
-  private void printLocations(BackupHealth health) {
+  private void printLocations(BackupHealth health, boolean isChecked) {
     if (health.otherLocations().isEmpty()) {
-      show.accept("other locations", "none is needed");
+      show.accept("other locations", isChecked ? "none is needed" : "unknown");
     }
     for (BackupHealth.Location location : health.otherLocations()) {
       show.accept(
           "other location",
-          "%s is still needed for %s; %s left to copy"
+          "%s is still needed for %s; %s"
               .formatted(
                   location.url(),
                   Plural.count(location.partitions(), "partition"),
-                  Bytes.text(location.bytes())));
+                  location.bytes() > 0
+                      ? Bytes.text(location.bytes()) + " left to copy"
+                      : "waiting for a restore point"));
     }
   }
 }

@@ -36,7 +36,7 @@ class HealthLinesTest {
     backup.checkAgeMs = Optional.empty();
     backup.checkProblem = SampleBackup.problem(true, 0);
     assertThat(lines())
-        .contains("damage: unknown")
+        .contains("damage: unknown", "other locations: unknown")
         .anyMatch(it -> it.startsWith("check failing: Denied"));
 
     backup.isEarlierRelease = true;

@@ -11,11 +11,14 @@ import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.backup.sweep.Maintenance;
+import io.dure.backup.sweep.NeededLocations;
+import io.dure.base.Identity;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.backup.BackupClaim;
+import io.dure.metadata.backup.BackupImage;
 import io.dure.model.BackupStatus;
 import io.dure.model.ChunkSeries;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
@@ -55,6 +58,9 @@ public final class PointSchedule {
   /** The options that operators have requested, until a claim has applied them. */
   private CreateRestorePoint wanted = ORDINARY;
 
+  /** The metadata at the last tick. */
+  private BackupImage seen;
+
   private long attemptMs;
   private long requestedMs;
   private long dueMs;
@@ -81,6 +87,7 @@ public final class PointSchedule {
         new Failures(
             "take a restore point", Math.min(MAX_BACKOFF_MS, services.settings().intervalMs()));
     this.dueMs = services.nowMs();
+    this.seen = services.image().backup();
     this.replaced = new ReplacedSeries(services, downloads);
     this.unavailable = new UnavailableTopics(services);
     this.maintenance = new Maintenance(services, downloads, this::replace);
@@ -126,7 +133,22 @@ public final class PointSchedule {
     return maintenance.accept(request);
   }
 
+  /** Another backup is needed until a point has what the cluster has restored or copied from it. */
+  private boolean hasFinishedCopying(BackupImage now) {
+    boolean isRestored =
+        !now.restore().equals(seen.restore())
+            && now.restore().filter(it -> it.phase() == BackupStatus.Phase.FINISHED).isPresent();
+    String ownUrl = services.ownUrl().orElseThrow();
+    return isRestored
+        || !NeededLocations.ofSpans(now, ownUrl).containsAll(NeededLocations.ofSpans(seen, ownUrl));
+  }
+
   public void onTick() {
+    BackupImage now = services.image().backup();
+    if (!Identity.same(now, seen) && hasFinishedCopying(now)) {
+      beginNow();
+    }
+    seen = now;
     maintenance.onTick();
     boolean hasPurges = maintenance.wantsPoint() && failures.problem().isEmpty();
     if (!(phase instanceof Phase.Idle) || (services.nowMs() < dueMs && !hasPurges)) {
@@ -293,6 +315,6 @@ public final class PointSchedule {
         maintenance.deletionProblem(),
         restore,
         services.ownUrl().map(_ -> claims.notices()).orElse(List.of()),
-        services.ownUrl().map(it -> maintenance.health(it, claims.points().missing())));
+        services.ownUrl().map(_ -> maintenance.health(newest, claims.points().missing())));
   }
 }

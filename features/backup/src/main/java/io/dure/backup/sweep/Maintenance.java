@@ -223,14 +223,28 @@ public final class Maintenance {
         })
         .accept(sweep -> {
           checkedMs = Optional.of(wallMs);
-          checkFailures.clear();
+
           unfinishedPurges = sweep.unfinishedPurges();
           long pauseMs = sweep.pages() / PAGES_PER_POINT * services.settings().intervalMs();
           long maxPauseMs = Math.min(MAX_SWEEP_INTERVAL_MS, services.retentionMs() / 10);
           sweepDueMs = startedMs + Math.min(pauseMs, maxPauseMs);
         })
         .onFailure(e -> checkFailures.add(e, wallMs))
+        .then(_ ->
+            checkOtherLocations()
+                .accept(_ -> checkFailures.clear())
+                .orElse(Unit.UNIT, e -> checkFailures.add(e, wallMs)))
         .then(_ -> expiry.deleteClaims());
+  }
+
+  /** The leaders find the gaps there, but damage is unknown while a location does not respond. */
+  private Async<Unit> checkOtherLocations() {
+    Set<String> urls =
+        NeededLocations.ofSpans(services.image().backup(), services.ownUrl().orElseThrow());
+    return Async.each(
+        urls.stream().map(services::reader).toList(),
+        1,
+        it -> services.work(Workers.Lane.CONTROL, () -> Keys.newestClaim(it)));
   }
 
   /** Confirms and records offsets that a reader has not found. */
@@ -278,10 +292,13 @@ public final class Maintenance {
     return deletionFailures.problem();
   }
 
-  public BackupHealth health(String ownUrl, int missingPoints) {
+  /**
+   * @param listed the newest point that the backup is known to have
+   */
+  public BackupHealth health(Optional<RestorePoint> listed, int missingPoints) {
     return HealthReport.of(
         services.image(),
-        ownUrl,
+        NeededLocations.of(services, listed),
         checkedMs,
         checkFailures.problem(),
         damage.findings(),
