@@ -57,6 +57,7 @@ public final class ModelBucket {
   private final Map<String, String> archived = new HashMap<>();
   private final Map<String, String> requiredHeaders = new HashMap<>();
   private Retention retention = Retention.NONE;
+  private boolean deniesMissingKeys;
 
   ModelBucket(String region, Path directory) {
     this.region = region;
@@ -70,6 +71,11 @@ public final class ModelBucket {
   /** Denies uploads without this header, as a condition of a bucket policy does. */
   public synchronized void requireHeader(String name, String value) {
     requiredHeaders.put(name, value);
+  }
+
+  /** Denies the read of a missing key, as a store may if listings are limited to a prefix. */
+  public synchronized void denyMissingKeys() {
+    deniesMissingKeys = true;
   }
 
   /** Moves an object to a storage class from which it cannot be read. */
@@ -140,7 +146,9 @@ public final class ModelBucket {
 
   synchronized Body get(String key) throws Rejection {
     if (!(objects.get(key) instanceof Body body)) {
-      throw new Rejection(404, "NoSuchKey", "The specified key does not exist.");
+      throw deniesMissingKeys
+          ? new Rejection(403, "AccessDenied", "Access Denied")
+          : new Rejection(404, "NoSuchKey", "The specified key does not exist.");
     } else if (archived.containsKey(key)) {
       String message = "The operation is not valid for the object's storage class";
       String element = "<StorageClass>" + archived.get(key) + "</StorageClass>";

@@ -116,6 +116,10 @@ public final class S3Model implements AutoCloseable {
     return bucket;
   }
 
+  public void deleteBucket(String name) {
+    buckets.remove(name);
+  }
+
   /** Sets the time between each request and its response. */
   public void setLatency(Duration latency) {
     this.latency = latency;

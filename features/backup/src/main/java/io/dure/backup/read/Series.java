@@ -109,7 +109,9 @@ public final class Series {
     List<Directory> directories = new ArrayList<>();
     for (RemoteRange.Origin it : places) {
       var id = new PartitionId(it.topic(), partition.index());
-      directories.add(new Directory(buckets.apply(it.url()), id, it.series()));
+      BucketReader bucket = buckets.apply(it.url());
+      boolean isHome = it.url().equals(homeUrl.orElse(span.url()));
+      directories.add(new Directory(isHome ? bucket : new OtherBackup(bucket), id, it.series()));
     }
     return new Series(directories, span.last(), span.isRestored() ? Mode.RESTORED : Mode.OWN);
   }
@@ -151,7 +153,7 @@ public final class Series {
    * @throws GapException if there is none
    */
   List<StoredChunk> chain(long offset, Map<StoredChunk, String> rejected) {
-    return rejected.isEmpty() && last.from() <= offset
+    return directories.size() == 1 && rejected.isEmpty() && last.from() <= offset
         ? List.of(new StoredChunk(home(), last))
         : listedChain(offset, rejected);
   }
@@ -172,13 +174,23 @@ public final class Series {
       }
     }
     // The offsets may be intact in a location that does not respond.
-    throw failures.isEmpty() ? gap(offset, gapEnd[0], rejected) : failures.getFirst();
+    Optional<BackupException> failure = failures.stream().filter(it -> !it.isDamage()).findFirst();
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    var gap = new Gap(home().partition(), last.series(), offset, gapEnd[0]);
+    throw new GapException(
+        gap,
+        failures.isEmpty() ? reasonFor(offset, gapEnd[0], rejected) : failures.getFirst().text());
   }
 
   private List<Chunk> chainIn(
       Directory directory, long offset, Map<StoredChunk, String> rejected, LongConsumer later) {
     for (Directory.Page page = directory.listFrom(offset); ; ) {
       List<Chunk> usable = new ArrayList<>(usable(directory, page.chunks()));
+      if (!directory.equals(home())) {
+        usable.addAll(continuations(directory, page.chunks()));
+      }
       usable.removeIf(it -> rejected.containsKey(new StoredChunk(directory, it)));
       List<Chunk> chain = Chain.from(usable, offset);
       boolean isLastPage =
@@ -198,7 +210,7 @@ public final class Series {
     }
   }
 
-  private GapException gap(long from, long end, Map<StoredChunk, String> rejected) {
+  private String reasonFor(long from, long end, Map<StoredChunk, String> rejected) {
     Directory source = directories.getLast();
     String url = source.bucket().urlOf(Keys.before(source.partition(), source.series(), end - 1));
     String reason =
@@ -214,7 +226,7 @@ public final class Series {
           " The whole backup in %s has disappeared; mount or restore it."
               .formatted(source.bucket().urlOf(""));
     }
-    return new GapException(new Gap(home().partition(), last.series(), from, end), reason);
+    return reason;
   }
 
   /** Returns whether a reader of this series would use a chunk in the home location. */
@@ -240,6 +252,22 @@ public final class Series {
     EpochHistory epochs = historyOfLast().orElseGet(() -> historyAmong(directory, earlier));
     return earlier.stream()
         .filter(it -> it.epoch() == last.epoch() || epochs.epochAt(it.end() - 1) == it.epoch())
+        .toList();
+  }
+
+  /**
+   * Returns the chunks of the same history that reach beyond the named one. Another cluster does
+   * not know this reader, so it may have merged the named chunk into one of them. Only tiered
+   * records are read from there, which compaction does not change.
+   */
+  private List<Chunk> continuations(Directory directory, List<Chunk> listed) {
+    return listed.stream()
+        .filter(it -> it.from() < last.end() && last.end() < it.end())
+        .filter(it ->
+            it.epoch() == last.epoch()
+                || firstHistory(List.of(new StoredChunk(directory, it)))
+                    .filter(its -> its.epochAt(last.end() - 1) == last.epoch())
+                    .isPresent())
         .toList();
   }
 

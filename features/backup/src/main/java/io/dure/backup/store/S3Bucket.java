@@ -44,7 +44,24 @@ record S3Bucket(Stores stores, String name, String root) implements Bucket {
 
   private S3Download open(String key, long position, int length) {
     var object = GetObjectRequest.builder().bucket(name).key(root + key);
-    return new S3Download(stores.s3(), begin(Operation.READ, key), object, position, length);
+    try {
+      return new S3Download(stores.s3(), begin(Operation.READ, key), object, position, length);
+    } catch (BackupException e) {
+      throw e.isPermanent() && !e.isDamage() && isUnlisted(key)
+          ? BackupException.missing(urlOf(key))
+          : e;
+    }
+  }
+
+  /** A store may deny the read of a missing key if the broker may list only a prefix. */
+  private boolean isUnlisted(String key) {
+    String directory = key.substring(0, key.lastIndexOf('/') + 1);
+    try {
+      return list(directory, key.substring(0, key.length() - 1), PAGE).stream()
+          .noneMatch(it -> it.key().equals(key));
+    } catch (BackupException _) {
+      return false;
+    }
   }
 
   /** Skips folders, and the keys beyond the prefix that SeaweedFS can return. */

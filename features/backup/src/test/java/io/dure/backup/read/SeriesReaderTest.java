@@ -29,6 +29,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SeriesReaderTest {
   private final Chunks chunks = new Chunks();
@@ -249,22 +251,25 @@ class SeriesReaderTest {
     assertThat(chunks.read(series, 0, 3)).containsExactly(batch(0, 2, 0), batch(2, 3, 0));
   }
 
-  @Test
-  void locationThatFailsIsNoGap() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void otherLocationIsAGapOnlyIfItFailsPermanently(boolean isPermanent) {
+    BackupException failure =
+        isPermanent ? BackupException.permanent("denied") : BackupException.retriable("denied");
     List<Chunk> parts = uploadEach(log(2, 1));
     Span span = Span.of("s3://denied", parts.getLast(), 0, 2, 0, 0);
     remove(parts.getFirst());
     Function<String, BucketReader> buckets =
-        url -> url.startsWith("file:") ? chunks.bucket : new DeniedBucket();
+        url -> url.startsWith("file:") ? chunks.bucket : new DeniedBucket(failure);
     Series series = Series.of(buckets, Optional.of("file:///backup"), PARTITION, span);
 
     assertThatThrownBy(() -> chunks.read(series, 0, 2))
-        .isNotInstanceOf(GapException.class)
-        .hasMessage("denied");
+        .matches(it -> (it instanceof GapException) == isPermanent)
+        .hasMessageStartingWith("denied");
     assertThat(chunks.read(series, 1, 2)).hasSize(1);
   }
 
-  private record DeniedBucket() implements BucketReader {
+  private record DeniedBucket(BackupException failure) implements BucketReader {
     @Override
     public String urlOf(String key) {
       return key;
@@ -272,12 +277,12 @@ class SeriesReaderTest {
 
     @Override
     public ByteBuffer get(String key, long position, int length) {
-      throw BackupException.permanent("denied");
+      throw failure;
     }
 
     @Override
     public List<Entry> list(String prefix, String after, int limit) {
-      throw BackupException.permanent("denied");
+      throw failure;
     }
   }
 }

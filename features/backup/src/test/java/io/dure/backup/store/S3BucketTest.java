@@ -53,6 +53,16 @@ class S3BucketTest extends BucketContract {
   }
 
   @Test
+  void deniedReadIsDamageOnlyIfTheKeyIsNotListed() {
+    bucket.put("log/present", text("x"));
+    rules.denyMissingKeys();
+    assertThat(failureOf(() -> bucket.get("log/absent", 0, 1)).isDamage()).isTrue();
+
+    model.reject("GET", 403, "AccessDenied", "Access Denied");
+    assertThat(failureOf(() -> bucket.get("log/present", 0, 1)).isDamage()).isFalse();
+  }
+
+  @Test
   void eachOperationIsOneRequest() {
     bucket.put("a", text("x"));
     bucket.put("b", text("x"));
@@ -161,6 +171,7 @@ class S3BucketTest extends BucketContract {
     "400, KMS.ThrottlingException, Rate exceeded, false"
   })
   void failureOfKmsNamesTheKey(int status, String code, String message, boolean isPermanent) {
+    bucket.put("a", text("x"));
     model.reject("GET", status, code, message);
 
     assertThat(failureOf(() -> bucket.get("a", 0, 1)))

@@ -8,6 +8,7 @@ import io.dure.model.RestoreOptions;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.sim.broker.RecordLog;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A second cluster needs the backup that it was restored from until its own has everything. */
@@ -64,5 +65,26 @@ class AfterRestoreTest extends SweepScenario {
 
     assertThat(remoteValuesIn(point)).containsExactly("0", "1", "2");
     assertThat(ScriptedCluster.valuesIn(point, "t")).containsExactly("3");
+  }
+
+  @Test
+  @Tag("slow")
+  void borrowedRecordsAreCopiedFromTheChunkIntoWhichTheSourceHasMergedThem() {
+    createThreeChunks();
+    target.restore(site.point(), RestoreOptions.CLUSTER);
+    target.awaitRestore();
+    assertThat(target.image().backup().remoteOf(target.partition("t")).spans())
+        .noneMatch(it -> it.isCompleteAt(target.url()));
+
+    site.electFirstOf("t", follower, leader, site.node(0));
+    for (int i = 5; i < 22; i++) {
+      site.produce("t", "k=" + i);
+      site.point();
+    }
+    offload(21);
+    expirePoints();
+    assertThat(chunksOf("t")).allMatch(it -> it.end() > 5);
+
+    assertThat(remoteValuesIn(giveUpSource())).containsExactly("0", "1", "2", "3");
   }
 }

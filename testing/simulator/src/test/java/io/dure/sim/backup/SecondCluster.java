@@ -1,7 +1,6 @@
 package io.dure.sim.backup;
 
 import io.dure.backup.store.Workers;
-import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
@@ -40,7 +39,7 @@ final class SecondCluster {
       var rules = new PointRules(site, _ -> {});
       site.start();
       advanceSource();
-      site.health.permit((id, offset) -> offset < original.firstKept() || isMerged(id, offset));
+      site.health.permit((_, offset) -> offset < original.firstKept());
       var restore = new TierRestore(site, original, ofSource::newest, this::onRestored);
       restore.begin(0);
       restore.awaitEnd();
@@ -52,19 +51,6 @@ final class SecondCluster {
     } finally {
       site.store.close();
     }
-  }
-
-  /** The source deletes the parts of a merged chunk once its points no longer need them. */
-  private boolean isMerged(PartitionId id, long offset) {
-    long namedEnd =
-        site.image().backup().remoteOf(id).spans().stream()
-            .mapToLong(it -> it.last().end())
-            .min()
-            .orElse(0);
-    return source.store.contents().urlsIn(source.root()).stream()
-        .flatMap(it -> Deployment.chunkAt(it).stream())
-        .filter(it -> it.partition().equals(original.id))
-        .anyMatch(it -> it.chunk().from() <= offset && it.chunk().end() > namedEnd);
   }
 
   private void advanceSource() {
