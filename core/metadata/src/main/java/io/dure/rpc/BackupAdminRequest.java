@@ -106,12 +106,14 @@ public sealed interface BackupAdminRequest<R> extends AdminRequest<R> {
     /**
      * @param id empty if the request was only validated
      * @param options the options that apply. Empty from release 0.2.0, which ignores their tags
+     * @param changes what the restore adds besides its topics, and what it omits
      */
     public record Response(
         Optional<UUID> id,
         List<String> topics,
         List<String> notices,
-        @Tag(0) Optional<RestoreOptions> options) {}
+        @Tag(0) Optional<RestoreOptions> options,
+        @Tag(1) List<String> changes) {}
   }
 
   /** Ends the running restore, and erases its topics. */

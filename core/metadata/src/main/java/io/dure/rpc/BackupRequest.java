@@ -158,8 +158,14 @@ public sealed interface BackupRequest<R> extends TypedRequest<R> {
     /**
      * @param secretDigest a part of a key that is derived from {@code backup.secret}, as slowly as
      *     the key that encrypts the users
+     * @param startupKeys the keys of all settings that the node was started with; empty from
+     *     release 0.3.0
      */
-    public record Response(long intervalMs, long retentionMs, Optional<Long> secretDigest) {}
+    public record Response(
+        long intervalMs,
+        long retentionMs,
+        Optional<Long> secretDigest,
+        @Tag(0) Optional<Set<String>> startupKeys) {}
   }
 
   /**

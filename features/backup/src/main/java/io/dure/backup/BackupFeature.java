@@ -11,6 +11,7 @@ import io.dure.backup.store.Bucket;
 import io.dure.backup.store.StoreThreads;
 import io.dure.backup.store.Stores;
 import io.dure.backup.store.Workers;
+import io.dure.backup.upload.SettingsReport;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.BrokerFeature;
 import io.dure.broker.BrokerServices;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 public final class BackupFeature implements BrokerFeature {
   private final Backups backups;
   private final BackupAdminRequests admin;
+  private final SettingsReport report;
 
   public BackupFeature(BrokerServices broker, ApiHandlers handlers, BackupSettings settings) {
     this(
@@ -55,6 +57,7 @@ public final class BackupFeature implements BrokerFeature {
     Downloads downloads = Downloads.of(services, scratch);
     backups = new Backups(services, downloads, handlers.groups(), handlers.transactions());
     admin = new BackupAdminRequests(services, downloads);
+    report = new SettingsReport(services, broker.configs());
   }
 
   @Override
@@ -63,6 +66,7 @@ public final class BackupFeature implements BrokerFeature {
     admin.registerWith(peers);
     backups.tierReports().register(table, peers);
     backups.registerWith(peers);
+    report.registerWith(peers);
   }
 
   @Override

@@ -87,7 +87,8 @@ class JsonOutputIT {
     assertJson(backup("verify"), "{'ok':true,'point':%s,'bytes':0,'damage':[]}".formatted(ref));
     assertJson(
         backup("restore --topic t --as u --dry-run"),
-        "{'point':%s,'topics':['u'],'notices':[],'gaps':[]}".formatted(ref));
+        "{'point':%s,'topics':['u'],'notices':[],'gaps':[],'changes':['adds the offsets of groups and the state of queues in the restored topics']}"
+            .formatted(ref));
     String restore =
         """
         {'id':'I','from':%s,'options':{'topic':'t','newName':'u','settings':{},'withoutUsers':false,

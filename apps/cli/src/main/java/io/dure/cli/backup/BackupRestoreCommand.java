@@ -149,12 +149,11 @@ final class BackupRestoreCommand extends BackupClient {
           "the broker runs release 0.2.0, which restores only the whole cluster or a single topic; upgrade all brokers");
     }
     show("point", point.name() + " of " + point.url());
-    show(
-        "restores",
-        plan.topics().isEmpty() ? "no topic" : Plural.shortList("topic", plan.topics()));
+    show("restores", plan.topics().isEmpty() ? "no topic" : namesOf(plan.topics()));
     if (!applied.equals(options)) {
       show("groups", "omitted, because the upgrade from release 0.2.0 is not finalized");
     }
+    plan.changes().forEach(it -> show("plan", it));
     plannedNotices = plan.notices();
     plannedNotices.forEach(it -> show("notice", it));
     gaps.search(point, applied);
@@ -165,7 +164,16 @@ final class BackupRestoreCommand extends BackupClient {
           Stream.concat(plan.notices().stream(), gaps.notices().stream()).toList();
       cluster.print(
           object(
-              "point", point, "topics", plan.topics(), "notices", notices, "gaps", gaps.fields()),
+              "point",
+              point,
+              "topics",
+              plan.topics(),
+              "notices",
+              notices,
+              "gaps",
+              gaps.fields(),
+              "changes",
+              plan.changes()),
           "no changes were made");
       if (obstacle.isPresent()) {
         throw failure(obstacle.get());
@@ -176,6 +184,13 @@ final class BackupRestoreCommand extends BackupClient {
       Confirmation.require("Restore?");
     }
     return Optional.of(applied);
+  }
+
+  /** Only a dry run lists every topic. */
+  private String namesOf(List<String> restored) {
+    return dryRun && restored.size() > 1
+        ? "topics " + String.join(", ", restored)
+        : Plural.shortList("topic", restored);
   }
 
   private UUID start(RestoreBackup request, Predicate<Restore> isSame, Optional<Restore> last)

@@ -12,6 +12,7 @@ import io.dure.controller.topic.Assignments;
 import io.dure.controller.topic.TopicCreations;
 import io.dure.memory.MemoryBudget;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.ProducerIdRange;
 import io.dure.metadata.backup.BackupChange;
@@ -156,6 +157,8 @@ public final class BackupChanges {
     if (running(change.id()).isEmpty()) {
       return ENDED;
     }
+    // A topic may have been created since the records were selected.
+    boolean hasTopics = !BackupImage.topicsOutsideRestore(context.image()).isEmpty();
     List<MetadataRecord> records;
     try {
       records =
@@ -163,6 +166,7 @@ public final class BackupChanges {
               .map(MetadataCodec::decode)
               .distinct()
               .filter(this::isMissing)
+              .filter(it -> !hasTopics || !isClusterWide(it))
               .toList();
     } catch (MetadataFormatException e) {
       return rejected(
@@ -175,6 +179,11 @@ public final class BackupChanges {
     }
     context.append(records);
     return DONE;
+  }
+
+  private static boolean isClusterWide(MetadataRecord record) {
+    return record instanceof MetadataRecord.ConfigChanged it
+        && it.resource().kind() == ConfigResource.Kind.BROKER;
   }
 
   /** What this cluster already has takes precedence, so that its operator keeps access. */

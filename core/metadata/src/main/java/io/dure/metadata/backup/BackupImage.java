@@ -12,7 +12,11 @@ import io.dure.metadata.TopicImage;
 import io.dure.text.ProgramName;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of the cluster's backup, and of the restores into it. Immutable.
@@ -39,6 +43,17 @@ public record BackupImage(
   public static long seriesNumber(ClusterImage image) {
     return image.backup().claim().map(it -> it.firstSeries().number()).orElse(0L)
         + image.endOffset();
+  }
+
+  /**
+   * Returns the names of the topics that a running or new restore must not change. They include the
+   * deleted ones, which can return, but no internal ones.
+   */
+  public static NavigableSet<String> topicsOutsideRestore(ClusterImage image) {
+    return Stream.concat(image.forClients().topics().stream(), image.deletedTopics().stream())
+        .filter(it -> !it.internal() && image.backup().restoring(it.id()).isEmpty())
+        .map(TopicImage::name)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   public RemoteRange remoteOf(PartitionId id) {

@@ -285,12 +285,14 @@ class BackupChangesTest {
     int before = cluster.log.size();
     var added =
         List.of(
-            setting("log.retention.bytes", "7"),
+            new MetadataRecord.ConfigChanged(
+                ConfigResource.group("g"), "consumer.session.timeout.ms", Optional.of("50000")),
             user("app", mechanisms[0]),
             user("app", mechanisms[1]));
     var ignored =
         List.of(
             setting("log.retention.ms", "6"),
+            setting("log.retention.bytes", "7"),
             user("admin", mechanisms[1]),
             new MetadataRecord.TopicDeleted(live));
 

@@ -11,6 +11,7 @@ import io.dure.backup.restore.GapSearch;
 import io.dure.backup.restore.GroupRestore;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.restore.RestorePlan;
+import io.dure.backup.restore.RestoredMetadata;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.broker.request.Denial;
 import io.dure.broker.request.ManualPermission;
@@ -36,6 +37,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.text.PrintableText;
 import io.dure.text.ProgramName;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Plans, starts and cancels restores for clients. Runs on the home event loop. */
 record RestoreRequests(BackupServices services, Downloads downloads) {
@@ -99,16 +102,33 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
     return services
         .work(Lane.CONTROL, () -> plan(image, ref, id, options, existing))
         .then(plan -> authorize(plan, id, access).map(_ -> plan))
-        .then(plan -> {
-          List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
-          var source = plan.opened().point().source();
-          var begin =
-              new BackupChange.BeginRestore(id, previous, ref, options, source, plan.notices());
-          Optional<UUID> started = Optional.of(id).filter(_ -> !request.validateOnly());
-          var response =
-              new RestoreBackup.Response(started, names, plan.notices(), Optional.of(options));
-          return (started.isEmpty() ? Async.DONE : services.change(begin)).map(_ -> response);
-        });
+        .then(plan ->
+            RestoredMetadata.of(services, plan)
+                .then(metadata -> {
+                  List<String> notices =
+                      Stream.concat(plan.notices().stream(), metadata.notices().stream()).toList();
+                  var source = plan.opened().point().source();
+                  var begin =
+                      new BackupChange.BeginRestore(id, previous, ref, options, source, notices);
+                  return begin(begin, request.validateOnly(), plan, metadata);
+                }));
+  }
+
+  private Async<RestoreBackup.Response> begin(
+      BackupChange.BeginRestore begin,
+      boolean validateOnly,
+      RestorePlan plan,
+      RestoredMetadata metadata) {
+    List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
+    List<String> changes = new ArrayList<>(metadata.changes());
+    if (!plan.offsets().isEmpty() && !names.isEmpty()) {
+      changes.addFirst("adds the offsets of groups and the state of queues in the restored topics");
+    }
+    Optional<UUID> started = Optional.of(begin.id()).filter(_ -> !validateOnly);
+    var response =
+        new RestoreBackup.Response(
+            started, names, begin.notices(), Optional.of(begin.options()), changes);
+    return (validateOnly ? Async.DONE : services.change(begin)).map(_ -> response);
   }
 
   /** Until the upgrade is finalized, a single topic is restored as in release 0.2.0. */

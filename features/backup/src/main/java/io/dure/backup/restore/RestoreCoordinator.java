@@ -134,7 +134,8 @@ public final class RestoreCoordinator {
 
   /** The ACLs precede the topics that they protect. */
   private Async<Unit> createTopics(RestorePlan plan) {
-    return Async.inGroups(plan.records(), RECORDS_PER_REQUEST, 1, this::addRecords)
+    return RestoredMetadata.of(services, plan)
+        .then(this::addMetadata)
         .then(_ -> Async.each(inRequests(plan.topics()), 1, this::addTopics))
         .accept(_ -> hasTopics = true);
   }
@@ -155,6 +156,14 @@ public final class RestoreCoordinator {
       bytes += more;
     }
     return requests;
+  }
+
+  /** The cluster may have changed since the plan was shown, so there may be further notices. */
+  private Async<Unit> addMetadata(RestoredMetadata metadata) {
+    boolean isAnnounced = restore.notices().containsAll(metadata.notices());
+    var announcement = new BackupChange.AcceptGaps(id(), List.of(), metadata.notices());
+    return Async.inGroups(metadata.units(), RECORDS_PER_REQUEST, 1, this::addRecords)
+        .then(_ -> isAnnounced ? Async.DONE : services.change(announcement));
   }
 
   private Async<Unit> addRecords(List<List<ByteBuffer>> units) {

@@ -2,8 +2,6 @@ package io.dure.backup.restore;
 
 import static io.dure.backup.store.BackupException.permanent;
 import static io.dure.metadata.format.MetadataCodec.decode;
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import io.dure.backup.core.BorrowRules;
@@ -21,7 +19,6 @@ import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.AclCreated;
-import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.backup.BackupChange.TopicCopy;
@@ -33,7 +30,6 @@ import io.dure.model.RestoreOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,9 +50,8 @@ import java.util.stream.Collectors;
  * @param sources the originals of {@code topics}, by their IDs in the point
  * @param partitions the partitions of all topics in the point
  * @param offsets the point's {@code __consumer_offsets}, if groups are restored from it
- * @param records the encoded settings, ACLs, quotas and users, in units that a request must not
- *     divide: the controller adds credentials only for a user who has none
- * @param metadata the decoded {@code records}, without the users
+ * @param metadata the point's settings, ACLs, quotas and users, if the options include them. {@link
+ *     RestoredMetadata} has those that are added
  */
 public record RestorePlan(
     OpenedPoint opened,
@@ -64,7 +59,6 @@ public record RestorePlan(
     Map<TopicId, RestorePoint.Topic> sources,
     Map<TopicId, List<SourcePartition>> partitions,
     List<RestorePoint.Topic> offsets,
-    List<List<ByteBuffer>> records,
     List<MetadataRecord> metadata,
     List<String> notices) {
 
@@ -91,17 +85,17 @@ public record RestorePlan(
     }
     Set<String> selected = RestoreSelection.of(options, available);
     List<String> notices = new ArrayList<>();
-    List<List<ByteBuffer>> records = new ArrayList<>();
+
     List<MetadataRecord> metadata = new ArrayList<>();
     if (options.hasMetadata()) {
       notices.addAll(opened.notices());
-      point.records().forEach(it -> records.add(List.of(it)));
+
       point.records().forEach(it -> metadata.add(decoded(it)));
       if (!services.settings().values().get(SecurityKeys.AUTHORIZER)
           && metadata.stream().anyMatch(AclCreated.class::isInstance)) {
         notices.add("This cluster has no authorizer, so the restored ACLs protect nothing.");
       }
-      point.users().ifPresent(users -> records.addAll(users(services, users, options, notices)));
+      point.users().ifPresent(users -> metadata.addAll(users(services, users, options, notices)));
     }
     Map<TopicId, List<SourcePartition>> partitions = opened.partitions();
     Map<String, List<String>> byNotice = new LinkedHashMap<>();
@@ -122,8 +116,7 @@ public record RestorePlan(
     byNotice.forEach((text, names) -> notices.add(text + ": " + RestorePoint.listed(names) + "."));
     List<RestorePoint.Topic> offsets =
         options.hasGroups() ? opened.topics(RestorePoint.Kind.GROUP_OFFSETS) : List.of();
-    return new RestorePlan(
-        opened, topics, sources, partitions, offsets, records, metadata, notices);
+    return new RestorePlan(opened, topics, sources, partitions, offsets, metadata, notices);
   }
 
   public RestorePoint.Topic sourceOf(TopicCopy topic) {
@@ -206,7 +199,7 @@ public record RestorePlan(
     }
   }
 
-  private static Collection<List<ByteBuffer>> users(
+  private static List<MetadataRecord> users(
       BackupServices services, ByteBuffer encrypted, RestoreOptions options, List<String> notices) {
     if (options.withoutUsers()) {
       notices.add("The users are omitted on request.");
@@ -214,17 +207,12 @@ public record RestorePlan(
     }
     return services
         .decrypt(encrypted)
-        .map(all ->
-            all.stream().collect(groupingBy(RestorePlan::userOf, TreeMap::new, toList())).values())
+        .map(all -> all.stream().map(RestorePlan::decoded).toList())
         .orElseThrow(() ->
             permanent(
                 ("Broker %d does not have the backup.secret that has encrypted the users of this restore point."
                         + " Start all brokers with it, or restore with --without-users.")
                     .formatted(services.self().value())));
-  }
-
-  private static String userOf(ByteBuffer record) {
-    return ((ScramCredentialChanged) decode(record.duplicate())).user();
   }
 
   private static TopicCopy copyOf(

@@ -5,24 +5,31 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Workers;
+import io.dure.broker.request.BrokerConfig;
 import io.dure.config.BackupKeys;
 import io.dure.rpc.BackupRequest.DescribeSettings;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.peer.RequestHandlers;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Reports this node's startup settings to the controller. Confined to the home event loop. */
-final class SettingsReport {
+public final class SettingsReport {
   private final BackupServices services;
+  private final Set<String> startupKeys = new TreeSet<>();
 
   /** Computed once, because that is slow. */
   private Optional<Long> secretDigest = Optional.empty();
 
-  SettingsReport(BackupServices services) {
+  public SettingsReport(BackupServices services, List<BrokerConfig> configs) {
     this.services = services;
+    startupKeys.addAll(services.broker().staticDefaults().keySet());
+    configs.stream().filter(it -> !it.isDefault()).forEach(it -> startupKeys.add(it.name()));
   }
 
-  void registerWith(RequestHandlers peers) {
+  public void registerWith(RequestHandlers peers) {
     peers.register(
         DescribeSettings.class,
         (_, respond) ->
@@ -49,6 +56,7 @@ final class SettingsReport {
                 .work(Workers.Lane.CONTROL, () -> Secrets.digest(secret.get(), clusterId))
                 .accept(it -> secretDigest = Optional.of(it));
     return digested.map(_ ->
-        new DescribeSettings.Response(settings.intervalMs(), settings.retentionMs(), secretDigest));
+        new DescribeSettings.Response(
+            settings.intervalMs(), settings.retentionMs(), secretDigest, Optional.of(startupKeys)));
   }
 }

@@ -84,7 +84,7 @@ public final class Uploader {
   }
 
   public void registerWith(RequestHandlers peers) {
-    new SettingsReport(services).registerWith(peers);
+
     services.serve(peers, BackupRequest.Authorize.class, this::authorize);
     services.serve(peers, BackupRequest.Pin.class, this::pin);
     services.serve(peers, BackupRequest.Hold.class, it -> cutOf(it.cut()).hold());

@@ -16,7 +16,8 @@ class SettingRulesTest {
   private Optional<Long> recordedMs = Optional.empty();
 
   private void report(int node, long retentionMs) {
-    reported.put(NodeId.of(node), new Response(1_000, retentionMs, Optional.empty()));
+    reported.put(
+        NodeId.of(node), new Response(1_000, retentionMs, Optional.empty(), Optional.empty()));
   }
 
   private SettingRules.Readings readings() {
@@ -55,8 +56,8 @@ class SettingRulesTest {
 
   @Test
   void differentSecretsAreReportedWithoutTheirDigests() {
-    reported.put(NodeId.of(1), new Response(1_000, 10, Optional.of(777L)));
-    reported.put(NodeId.of(2), new Response(2_000, 10, Optional.of(888L)));
+    reported.put(NodeId.of(1), new Response(1_000, 10, Optional.of(777L), Optional.empty()));
+    reported.put(NodeId.of(2), new Response(2_000, 10, Optional.of(888L), Optional.empty()));
 
     assertThat(SettingRules.notices(readings()))
         .satisfiesExactly(

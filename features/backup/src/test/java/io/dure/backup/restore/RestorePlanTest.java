@@ -124,7 +124,7 @@ class RestorePlanTest {
     RestorePlan plan = plan(only("a", Map.of()), topic("a", Map.of()), topic("b", Map.of()));
 
     assertThat(plan.topics()).map(BackupChange.TopicCopy::name).containsExactly("copy");
-    assertThat(plan.records()).isEmpty();
+    assertThat(plan.metadata()).isEmpty();
   }
 
   @Test
@@ -151,7 +151,7 @@ class RestorePlanTest {
 
     RestorePlan plan = plan(new RestoreOptions(Optional.empty(), Optional.empty(), Map.of(), true));
 
-    assertThat(plan.records()).hasSize(1);
+    assertThat(plan.metadata()).hasSize(1);
     assertThat(plan.notices()).containsExactly("The users are omitted on request.");
   }
 

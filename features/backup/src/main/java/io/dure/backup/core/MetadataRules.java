@@ -1,0 +1,185 @@
+package io.dure.backup.core;
+
+import io.dure.config.BackupKeys;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.MetadataRecord.AclCreated;
+import io.dure.metadata.MetadataRecord.ConfigChanged;
+import io.dure.metadata.MetadataRecord.QuotaChanged;
+import io.dure.metadata.MetadataRecord.ScramCredentialChanged;
+import io.dure.metadata.QuotaEntity;
+import io.dure.security.Acl;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which settings, ACLs, quotas and users of a point a restore adds. It changes no topic,
+ * group or user that the cluster already has, and no value that its operator has set.
+ */
+public final class MetadataRules {
+  /**
+   * What the cluster has.
+   *
+   * @param topics the names of its topics, including the deleted ones that can return, but neither
+   *     internal ones nor those of this restore
+   * @param groups those of the point's groups that exist here
+   * @param startupKeys the keys that some broker has in its startup settings; empty if unknown
+   */
+  public record Existing(
+      ClusterImage image,
+      NavigableSet<String> topics,
+      Set<String> groups,
+      Optional<Set<String>> startupKeys,
+      long backupRetentionMs) {}
+
+  /** The reasons for which a record is not restored. */
+  public enum Reason {
+    OWN_VALUE,
+    EXISTING_TOPICS,
+    EXISTING_GROUP,
+    EXISTING_CLIENTS,
+    EXISTING_POINTS,
+    STARTUP_VALUE,
+    UNKNOWN_STARTUP_VALUE,
+    /** The ACL is added for each of the restored topics that it covers instead. */
+    ACCESS_TO_OTHER_TOPICS
+  }
+
+  /** A record that the cluster already has with the same value is in neither part. */
+  public record Selection(List<MetadataRecord> added, Map<Reason, List<MetadataRecord>> omitted) {}
+
+  private final Existing existing;
+  private final Set<MetadataRecord> added = new LinkedHashSet<>();
+  private final Map<Reason, List<MetadataRecord>> omitted = new EnumMap<>(Reason.class);
+
+  private MetadataRules(Existing existing) {
+    this.existing = existing;
+  }
+
+  /**
+   * @param restored the names of the topics that the restore creates
+   */
+  public static Selection select(
+      List<MetadataRecord> records, List<String> restored, Existing existing) {
+    var rules = new MetadataRules(existing);
+    List<ResourcePattern> omittedDenials =
+        records.stream()
+            .flatMap(it -> it instanceof AclCreated(Acl acl) ? Stream.of(acl) : Stream.<Acl>empty())
+            .filter(it ->
+                it.permission() == PermissionType.DENY && !existing.image().acls().contains(it))
+            .map(Acl::resource)
+            .filter(rules::coversExistingTopic)
+            .toList();
+    for (MetadataRecord record : records) {
+      switch (record) {
+        case ConfigChanged it -> rules.selectSetting(it);
+        case QuotaChanged it -> rules.selectQuota(it);
+        case AclCreated it -> rules.selectAcl(it.acl(), restored, omittedDenials);
+        case ScramCredentialChanged it ->
+            rules.addUnless(
+                it, Optional.of(Reason.OWN_VALUE).filter(_ -> rules.hasUser(it.user())));
+        default -> {} // a point also has the remote ranges, which are restored with their topics
+      }
+    }
+    return new Selection(List.copyOf(rules.added), rules.omitted);
+  }
+
+  private void addUnless(MetadataRecord record, Optional<Reason> reason) {
+    reason.ifPresentOrElse(
+        it -> omitted.computeIfAbsent(it, _ -> new ArrayList<>()).add(record),
+        () -> added.add(record));
+  }
+
+  private void selectSetting(ConfigChanged setting) {
+    Optional<String> own =
+        Optional.ofNullable(existing.image().configs().of(setting.resource()).get(setting.key()));
+    if (!own.equals(setting.value())) {
+      addUnless(setting, own.map(_ -> Reason.OWN_VALUE).or(() -> obstacleTo(setting)));
+    }
+  }
+
+  private Optional<Reason> obstacleTo(ConfigChanged setting) {
+    ConfigResource resource = setting.resource();
+    boolean isConfigured = !existing.image().configs().of(resource).isEmpty();
+    return switch (resource.kind()) {
+      case BROKER -> obstacleToClusterWide(setting);
+      case GROUP ->
+          Optional.of(Reason.EXISTING_GROUP)
+              .filter(_ -> isConfigured || existing.groups().contains(resource.name()));
+      case CLIENT_METRICS -> Optional.of(Reason.OWN_VALUE).filter(_ -> isConfigured);
+    };
+  }
+
+  private Optional<Reason> obstacleToClusterWide(ConfigChanged setting) {
+    if (!existing.topics().isEmpty()) {
+      return Optional.of(Reason.EXISTING_TOPICS);
+    } else if (existing.startupKeys().isEmpty()) {
+      return Optional.of(Reason.UNKNOWN_STARTUP_VALUE);
+    } else if (existing.startupKeys().get().contains(setting.key())) {
+      return Optional.of(Reason.STARTUP_VALUE);
+    }
+    return setting
+        .value()
+        .flatMap(it -> BackupKeys.RETENTION_MS.in(Map.of(setting.key(), it)))
+        .filter(ms -> ms < existing.backupRetentionMs())
+        .map(_ -> Reason.EXISTING_POINTS);
+  }
+
+  private void selectQuota(QuotaChanged quota) {
+    Optional<Double> own =
+        Optional.ofNullable(existing.image().quotas().of(quota.entity()).get(quota.key()));
+    List<QuotaEntity.Part> parts = quota.entity().parts();
+    boolean isDefault = parts.stream().allMatch(it -> it.name().isEmpty());
+    boolean isOfExistingUser =
+        parts.stream()
+            .filter(it -> it.kind() == QuotaEntity.Kind.USER)
+            .anyMatch(it -> it.name().filter(this::hasUser).isPresent());
+    Optional<Reason> obstacle =
+        Optional.of(Reason.EXISTING_CLIENTS)
+            .filter(_ -> !existing.topics().isEmpty() && (isDefault || isOfExistingUser));
+    if (!own.equals(quota.value())) {
+      addUnless(quota, own.map(_ -> Reason.OWN_VALUE).or(() -> obstacle));
+    }
+  }
+
+  private boolean hasUser(String name) {
+    return !existing.image().credentials().of(name).isEmpty();
+  }
+
+  /** An ACL within an omitted denial would give access to future topics that the source denied. */
+  private void selectAcl(Acl acl, List<String> restored, List<ResourcePattern> omittedDenials) {
+    if (existing.image().acls().contains(acl)) {
+      return;
+    }
+    ResourcePattern pattern = acl.resource();
+    boolean affectsOthers =
+        coversExistingTopic(pattern)
+            || (omittedDenials.stream().anyMatch(it -> it.includes(pattern))
+                && !(pattern.isSingle() && restored.contains(pattern.name())));
+    addUnless(
+        new AclCreated(acl), Optional.of(Reason.ACCESS_TO_OTHER_TOPICS).filter(_ -> affectsOthers));
+    if (affectsOthers) {
+      restored.stream()
+          .filter(pattern::covers)
+          .map(name -> acl.on(ResourcePattern.literal(ResourceType.TOPIC, name)))
+          .filter(it -> !existing.image().acls().contains(it))
+          .forEach(it -> added.add(new AclCreated(it)));
+    }
+  }
+
+  private boolean coversExistingTopic(ResourcePattern pattern) {
+    String first = existing.topics().ceiling(pattern.isWildcard() ? "" : pattern.name());
+    return pattern.type() == ResourceType.TOPIC && first != null && pattern.covers(first);
+  }
+}

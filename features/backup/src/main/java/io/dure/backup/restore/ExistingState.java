@@ -1,0 +1,91 @@
+package io.dure.backup.restore;
+
+import io.dure.backup.core.MetadataRules;
+import io.dure.backup.host.BackupServices;
+import io.dure.backup.store.BackupException;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.coordinator.Coordinators;
+import io.dure.broker.request.InternalTopics;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.backup.BackupImage;
+import io.dure.rpc.BackupRequest.DescribeSettings;
+import io.dure.rpc.PeerRequest;
+import io.dure.runtime.loop.Async;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Finds what the cluster has that a restore must not change. Runs on the home event loop. */
+record ExistingState(BackupServices services, ClusterImage image) {
+  /** Requests from the brokers only what these records of a point concern. */
+  Async<MetadataRules.Existing> read(List<MetadataRecord> records) {
+    NavigableSet<String> topics = BackupImage.topicsOutsideRestore(image);
+    Set<ConfigResource> resources = new TreeSet<>();
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.ConfigChanged setting) {
+        resources.add(setting.resource());
+      }
+    }
+    Async<Optional<Set<String>>> startup =
+        topics.isEmpty() && resources.contains(ConfigResource.ALL_BROKERS)
+            ? startupKeys()
+            : Async.of(Optional.empty());
+    return startup.then(keys ->
+        groupsAmong(resources)
+            .map(groups ->
+                new MetadataRules.Existing(image, topics, groups, keys, services.retentionMs())));
+  }
+
+  /** Returns empty if a broker runs release 0.3.0, which does not report them. */
+  private Async<Optional<Set<String>>> startupKeys() {
+    List<DescribeSettings.Response> responses = new ArrayList<>();
+    List<NodeId> live =
+        image.brokers().stream().map(BrokerImage::node).filter(image::isLive).toList();
+    return Async.all(
+            live, node -> services.request(node, new DescribeSettings()).accept(responses::add))
+        .map(_ -> {
+          Set<String> keys = new HashSet<>();
+          responses.forEach(it -> it.startupKeys().ifPresent(keys::addAll));
+          return Optional.of(keys)
+              .filter(_ -> responses.stream().allMatch(it -> it.startupKeys().isPresent()));
+        });
+  }
+
+  private Async<Set<String>> groupsAmong(Set<ConfigResource> resources) {
+    List<PartitionId> shards =
+        resources.stream()
+            .filter(it -> it.kind() == ConfigResource.Kind.GROUP)
+            .flatMap(
+                it -> Coordinators.partitionFor(image, InternalTopics.OFFSETS, it.name()).stream())
+            .distinct()
+            .toList();
+    Set<String> found = new HashSet<>();
+    Consumer<List<PeerRequest.ListGroups.Entry>> add =
+        groups ->
+            groups.stream()
+                .map(PeerRequest.ListGroups.Entry::groupId)
+                .filter(it -> resources.contains(ConfigResource.group(it)))
+                .forEach(found::add);
+    return Async.each(shards, 1, it -> groupsIn(it).accept(add)).map(_ -> found);
+  }
+
+  private Async<List<PeerRequest.ListGroups.Entry>> groupsIn(PartitionId shard) {
+    Supplier<BackupException> unavailable =
+        () -> BackupException.retriable("A group coordinator is not available.");
+    NodeId leader = image.partition(shard).flatMap(PartitionImage::leader).orElseThrow(unavailable);
+    return services
+        .request(leader, new PeerRequest.ListGroups(shard.index(), List.of(), List.of()))
+        .map(it -> it.entries().orElseThrow(unavailable));
+  }
+}
