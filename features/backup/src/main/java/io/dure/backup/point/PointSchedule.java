@@ -207,7 +207,8 @@ public final class PointSchedule {
           points = Optional.of(listing.points());
           newest = listing.newest();
           // The objects of a point that has disappeared may have disappeared too.
-          boolean isErased = known.isPresent() && listing.points().isEmpty();
+          boolean isErased =
+              (known.isPresent() || claims.points().stored() > 0) && listing.points().isEmpty();
           return claims
               .next(image, listing.claim(), isErased, takeOver)
               .then(

@@ -207,7 +207,9 @@ record DirectoryBucket(String directory) implements Bucket {
   @Override
   public void delete(String key) {
     try {
-      Files.deleteIfExists(Path.of(directory, key));
+      if (!Files.deleteIfExists(Path.of(directory, key)) && Files.notExists(Path.of(directory))) {
+        throw BackupException.disappeared(urlOf(""));
+      }
       for (Path it = Path.of(key).getParent(); it != null; it = it.getParent()) {
         Path parent = Path.of(directory).resolve(it);
         if (Files.isSymbolicLink(parent) || !parent.toFile().delete()) {

@@ -120,4 +120,11 @@ class DirectoryBucketTest extends BucketContract {
           .matches(it -> it.isPermanent() && !it.isDamage());
     }
   }
+
+  /** The chunks of a point are deleted once its own deletion has succeeded. */
+  @Test
+  void deleteFailsWhileTheDirectoryIsNotMounted() {
+    assertThat(failureOf(() -> withoutCreating("cluster").delete("points/1")))
+        .hasMessageContaining("has disappeared");
+  }
 }
