@@ -112,6 +112,7 @@ final class BackupWorld {
     rules.awaitCleanup(first);
     erasure.await();
     incidents.forEach(Incident::checkAfterExpiry);
+    source.sizes.checkStarts();
     return source
         .stats(
             Map.of(
@@ -132,6 +133,8 @@ final class BackupWorld {
       incidents.add(new RivalClaim(source));
     } else if (!restoresTopic && rng.below(2) == 0) {
       incidents.add(new LostObject(source, rules));
+    } else if (!restoresTopic) {
+      incidents.add(new Disappearance(source, rules));
     }
     return incidents;
   }

@@ -55,6 +55,7 @@ final class Deployment implements FaultyCluster.Listener {
   final BackupProfile profile;
   final SimRng rng;
   final HealthWatch health;
+  final SizeLimits sizes = new SizeLimits(this);
   private final Trace trace;
   private final ObservedLogs logs = new ObservedLogs();
   private final Set<PartitionId> adopted = new HashSet<>();
@@ -227,6 +228,7 @@ final class Deployment implements FaultyCluster.Listener {
   public void afterTurn(SimNode sim) {
     if (!sim.isDead()) {
       NodeProbe.eachLog(sim.node(), logs);
+      NodeProbe.eachLog(sim.node(), sizes);
       turnChecks.forEach(Runnable::run);
     }
   }

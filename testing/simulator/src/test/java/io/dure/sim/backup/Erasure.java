@@ -112,7 +112,14 @@ final class Erasure {
       if (!isDamaged && !cleanKeys.contains(entry.key())) {
         Optional<Long> offset = removedIn(Keys.chunk(entry.key()).orElseThrow());
         if (offset.isPresent()) {
-          return Optional.of(entry.key() + " has offset " + offset.get());
+          PartitionId id = Keys.chunk(entry.key()).orElseThrow().partition();
+          return Optional.of(
+              "%s has offset %d, with %s and %s"
+                  .formatted(
+                      entry.key(),
+                      offset.get(),
+                      partitions.get(id),
+                      site.image().backup().remoteOf(id)));
         }
         cleanKeys.add(entry.key());
       }
@@ -134,6 +141,8 @@ final class Erasure {
       return Optional.empty();
     }
     Remaining remaining = partitions.getOrDefault(key.partition(), Remaining.ALL);
+    // An extension of the range that was in flight undoes a deletion that was not acknowledged.
+    long start = site.image().backup().remoteOf(key.partition()).logStart(remaining.start());
     BucketReader intact = site.store.objects().open(site.url());
     int batchBytes = ChunkFooter.read(intact, key.partition(), key.chunk()).batchBytes();
     ByteBuffer batches = intact.get(Keys.ofChunk(key.partition(), key.chunk()), 0, batchBytes);
@@ -145,7 +154,7 @@ final class Erasure {
             remaining.start() <= offset
                 && offset < remaining.end()
                 && !remaining.kept().contains(offset);
-        if (!batch.isControlBatch() && (unitEnd <= remaining.start() || isCompacted)) {
+        if (!batch.isControlBatch() && (unitEnd <= start || isCompacted)) {
           return Optional.of(offset);
         }
       }

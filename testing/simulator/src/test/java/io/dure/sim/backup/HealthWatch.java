@@ -72,6 +72,11 @@ final class HealthWatch {
 
   private void onStatus(BackupStatus next) {
     status = Optional.of(next);
+    require(
+        site.store.contents().hasHidden()
+            || health().filter(it -> it.missingPoints() > 0).isEmpty(),
+        "only points that have disappeared are reported as missing",
+        next::toString);
     for (Damage damage : damage()) {
       hasSeenDamage = true;
       site.log(() -> "the status has " + damage);

@@ -74,8 +74,14 @@ final class PointRules {
   private List<StoredPoint> pointsAt(String url) {
     return points.values().stream()
         .map(it -> new StoredPoint(it.objects(), url, it.point()))
-        .filter(StoredPoint::exists)
+        .filter(it -> it.exists() && !hasExpiredUnseen(it))
         .toList();
+  }
+
+  /** The controller cannot delete a point that it does not see, but its chunks expire. */
+  private boolean hasExpiredUnseen(StoredPoint it) {
+    return site.store.contents().wasHidden(it.url() + "/" + Keys.POINTS + it.point().name())
+        && site.wallMs() - it.point().timeMs() > site.profile.retentionMs();
   }
 
   /** Records that an operator has removed the objects at a URL. */

@@ -71,6 +71,14 @@ final class RangeChecks {
       return;
     }
     RecordLog committed = site.committed(need.partition(), span.last().epoch());
+    span.size()
+        .filter(_ -> committed.isKnownFrom(span.from()) && !span.isRestored())
+        .ifPresent(it ->
+            requireEqual(
+                committed.bytesBefore(it.end()) - committed.bytesBefore(it.from()),
+                it.bytes(),
+                "a measured size is exact",
+                need));
     try {
       List<LogRecord> found = need.read(site.store.contents()::asUploaded);
       requireEqual(

@@ -15,28 +15,31 @@ import java.util.Optional;
  */
 final class SideTopics {
   private static final String PREFIX = "side";
+  private static final Map<String, String> LIMITED = Map.of("retention.bytes", "800");
+  private static final Map<String, String> TIERED =
+      Map.of(
+          "retention.bytes", "800", "remote.storage.enable", "true", "local.retention.bytes", "1");
 
   private final Deployment site;
   private final SimRng rng;
+  private final boolean isUneven;
   private boolean isStopped;
 
   SideTopics(Deployment site) {
     this.site = site;
     this.rng = site.rng.split();
+    this.isUneven = rng.below(2) == 0;
   }
 
   void start() {
     if (isStopped) {
       return;
     }
+    site.sizes.checkStarts();
     String name = PREFIX + rng.below(2);
     Optional<TopicImage> topic = site.image().forClients().topic(name);
     if (topic.isEmpty() && rng.chance(200)) {
-      site.requestTopic(
-          name,
-          1,
-          3,
-          rng.below(2) == 0 ? BackupProfile.compacted() : Map.of("retention.bytes", "800"));
+      site.requestTopic(name, 1, 3, rng.pick(List.of(BackupProfile.compacted(), LIMITED, TIERED)));
     } else if (topic.isPresent() && rng.chance(60)) {
       change(topic.get());
     } else {
@@ -52,7 +55,9 @@ final class SideTopics {
   private void produce(TopicImage topic) {
     var batch = new BatchBuilder();
     for (int left = rng.below(4); left >= 0; left--) {
-      Optional<String> value = Optional.of("v".repeat(rng.below(90))).filter(_ -> rng.below(3) > 0);
+      Optional<String> value =
+          Optional.of(isUneven ? SizeLimits.unevenValue(rng) : "v".repeat(rng.below(90)))
+              .filter(_ -> rng.below(3) > 0);
       Client.add(batch, "k" + rng.below(20), value, site.wallMs());
     }
     new Client(site.brokers)

@@ -23,6 +23,7 @@ final class TierWriters {
   private final SimRng rng;
   private final Client client;
   private final List<TieredPartition> partitions;
+  private final boolean isUneven;
   private boolean startsSeries = true;
   private boolean isStopped;
   private long aborts;
@@ -33,6 +34,7 @@ final class TierWriters {
     this.rng = site.rng.split();
     this.client = new Client(site.brokers);
     this.partitions = partitions;
+    this.isUneven = rng.below(2) == 0;
   }
 
   /**
@@ -109,8 +111,11 @@ final class TierWriters {
 
   private Async<Async.Unit> produce(TieredPartition to, Optional<Client.Producer> producer) {
     var batch = new BatchBuilder();
+    boolean isQuiet = !partitions.contains(to);
     for (int left = rng.below(3); left >= 0; left--) {
-      Optional<String> value = Optional.of("v".repeat(rng.below(120)));
+      Optional<String> value =
+          Optional.of(
+              isUneven && !isQuiet ? SizeLimits.unevenValue(rng) : "v".repeat(rng.below(120)));
       Client.add(batch, "k" + rng.below(1_000), value, site.wallMs() - rng.below(MAX_AGE_MS));
     }
     return client.produce(to.topic, to.id, batch, producer);

@@ -44,7 +44,7 @@ final class TieredPartition {
   /** Returns the first offset that no deletion or retention can have removed. */
   long firstKept() {
     long oldestMs = site.wallMs() - retentionMs;
-    long kept = requestedStart;
+    long kept = Math.max(requestedStart, site.sizes.firstKept(id));
     for (long offset = kept; offset < log.end(); offset++) {
       // Records that are committed and expire within one turn are unknown. They were written
       // before the next known one.
@@ -83,12 +83,12 @@ final class TieredPartition {
         log.all(from, end).stream()
             .filter(it -> !isGivenUp(it.offset()) || found.contains(it))
             .toList();
-    requireEqual(expected, found, "a reader gets the committed records", this);
+    requireEqual(expected, log.withoutSkipped(found), "a reader gets the committed records", this);
   }
 
   /** Filters the records as a {@code read_committed} consumer does. */
   void checkVisibility(List<LogRecord> found, List<AbortedTxn> aborted) {
-    for (LogRecord record : found) {
+    for (LogRecord record : log.withoutSkipped(found)) {
       if (record.transactional() && record.marker().isEmpty()) {
         boolean isVisible = aborted.stream().noneMatch(it -> hides(it, record, found));
         require(

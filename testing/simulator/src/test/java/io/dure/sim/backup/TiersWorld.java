@@ -16,6 +16,7 @@ import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,13 +36,15 @@ final class TiersWorld {
   private static final int LARGE_CHUNK_BYTES = 256 << 10;
   private static final List<Plot> PLOTS =
       Stream.concat(
-              Stream.of(Plot.values()), Stream.of(Plot.RELOCATION, Plot.LOST_OBJECT, Plot.RESTORE))
+              Stream.of(Plot.values()),
+              Stream.of(Plot.RELOCATION, Plot.LOST_OBJECT, Plot.RESTORE, Plot.DISAPPEARANCE))
           .toList();
 
   /** The main event of a run. */
   private enum Plot {
     RELOCATION,
     LOST_OBJECT,
+    DISAPPEARANCE,
     CORRUPT_UPLOADS,
     RIVAL_CLAIM,
     LOST_DISK,
@@ -101,6 +104,10 @@ final class TiersWorld {
     if (!hasQuietTopic && rng.below(2) == 0) {
       create("expiring", rng.pick(List.of(1_200L, 2_500L)), "local.retention.ms", 100);
     }
+    if (!hasQuietTopic && rng.below(4) > 0) {
+      String limit = rng.pick(List.of("700", "2000", "20000"));
+      create("limited", FOREVER_MS, Map.of("retention.bytes", limit, "local.retention.bytes", "1"));
+    }
     var writers = new TierWriters(site, List.copyOf(partitions));
     var readers = new TierReaders(site);
     if (hasQuietTopic) {
@@ -142,6 +149,9 @@ final class TiersWorld {
     awaitExpiry(sinceMs);
     erasure.await();
     incidents.forEach(Incident::checkAfterExpiry);
+    site.await(
+        "the records beyond retention.bytes expire",
+        () -> partitions.stream().noneMatch(it -> site.sizes.isExceeded(it.id)));
     for (TieredPartition partition : partitions) {
       readers.readAll(partition, Isolation.READ_COMMITTED);
     }
@@ -176,6 +186,7 @@ final class TiersWorld {
       case LOST_OBJECT ->
           incidents.add(
               new LostObject(site, rules).withConsumer(() -> partitions.forEach(readers::consume)));
+      case DISAPPEARANCE -> incidents.add(new Disappearance(site, rules));
       case CORRUPT_UPLOADS -> incidents.add(new CorruptUploads(site));
       case RIVAL_CLAIM -> incidents.add(new RivalClaim(site));
       case RESTORE ->
@@ -187,17 +198,14 @@ final class TiersWorld {
   }
 
   private TieredPartition create(String name, long retentionMs, String localKey, long localLimit) {
-    site.createTopic(
-        name,
-        1,
-        plot == Plot.LOST_DISK ? 1 : 3,
-        Map.of(
-            "remote.storage.enable",
-            "true",
-            "retention.ms",
-            Long.toString(retentionMs),
-            localKey,
-            Long.toString(localLimit)));
+    return create(name, retentionMs, Map.of(localKey, Long.toString(localLimit)));
+  }
+
+  private TieredPartition create(String name, long retentionMs, Map<String, String> limits) {
+    Map<String, String> settings = new HashMap<>(limits);
+    settings.put("remote.storage.enable", "true");
+    settings.put("retention.ms", Long.toString(retentionMs));
+    site.createTopic(name, 1, plot == Plot.LOST_DISK ? 1 : 3, settings);
     partitions.add(new TieredPartition(site, name, 0, retentionMs));
     return partitions.getLast();
   }

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** The records of a partition, with the outcome of each transaction. */
 public final class RecordLog {
@@ -39,13 +41,30 @@ public final class RecordLog {
 
   private final NavigableMap<Long, Entry> entries = new TreeMap<>();
   private final Map<Long, List<Entry>> open = new HashMap<>();
+
+  /** The size of all known batches up to each batch's end offset. */
+  private final NavigableMap<Long, Long> positions = new TreeMap<>(Map.of(0L, 0L));
+
   private final BitSet skipped = new BitSet();
   private Optional<RecordLog> origin = Optional.empty();
   private long originStart;
   private long end;
 
   public void append(ByteBuffer batches) {
+    for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+      positions.put(batch.nextOffset(), bytesBefore(batch.baseOffset()) + batch.sizeInBytes());
+    }
     append(LogRecord.in(batches), LogRecord.endOf(batches));
+  }
+
+  /** Returns the size of the known batches that end at or before this offset. */
+  public long bytesBefore(long offset) {
+    return positions.floorEntry(offset).getValue();
+  }
+
+  /** Returns whether all records from this offset on have been observed. */
+  public boolean isKnownFrom(long offset) {
+    return skipped.length() <= offset;
   }
 
   private void append(List<LogRecord> records, long nextEnd) {
@@ -96,8 +115,10 @@ public final class RecordLog {
     var former = new RecordLog();
     former.entries.putAll(entries);
     former.skipped.or(skipped);
+    former.positions.putAll(positions);
     former.end = end;
     entries.tailMap(offset).clear();
+    positions.tailMap(offset, false).clear();
     end = offset;
     return former;
   }

@@ -235,6 +235,11 @@ public final class FaultyStore implements Bucket.Factory {
       }
 
       @Override
+      public void create() {
+        bucket.create();
+      }
+
+      @Override
       public void put(String key, Content content) {
         Content sent = Content.of(ByteBuffer.wrap(MemoryBuckets.bytesOf(content)));
         request(sent.sizeBytes(), 0, () -> change(urlOf(key), true, () -> bucket.put(key, sent)));

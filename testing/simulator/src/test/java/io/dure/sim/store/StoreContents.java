@@ -8,6 +8,7 @@ import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Content;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,11 +39,18 @@ public final class StoreContents implements Bucket.Factory {
    */
   public record Flaw(Damage damage, int position, boolean isFromUpload) {}
 
+  private static final Flaw ABSENT = new Flaw(Damage.MISSING, 0, false);
+
   private final MemoryBuckets buckets;
   private final Map<String, String> aliases = new TreeMap<>();
   private final Map<String, Flaw> flaws = new TreeMap<>();
   private final Set<String> everFlawed = new TreeSet<>();
   private Function<String, Optional<Flaw>> uploadFlaws = _ -> Optional.empty();
+  private final Set<String> hidden = new HashSet<>();
+  private final Set<String> everHidden = new HashSet<>();
+  private boolean isUnmounted;
+  private boolean wasMountPointUsed;
+  private boolean hasHidden;
   private boolean isProtected;
   private long rejectedDeletions;
 
@@ -99,6 +107,38 @@ public final class StoreContents implements Bucket.Factory {
       buckets.objects.remove(url);
       flaws.remove(url);
     }
+  }
+
+  /** Leaves an empty mount point in place of the store, until {@link #reveal}. */
+  public void unmount() {
+    isUnmounted = true;
+    hasHidden = true;
+  }
+
+  /** Makes objects absent until {@link #reveal}, unless they are stored again or deleted. */
+  public void hide(List<String> urls) {
+    hidden.addAll(urls);
+    everHidden.addAll(urls);
+    hasHidden = true;
+  }
+
+  public void reveal() {
+    hidden.clear();
+    isUnmounted = false;
+  }
+
+  /** Returns whether objects have ever been hidden or unmounted. */
+  public boolean hasHidden() {
+    return hasHidden;
+  }
+
+  public boolean wasHidden(String url) {
+    return everHidden.contains(url);
+  }
+
+  /** Returns whether a cluster has tried to begin a backup while the store was unmounted. */
+  public boolean wasMountPointUsed() {
+    return wasMountPointUsed;
   }
 
   /** Sets whether deletions are rejected, as under a retention lock. */
@@ -158,7 +198,23 @@ public final class StoreContents implements Bucket.Factory {
       return buckets.open(resolve(url));
     }
 
+    @Override
+    public void create() {
+      wasMountPointUsed |= isUnmounted;
+    }
+
+    /** Precedes each change of an object. */
+    private void touch(String key) {
+      if (isUnmounted) {
+        throw BackupException.disappeared(urlOf(""));
+      }
+      hidden.remove(stored().urlOf(key));
+    }
+
     private Optional<Flaw> flawOf(String key) {
+      if (isUnmounted || (!hidden.isEmpty() && hidden.contains(stored().urlOf(key)))) {
+        return Optional.of(ABSENT).filter(isVisible);
+      }
       return flaws.isEmpty()
           ? Optional.empty()
           : Optional.ofNullable(flaws.get(stored().urlOf(key))).filter(isVisible);
@@ -171,6 +227,7 @@ public final class StoreContents implements Bucket.Factory {
 
     @Override
     public void put(String key, Content content) {
+      touch(key);
       String target = stored().urlOf(key);
       boolean isNew = !buckets.objects.containsKey(target);
       stored().put(key, content);
@@ -183,6 +240,7 @@ public final class StoreContents implements Bucket.Factory {
     /** An object that was unreadable before has not become so through its deletion. */
     @Override
     public void delete(String key) {
+      touch(key);
       if (isProtected) {
         rejectedDeletions++;
         throw BackupException.permanent("The store protects " + urlOf(key) + " from deletion.");
@@ -213,7 +271,7 @@ public final class StoreContents implements Bucket.Factory {
 
     @Override
     public List<Entry> list(String prefix, String after, int limit) {
-      return stored().list(prefix, after, limit + flaws.size()).stream()
+      return stored().list(prefix, after, limit + flaws.size() + hidden.size()).stream()
           .flatMap(it -> listed(it).stream())
           .limit(limit)
           .toList();
