@@ -157,6 +157,13 @@ groups:
         annotations:
           summary: "restore points lack {{ $value }} ranges of offsets, because objects are missing or damaged"
           what_to_do: "./dure backup status names the objects. Put them back, or run ./dure backup accept-damage."
+      - alert: DureBackupIncomplete
+        expr: max(dure_backup_missing_points) > 0 or max(dure_backup_unavailable_topics) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "restore points have disappeared, or the newest one omits an unavailable topic"
+          what_to_do: "./dure backup status shows which. Check the store's lifecycle rules, or recover the topic's partitions."
       - alert: DureBackupUnchecked
         expr: >-
           max(dure_backup_check_failing) > 0 or (max(dure_backup_point_age_seconds)

@@ -495,6 +495,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="DureRecordsUnreadable"}', value: 1}
           - {labels: '{alertname="DureBackupDamaged"}', value: 1}
+  - name: a point that omits a topic
+    interval: 1m
+    input_series:
+      - {series: 'dure_backup_missing_points{instance="a"}', values: '0x20'}
+      - {series: 'dure_backup_unavailable_topics{instance="a"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="DureBackupIncomplete"}', value: 1}
   - name: a failing restore, a failing check and a pending purge
     interval: 1m
     input_series:
