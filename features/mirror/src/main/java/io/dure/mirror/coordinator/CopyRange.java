@@ -1,7 +1,12 @@
 package io.dure.mirror.coordinator;
 
+import io.dure.base.PartitionId;
+import io.dure.mirror.source.SourcePartition;
 import io.dure.model.CopySeal;
 import io.dure.rpc.CopyProgress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The committed offsets of a copy, from {@code start} (inclusive) to {@code end} (exclusive).
@@ -20,5 +25,18 @@ record CopyRange(long start, long end, long lastStable, long sourceEnd) {
 
   static CopyRange of(CopySeal seal) {
     return new CopyRange(seal.start(), seal.end(), seal.end(), seal.end());
+  }
+
+  /** Returns the source's end for each of the partitions that has a range. */
+  static Map<SourcePartition, Long> sourceEnds(
+      List<MirrorTopics.Partition> partitions, Map<PartitionId, CopyRange> ranges) {
+    Map<SourcePartition, Long> ends = new HashMap<>();
+    for (MirrorTopics.Partition partition : partitions) {
+      CopyRange range = ranges.get(partition.id());
+      if (range != null) {
+        ends.put(partition.source(), range.sourceEnd());
+      }
+    }
+    return ends;
   }
 }

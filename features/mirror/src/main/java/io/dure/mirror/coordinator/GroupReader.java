@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
  * partitions.
  */
 final class GroupReader {
+  /** The start offset of a share group that starts at the end, at which it is capped. */
+  static final long END_OF_COPY = Long.MAX_VALUE;
+
   private static final int GROUPS_PER_QUERY = 500;
 
   /** The offsets may use this fraction of the heap. */
@@ -191,7 +194,7 @@ final class GroupReader {
     // Members may already hold records from a start that is not stored.
     long unset =
         !group.active() && settings instanceof SourceResult.Ok<CopiedGroupSettings>(var known)
-            ? (known.startsAtEnd() ? Long.MAX_VALUE : -1)
+            ? (known.startsAtEnd() ? END_OF_COPY : -1)
             : 0;
     Map<SourcePartition, CopiedOffset> starts = new HashMap<>();
     // A partition that was added to one of the group's topics starts at its beginning.

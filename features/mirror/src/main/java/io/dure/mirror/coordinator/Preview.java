@@ -96,7 +96,11 @@ public final class Preview {
           Map<String, SourceGroups.Positions> copied = all.ownedBy(GroupOwner.MIRROR).groups();
           findings.addAll(all.failures());
           copied.forEach((id, group) -> redelivery(id, group, ranges).ifPresent(findings::add));
-          return GroupSettingsSync.run(round, all, Set.of())
+          Map<SourcePartition, Long> ends = new HashMap<>();
+          ranges.forEach((partition, it) -> ends.put(partition, it.highWatermark()));
+          return CappedOffsets.find(round, metadata, all, ends)
+              .accept(findings::addAll)
+              .then(_ -> GroupSettingsSync.run(round, all, Set.of()))
               .accept(findings::addAll)
               .map(_ -> new Groups(all.listed(), List.copyOf(copied.keySet())));
         });

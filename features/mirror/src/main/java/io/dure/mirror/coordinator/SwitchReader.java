@@ -47,7 +47,10 @@ final class SwitchReader {
     this.partitions = round.topics().switchingPartitions();
     // A failover does not contact the source, so it has only the pass of an earlier round.
     if (round.isIn(MirrorPhase.FAILING_OVER)) {
-      sync.endedMs().ifPresent(ms -> readings.put(Subject.PASS, new Reading(ms, sync.problems())));
+      sync.endedMs()
+          .ifPresent(ms ->
+              readings.put(
+                  Subject.PASS, new Reading(ms, withAdaptedSettings(sync.problems().stream()))));
       sync.endedMs()
           .filter(_ -> sync.offsets.hasCopied(partitions))
           .ifPresent(ms -> readings.put(Subject.OFFSETS, new Reading(ms, List.of())));
@@ -96,8 +99,10 @@ final class SwitchReader {
       case SETTINGS ->
           sync.copyTopicsAndAcls(round, TopicComparison.of(round, metadata.orElseThrow()), true)
               .then(_ -> sync.conditions.compareLimits(round, metadata.orElseThrow()))
-              .map(it -> Stream.concat(sync.topicAndAclProblems().stream(), it.stream()).toList());
-      case GROUPS -> sync.readGroups(round, metadata.orElseThrow(), names()).map(this::onGroups);
+              .map(it ->
+                  withAdaptedSettings(
+                      Stream.concat(sync.topicAndAclProblems().stream(), it.stream())));
+      case GROUPS -> sync.readGroups(round, metadata.orElseThrow(), names()).then(this::onGroups);
       case OFFSETS -> copyOffsets();
       case BROKERS ->
           TopicListing.compare(
@@ -122,6 +127,11 @@ final class SwitchReader {
           activity.observe(round, it);
           return List.of();
         });
+  }
+
+  private List<MirrorFinding> withAdaptedSettings(Stream<MirrorFinding> others) {
+    Set<String> topics = names().stream().map(SourcePartition::topic).collect(Collectors.toSet());
+    return Stream.concat(others, sync.topics.adapted.notes(topics).stream()).toList();
   }
 
   private Set<SourcePartition> names() {
@@ -151,10 +161,14 @@ final class SwitchReader {
         .toList();
   }
 
-  private List<MirrorFinding> onGroups(SourceGroups groups) {
+  private Async<List<MirrorFinding>> onGroups(SourceGroups groups) {
     copiedGroups = Optional.of(groups);
-    return Stream.concat(GroupFindings.of(groups).stream(), sync.topicAndAclProblems().stream())
-        .toList();
+    Map<SourcePartition, Long> ends = CopyRange.sourceEnds(partitions, sealedRanges());
+    return CappedOffsets.find(round, metadata.orElseThrow(), groups, ends)
+        .map(capped ->
+            Stream.of(GroupFindings.of(groups), capped, sync.topicAndAclProblems())
+                .flatMap(List::stream)
+                .toList());
   }
 
   private Async<List<MirrorFinding>> copyOffsets() {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Sync {
   private static final Logger LOG = LoggerFactory.getLogger(Sync.class);
 
-  private final TopicSync topics = new TopicSync();
+  final TopicSync topics = new TopicSync();
   private final AclSync acls = new AclSync();
   final OffsetSync offsets = new OffsetSync();
   private final OffsetRemoval removal = new OffsetRemoval();
@@ -137,7 +137,7 @@ final class Sync {
                     readGroups(round, metadata, names)
                         .map(it -> new Findings(it, progress))
                         .then(read ->
-                            follow(round, read, local, partitions)
+                            follow(round, metadata, read, local, partitions)
                                 .map(problems -> onCopied(round, comparison, read, problems)))));
   }
 
@@ -152,12 +152,19 @@ final class Sync {
 
   /** Deletes the copies that the source lacks, and stores the source's offsets. */
   private Async<List<MirrorFinding>> follow(
-      Round round, Findings read, LocalOffsets local, List<MirrorTopics.Partition> partitions) {
-    List<MirrorFinding> surplus = local.findings(round, read.groups(), partitions);
+      Round round,
+      SourceMetadata metadata,
+      Findings read,
+      LocalOffsets local,
+      List<MirrorTopics.Partition> partitions) {
+    List<MirrorFinding> found = new ArrayList<>(local.findings(round, read.groups(), partitions));
+    Map<SourcePartition, Long> ends = CopyRange.sourceEnds(partitions, read.ranges());
     return removal
         .run(round, local.stale(read.groups(), partitions))
         .then(_ -> offsets.run(round, read.groups(), partitions, read.ranges()))
-        .map(problems -> Stream.concat(problems.stream(), surplus.stream()).toList());
+        .accept(problems -> found.addAll(0, problems))
+        .then(_ -> CappedOffsets.find(round, metadata, read.groups(), ends))
+        .map(capped -> Stream.concat(found.stream(), capped.stream()).toList());
   }
 
   private Findings onCopied(

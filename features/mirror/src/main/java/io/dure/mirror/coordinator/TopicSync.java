@@ -26,6 +26,8 @@ final class TopicSync {
   /** The findings of the last attempt for a topic, by topic name. */
   private final Map<String, List<MirrorFinding>> failures = new TreeMap<>();
 
+  final AdaptedSettings adapted = new AdaptedSettings();
+
   /**
    * Copies the topics that lack partitions or have failed before, and returns the problems of all
    * topics.
@@ -34,6 +36,7 @@ final class TopicSync {
    */
   Async<List<MirrorFinding>> run(Round round, TopicComparison comparison, boolean all) {
     failures.keySet().retainAll(comparison.followed().keySet());
+    adapted.retain(comparison.followed().keySet());
     List<TopicComparison.Followed> due =
         comparison.followed().values().stream()
             .filter(it -> all || !it.hasAllPartitions() || failures.containsKey(it.name()))
@@ -62,9 +65,8 @@ final class TopicSync {
     for (TopicComparison.Followed topic : topics) {
       failures.remove(topic.name());
       Objects.requireNonNull(settings.get(topic.name()))
-          .map(Source.SettingValue::copied)
           .handle(
-              copied -> change(round, topic, copied).ifPresent(changes::add),
+              source -> change(round, topic, source).ifPresent(changes::add),
               reason ->
                   fail(topic.name(), Messages.because("Its settings cannot be read", reason)));
     }
@@ -72,12 +74,14 @@ final class TopicSync {
   }
 
   private Optional<MirrorChange.FollowedTopic> change(
-      Round round, TopicComparison.Followed topic, CopiedSettings settings) {
+      Round round, TopicComparison.Followed topic, Map<String, Source.SettingValue> source) {
+    CopiedSettings settings = Source.SettingValue.copied(source);
     if (!settings.isComplete()) {
       fail(topic.name(), "The source does not report its retention and cleanup policy.");
       return Optional.empty();
     }
     Map<String, String> overrides = topic.local().map(TopicImage::configs).orElse(Map.of());
+    adapted.onRead(topic.name(), source, settings, overrides);
     // One remedy is a setting of the copy, so this must not prevent the creation of a mirror.
     settings
         .untiered(topic.name(), overrides, round.image())

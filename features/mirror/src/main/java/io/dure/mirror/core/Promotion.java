@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides the next phase of a promotion or failover. Topics are promoted only if every reading of
@@ -40,6 +41,8 @@ public final class Promotion {
           Subject.BROKERS,
           Subject.GROUPS_AGAIN,
           Subject.RANGES);
+
+  private static final int MAX_NAMED_TOPICS = 4;
 
   /** The result of {@link #decide}. */
   public sealed interface Decision {}
@@ -86,7 +89,7 @@ public final class Promotion {
 
   private Decision catchUp() {
     if (mirror.paused()) {
-      String resume = "%s mirror resume %s".formatted(ProgramName.DURE, mirror.name());
+      String resume = command("resume");
       return new Wait(
           List.of(Code.MIRROR_PAUSED.of("", "The mirror is paused. To continue, run: " + resume)));
     }
@@ -224,6 +227,7 @@ public final class Promotion {
     return relevant().stream()
         .filter(it -> it.blocking() && !active.accepts(it.code(), it.name()))
         .map(Promotion::withOption)
+        .map(this::withAlternative)
         .toList();
   }
 
@@ -233,5 +237,52 @@ public final class Promotion {
         ? finding.saying(
             finding.message() + " To promote anyway, add: --accept " + ShellWord.quote(value))
         : finding;
+  }
+
+  /**
+   * Adds the commands that leave the topic of an obstacle behind. The operator may be unable to
+   * remove the obstacle, as when a provider's monitor writes to the topic.
+   */
+  private MirrorFinding withAlternative(MirrorFinding finding) {
+    if (finding.kind() != MirrorFinding.Kind.OBSTACLE || finding.topics().size() != 1) {
+      return finding;
+    }
+    String topic = finding.topics().getFirst();
+    String separator = finding.message().endsWith(".") ? " " : ". ";
+    return finding.saying(
+        finding.message() + separator + (active.whole() ? exclusion(topic) : narrowing(topic)));
+  }
+
+  /** Repeats the present patterns, because the option replaces them. */
+  private String exclusion(String topic) {
+    String options =
+        Stream.concat(
+                mirror.options().excludedTopics().stream(), Stream.of(topic.replace(".", "[.]")))
+            .distinct()
+            .map(it -> " --exclude " + ShellWord.quote(it))
+            .collect(Collectors.joining());
+    return "To leave the topic behind and erase its copy, run: %s%s && %s --erase-topics --topics %s"
+        .formatted(command("alter"), options, command("delete"), ShellWord.quote(topic));
+  }
+
+  private String narrowing(String topic) {
+    if (topics.size() > MAX_NAMED_TOPICS) {
+      return "To leave the topic behind, select only the others: "
+          + command("promote")
+          + " --topics PATTERN";
+    }
+    String others =
+        topics.stream()
+            .filter(it -> !it.equals(topic))
+            .sorted()
+            .map(it -> " --topics " + ShellWord.quote(it))
+            .collect(Collectors.joining());
+    return "To leave the topic behind, run: "
+        + command("promote")
+        + (others.isEmpty() ? " --cancel" : others);
+  }
+
+  private String command(String action) {
+    return "%s mirror %s %s".formatted(ProgramName.DURE, action, mirror.name());
   }
 }
