@@ -129,7 +129,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
       ShareGroups.describe(admin, group);
       if (offset.isPresent()) {
         selectOne(admin, states);
-      } else if (!all || selectDead(states).deadLetterTopic().isPresent()) {
+      } else if (!all || selectDead(states, runs).deadLetterTopic().isPresent()) {
         select(admin, states, sinceMs)
             .forEach((at, end) -> progress.put(at, new OffsetAndMetadata(end)));
       }
@@ -206,16 +206,27 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     states.flush();
   }
 
-  /** Selects the known dead records, including those without a dead letter. */
-  private QueueReport selectDead(RecordStates states)
+  /**
+   * Selects the known dead records, including those without a dead letter. A run also sends those
+   * that compaction has removed, so that the queue no longer counts them.
+   */
+  private QueueReport selectDead(RecordStates states, boolean runs)
       throws ExecutionException, InterruptedException {
     QueueReport report = cluster.dureAdmin().call(new AdminRequest.DescribeQueue(group));
     for (QueueReport.Partition each : report.partitions()) {
       var at = new TopicPartition(each.topic(), each.index());
       if (QueueTotals.of(each).dead() > 0) {
-        states.forEachDead(at, it -> redrive.add(new Source(at, Optional.empty(), it), State.DEAD));
+        for (long dead : states.listDead(at)) {
+          var source = new Source(at, Optional.empty(), dead);
+          if (runs) {
+            redrive.add(source, State.DEAD);
+          } else {
+            states.find(source, redrive::add);
+          }
+        }
       }
     }
+    states.flush();
     return report;
   }
 

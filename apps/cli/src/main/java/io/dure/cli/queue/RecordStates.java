@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -72,15 +71,16 @@ final class RecordStates {
     size = 0;
   }
 
-  /** Passes the offsets of all dead records of a partition to the action. */
-  void forEachDead(TopicPartition partition, Consumer<Long> action)
-      throws ExecutionException, InterruptedException {
+  /** Returns the offsets of a partition's dead records, or more than a redrive can select. */
+  List<Long> listDead(TopicPartition partition) throws ExecutionException, InterruptedException {
     var log = new Log(partition, Optional.empty());
     List<Long> page = call(log, List.of(), Optional.of(0L)).listed();
-    while (!page.isEmpty()) {
-      page.forEach(action);
+    List<Long> all = new ArrayList<>();
+    while (!page.isEmpty() && all.size() <= Redrive.MAX_RECORDS) {
+      all.addAll(page);
       page = call(log, List.of(), Optional.of(page.getLast() + 1)).listed();
     }
+    return all;
   }
 
   private DeadRecords call(Log log, List<Long> offsets, Optional<Long> listFrom)

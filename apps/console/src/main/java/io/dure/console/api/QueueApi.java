@@ -241,6 +241,10 @@ record QueueApi(
     if (response.states().contains(DeadRecords.State.COMPLETED)) {
       throw new ClusterClient.Rejected("the record is not dead; the group has completed it");
     }
+    if (response.states().contains(DeadRecords.State.DELETED)) {
+      throw new ClusterClient.Rejected(
+          "the record has been deleted from the log; resend the copy in its dead letter");
+    }
     return Response.of(Map.of("redriven", response.redriven() > 0));
   }
 

@@ -9,10 +9,15 @@ import io.dure.share.core.SharePartition;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The records of a share-partition that are dead now. Only these can be redriven. */
-record DeadSet(SharePartition core) {
+/**
+ * The records of a share-partition that are dead now. Only these can be redriven.
+ *
+ * @param removed those of the requested offsets at which the log has no record
+ */
+record DeadSet(SharePartition core, Set<Long> removed) {
   private static final int MAX_LISTED = 10_000;
 
   FindDead.Response find(FindDead request) {
@@ -32,12 +37,26 @@ record DeadSet(SharePartition core) {
             .filter(i -> states.get(i).isRedrivable())
             .mapToObj(offsets::get)
             .toList();
+    forgetRemoved();
     return new Redrive.Response(
         WireError.NONE.code(), Optional.empty(), core.redrive(dead), states);
   }
 
+  /** Completes the dead records that are gone, which would otherwise count as dead permanently. */
+  private void forgetRemoved() {
+    List<Long> gone =
+        core.remedies().describe(List.copyOf(removed)).stream()
+            .filter(it -> state(it) == State.DEAD)
+            .map(Entry::offset)
+            .toList();
+    core.redrive(gone);
+    gone.forEach(core.remedies()::skip);
+  }
+
   private List<State> states(List<Long> offsets) {
-    return core.remedies().describe(offsets).stream().map(DeadSet::state).toList();
+    return core.remedies().describe(offsets).stream()
+        .map(it -> removed.contains(it.offset()) ? State.DELETED : state(it))
+        .toList();
   }
 
   private static State state(Entry record) {

@@ -280,7 +280,30 @@ final class LoadedPartition {
     proceed();
   }
 
+  /** Passes on the dead records once the log has shown which of the offsets have no record. */
+  private void withDeadSet(List<Long> offsets, Consumer<DeadSet> done, Consumer<ShareError> fail) {
+    if (refresh(services.now()).isEmpty()) {
+      fail.accept(NOT_OWNER);
+      return;
+    }
+    new RemovedRecords(services, key, LogScanner.isolationOf(core.settings()), offsets)
+        .find()
+        .run(
+            removed -> {
+              if (isClosed) {
+                fail.accept(NOT_OWNER);
+              } else {
+                done.accept(new DeadSet(core, removed));
+              }
+            },
+            e -> fail.accept(new ShareError(WireError.KAFKA_STORAGE_ERROR, e.text())));
+  }
+
   void redrive(List<Long> offsets, Consumer<Redrive.Response> done) {
+    withDeadSet(offsets, it -> redrive(it, offsets, done), error -> done.accept(rejected(error)));
+  }
+
+  private void redrive(DeadSet dead, List<Long> offsets, Consumer<Redrive.Response> done) {
     Optional<ShareError> rejection =
         refresh(services.now()).map(log -> outOfRange(offsets, log)).orElse(Optional.of(NOT_OWNER));
     long bytes = SharePartition.sizeBytes(offsets.size(), core.settings());
@@ -288,7 +311,7 @@ final class LoadedPartition {
       done.accept(rejected(rejection.orElse(NO_MEMORY)));
       return;
     }
-    Redrive.Response response = new DeadSet(core).redrive(offsets);
+    Redrive.Response response = dead.redrive(offsets);
     writer.confirm(
         result -> done.accept(errorOf(result).map(LoadedPartition::rejected).orElse(response)));
     proceed();
@@ -309,9 +332,9 @@ final class LoadedPartition {
     return new Redrive.Response(error.error().code(), Optional.of(error.message()), 0, List.of());
   }
 
-  FindDead.Response findDead(FindDead request) {
+  void findDead(FindDead request, Consumer<FindDead.Response> done, Consumer<ShareError> fail) {
     proceed(); // notices deleted records
-    return new DeadSet(core).find(request);
+    withDeadSet(request.offsets(), it -> done.accept(it.find(request)), fail);
   }
 
   /** Returns the access to single records; empty during an election. */

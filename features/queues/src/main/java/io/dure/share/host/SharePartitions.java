@@ -246,7 +246,8 @@ public final class SharePartitions implements Deliveries {
             respond.accept(
                 Optional.of(
                     new FindDead.Response(it.error().code(), Optional.of(it.message()), none)));
-    Consumer<LoadedPartition> find = it -> respond.accept(Optional.of(it.findDead(request)));
+    Consumer<LoadedPartition> find =
+        it -> it.findDead(request, found -> respond.accept(Optional.of(found)), fail);
     // The check unloads a state that an operator has reset since it was loaded.
     whenLoaded(request.key(), it -> it.verify(_ -> whenLoaded(request.key(), find, fail)), fail);
   }

@@ -13,6 +13,7 @@ import io.dure.broker.request.Delegation;
 import io.dure.broker.request.InternalTopics;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.LogRecord;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.LogSlice;
@@ -55,6 +56,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /** A leader of share-partitions in virtual time, with logs and a coordinator in memory. */
 final class LeaderFixture implements Clock {
@@ -143,6 +146,22 @@ final class LeaderFixture implements Clock {
 
     private Log(DiskFile file) {
       this.file = file;
+    }
+
+    /** Removes all but the first records of the batch that starts at {@code from}. */
+    void compact(long from, int kept) {
+      long end = batches.get(from).end();
+      var builder = new BatchBuilder();
+      for (int i = 0; i < kept; i++) {
+        builder.add(Optional.empty(), Optional.empty(), List.of(), wallMs());
+      }
+      ByteBuffer batch = kept == 0 ? EmptyBatch.of(from, end, 0) : builder.build().putLong(0, from);
+      batch.putInt(DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET, (int) (end - from - 1));
+      var crc = new CRC32C();
+      crc.update(batch.duplicate().position(DefaultRecordBatch.CRC_OFFSET + Integer.BYTES));
+      batch.putInt(DefaultRecordBatch.CRC_OFFSET, (int) crc.getValue());
+      batches.put(from, new LogSlice(file, file.size(), batch.remaining(), from, end));
+      file.write(file.size(), batch);
     }
 
     /** Makes all present records remote. */

@@ -6,12 +6,16 @@ import static io.dure.rpc.QueuedRecord.Remedy.SKIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.DeadRecords.State;
 import io.dure.rpc.QueuedRecord.Remedy;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareRequest.ApplyRemedy;
+import io.dure.rpc.ShareRequest.FindDead;
 import io.dure.rpc.ShareRequest.FindOldest;
 import io.dure.rpc.ShareRequest.ListRecords;
+import io.dure.rpc.ShareRequest.Redrive;
 import io.dure.rpc.ShareSummary;
+import io.dure.share.core.Acknowledgement;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -170,5 +174,33 @@ class RecordRequestsTest {
     append("a", 0);
 
     assertThat(ageSeconds(ShareSummary.at(0))).isEmpty();
+  }
+
+  @Test
+  void deadRecordsThatCompactionHasRemovedAreReportedAsDeleted() {
+    node.append(queue, 2, i -> "a" + i, 0);
+    append("b", 0);
+    append("c", 0);
+    LeaderFixture.Member member = node.start(queue, 10, DAY_MS, 100);
+    node.loop.advance(100);
+    var reject = new Acknowledgement(0, 3, List.of(Acknowledgement.Type.REJECT));
+    node.leader.acknowledge(queue, member.id, List.of(reject), node.loop, _ -> {});
+    node.loop.advance(100);
+    node.log(queue).compact(0, 1);
+    node.log(queue).compact(2, 0);
+    List<Long> offsets = List.of(3L, 2L, 1L, 0L);
+    var find = new FindDead(queue, offsets, Optional.of(0L));
+    var expected = List.of(State.DEAD, State.DELETED, State.DELETED, State.DEAD);
+    assertThat(node.call(find).records().states()).isEqualTo(expected);
+
+    Redrive.Response response = node.call(new Redrive(queue, offsets));
+
+    assertThat(response.redriven()).isEqualTo(2);
+    assertThat(response.states()).isEqualTo(expected);
+    assertThat(node.storedSummary(queue).dead()).isZero();
+    assertThat(node.storedSummary(queue).pending()).isEqualTo(2);
+    assertThat(work()).containsExactly(0L, 3L);
+    assertThat(node.call(find).records().states())
+        .containsExactly(State.COMPLETED, State.DELETED, State.DELETED, State.COMPLETED);
   }
 }
