@@ -1,6 +1,6 @@
 // The Charts, Events, Clients and Health views. Data that takes days or several brokers to produce is supplied by the test.
 
-const COLUMNS = ['t', 'records', 'inBytes', 'outBytes', 'requests', 'produceP50', 'produceP99', 'commitP50', 'commitP99', 'flushP99', 'refused', 'connections', 'heapMb'];
+const COLUMNS = ['t', 'records', 'inBytes', 'outBytes', 'requests', 'produceP50', 'produceP99', 'commitP50', 'commitP99', 'flushP99', 'refused', 'connections', 'heapMb', 'diskPercent'];
 const MINUTE_MS = 60_000;
 const END_MS = Date.UTC(2030, 0, 8, 12);
 
@@ -8,7 +8,7 @@ const END_MS = Date.UTC(2030, 0, 8, 12);
 function series(everyMs, spanMs) {
   const rows = Array.from({length: spanMs / everyMs}, (_, i) => {
     const wave = 2 + Math.sin(i / 9);
-    return [END_MS - spanMs + (i + 1) * everyMs, i === 0 ? 400 : 100, 4e5 * wave, 9e5 * wave, 50 * wave, wave, 4 * wave, wave, 3 * wave, wave, 0, 12, 90 + i % 40];
+    return [END_MS - spanMs + (i + 1) * everyMs, i === 0 ? 400 : 100, 4e5 * wave, 9e5 * wave, 50 * wave, wave, 4 * wave, wave, 3 * wave, wave, 0, 12, 90 + i % 40, 35];
   });
   return {rows, everyMs, spanMs};
 }
@@ -44,18 +44,17 @@ export default async function ({page, broker, check, until, capture}) {
   await page.locator('#to-charts').click();
   await shows('the samples of the broker are drawn', plot);
 
-  // Broker 2 runs an earlier release, which has no coarse samples.
+  // Broker 2 has no coarse samples yet.
   const recent = series(2000, 15 * MINUTE_MS);
   const nodes = [
     {node: 1, history: {columns: COLUMNS, ...recent, coarse: [series(MINUTE_MS, 360 * MINUTE_MS), series(10 * MINUTE_MS, 7 * 24 * 60 * MINUTE_MS)]}},
-    {node: 2, history: {columns: COLUMNS, rows: recent.rows}},
+    {node: 2, history: {columns: COLUMNS, ...recent, coarse: []}},
   ];
   await page.route('**/api/numbers*', (route) => route.fulfill({json: {everyMs: 2000, nodes}}));
   await page.reload();
   await shows('the latest values of two brokers are summed', chart.getByRole('heading').getByText('200/s'));
 
   check('an axis has round values', String(await page.getByRole('region', {name: 'Bytes in and out'}).locator('text[text-anchor=end]').allTextContents()).startsWith('0 B/s,3.0 MB/s,6.0 MB/s'));
-  check('a value that no broker reports has no chart', await page.getByRole('region', {name: 'Disk usage'}).count() === 0);
 
   const box = await plot.boundingBox();
   await page.mouse.move(box.x + 5, box.y + 50);

@@ -108,11 +108,9 @@ export function chartGrid(state, {keys, broker, namesOffline = true, onInterval}
       .map(({id}) => id);
     missing.textContent = absent.length ? tn('chart_missing', absent.length, {list: absent.join(', ')}) : '';
     if (slots.length < 2) return arrange(grid, absent.length ? [] : [waiting]);
-    // Brokers of earlier releases do not report every column.
-    const reported = plots.filter((_, i) => slots.some(slot => charts[i].lines[0][0] in slot.sum));
     arrange(
       grid,
-      reported.map(({element}) => element),
+      plots.map(({element}) => element),
     );
     for (const each of plots) each.draw(slots, everyMs);
     mark();

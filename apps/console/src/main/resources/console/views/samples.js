@@ -1,7 +1,7 @@
 // The metric samples of all brokers at several resolutions, and their combination into cluster-wide values.
 
-/** The resolution of brokers of earlier releases, which do not state it. */
-const RECENT = {everyMs: 2000, spanMs: 15 * 60_000};
+/** The finest resolution. */
+const RECENT_MS = 2000;
 
 export function sampleStore() {
   /** Broker ID -> resolution in ms -> {everyMs, spanMs, rows}. Each row is an object keyed by column. */
@@ -13,7 +13,7 @@ export function sampleStore() {
   function add(nodes) {
     for (const {node, history} of nodes) {
       if (!brokers.has(node)) brokers.set(node, new Map());
-      for (const {everyMs, spanMs, rows} of [{...RECENT, ...history}, ...(history.coarse ?? [])]) {
+      for (const {everyMs, spanMs, rows} of [history, ...history.coarse]) {
         const added = rows.map(row => Object.fromEntries(history.columns.map((column, i) => [column, row[i]])));
         const kept = (brokers.get(node).get(everyMs)?.rows ?? []).filter(row => !added.length || row.t < added[0].t);
         brokers.get(node).set(everyMs, {everyMs, spanMs, rows: kept.concat(added).slice(-spanMs / everyMs)});
@@ -21,10 +21,10 @@ export function sampleStore() {
     }
     // A broker that has not responded for a while has samples that were never requested.
     const now = nodes.map(({node}) => node);
-    const newest = nodes.flatMap(({node}) => brokers.get(node).get(RECENT.everyMs).rows.at(-1)?.t ?? []);
+    const newest = nodes.flatMap(({node}) => brokers.get(node).get(RECENT_MS).rows.at(-1)?.t ?? []);
     since =
       (now.join() === responding.join() || since === 0) && newest.length
-        ? Math.max(0, Math.min(...newest) - RECENT.everyMs)
+        ? Math.max(0, Math.min(...newest) - RECENT_MS)
         : 0;
     responding = now;
   }
@@ -34,14 +34,14 @@ export function sampleStore() {
     const all = [...brokers]
       .flatMap(([node, resolutions]) => [...resolutions.values()].map(series => ({node, ...series})))
       .filter(({rows}) => rows.length);
-    if (!all.length) return {everyMs: RECENT.everyMs, slots: [], nodes: []};
+    if (!all.length) return {everyMs: RECENT_MS, slots: [], nodes: []};
     const end = Math.max(...all.map(({rows}) => rows.at(-1).t));
     const spanMs = Math.min(rangeMs, end - Math.min(...all.map(({rows}) => rows[0].t)));
     all.sort((a, b) => a.everyMs - b.everyMs);
     const {everyMs} = all.find(series => series.spanMs >= spanMs) ?? all.at(-1);
     const chosen = all.filter(series => series.everyMs === everyMs);
     // The latest slot may lack brokers that have not taken their sample yet.
-    const slots = join(chosen, everyMs).filter(slot => slot.t >= end - rangeMs && end - slot.t >= RECENT.everyMs);
+    const slots = join(chosen, everyMs).filter(slot => slot.t >= end - rangeMs && end - slot.t >= RECENT_MS);
     return {everyMs, slots, nodes: chosen.map(({node}) => node).filter(node => responding.includes(node))};
   }
 

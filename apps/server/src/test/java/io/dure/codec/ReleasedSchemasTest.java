@@ -44,6 +44,7 @@ class ReleasedSchemasTest {
     assertThat(lines)
         .as("a released format has changed; add a field with @Tag, or a record with a new @Id")
         .containsAll(Files.readAllLines(RELEASED));
+    assertThat(lines).as("the ID is reserved").noneMatch(it -> it.startsWith("request/9:"));
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.write(RELEASED, lines);
     }

@@ -399,7 +399,7 @@ public final class Connection implements SocketLoop.Channel, InboundFrames.Recei
       return;
     }
     if (peer.isPresent()) {
-      if (!peer.get().check(idleMs())) {
+      if (peer.get().isAbandoned(idleMs())) {
         close("timed out; broker " + peer.get().hello().node().value() + " has sent no data");
       }
       return;

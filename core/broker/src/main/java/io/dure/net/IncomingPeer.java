@@ -31,26 +31,15 @@ final class IncomingPeer {
   }
 
   void onData(long nowMs) {
-    if (hello.versions().confirmsData() && nowMs >= nextConfirmationMs) {
+    if (nowMs >= nextConfirmationMs) {
       nextConfirmationMs = nowMs + CONFIRM_MS;
-      confirm();
+      if (unsent.isEmpty()) {
+        unsent.add(new ResponseFrame.Bytes(ByteBuffer.allocate(1)));
+      }
     }
   }
 
-  /** Called about once a second. Returns false if the connection should be closed. */
-  boolean check(long idleMs) {
-    if (hello.versions().confirmsData()) {
-      return idleMs <= ABANDONED_MS;
-    }
-    if (hello.forReplication()) {
-      confirm(); // the previous release expects a byte even if it has sent nothing
-    }
-    return true;
-  }
-
-  private void confirm() {
-    if (unsent.isEmpty()) {
-      unsent.add(new ResponseFrame.Bytes(ByteBuffer.allocate(1)));
-    }
+  boolean isAbandoned(long idleMs) {
+    return idleMs > ABANDONED_MS;
   }
 }

@@ -11,7 +11,6 @@ import io.dure.link.Silence;
 import io.dure.replication.ReplicaMessage;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.PeerHello;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -39,7 +38,6 @@ class PeerLinksTest {
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
   private static final NodeId TWO = new NodeId(2);
   private static final Optional<UUID> CLUSTER = Optional.of(UUID.randomUUID());
-  private static final PeerHello.Versions PREVIOUS_RELEASE = new PeerHello.Versions(11, 12);
 
   @Test
   void messagesArriveInOrder() throws Exception {
@@ -163,16 +161,14 @@ class PeerLinksTest {
   }
 
   @Test
-  void stalledConnectionToThePreviousReleaseIsReplaced() throws Exception {
+  void stalledConnectionIsReplaced() throws Exception {
     try (var frozen = new ServerSocket();
         var one = new ToyServer(1, 0, 1, SETTINGS)) {
       frozen.bind(new InetSocketAddress("127.0.0.1", 0));
       one.peers.dial(new Endpoint("127.0.0.1", frozen.getLocalPort()));
       try (var socket = frozen.accept()) {
         PeerHello hello = helloOfTwo(new Endpoint("127.0.0.1", frozen.getLocalPort()));
-        socket
-            .getOutputStream()
-            .write(welcome(Modified.of(hello).with(PeerHello::versions, PREVIOUS_RELEASE).get()));
+        socket.getOutputStream().write(welcome(hello));
         soon().until(() -> one.events.contains("connected 2"));
         var large = new PeerMessage.ControllerRequest(1, ByteBuffer.allocate(100_000));
         soon()
@@ -206,31 +202,15 @@ class PeerLinksTest {
     }
   }
 
-  /** The previous release sends no confirmations, and closes a connection that receives one. */
   @Test
-  void idleConnectionsStayOpenWithEitherRelease() throws Exception {
-    try (var earlier = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        var one = new ToyServer(1, 0, 1, SETTINGS);
-        var three = new ToyServer(3, 0, 1, SETTINGS);
-        var fromEarlier = new Socket("127.0.0.1", one.port())) {
-      var address = new Endpoint("127.0.0.1", earlier.getLocalPort());
-      PeerHello two =
-          Modified.of(helloOfTwo(address)).with(PeerHello::versions, PREVIOUS_RELEASE).get();
-      fromEarlier.getOutputStream().write(two.requestFrame().array());
-      var in = new DataInputStream(fromEarlier.getInputStream());
-      in.skipNBytes(in.readInt());
-      fromEarlier.getOutputStream().write(new byte[Integer.BYTES]);
-      one.peers.dial(three.endpoint());
-      try (var socket = earlier.accept()) {
-        socket.getOutputStream().write(welcome(two));
-        soon().until(() -> one.peers.isConnected(TWO));
+  void idleConnectionStaysOpen() throws Exception {
+    try (var one = new ToyServer(1, 0, 1, SETTINGS);
+        var two = new ToyServer(2, 0, 1, SETTINGS)) {
+      one.peers.dial(two.endpoint());
+      soon().until(() -> one.peers.isConnected(TWO));
 
-        soon()
-            .during(Duration.ofMillis(Silence.MAX_MS + 500))
-            .until(() -> one.peers.timeouts() == 0);
-        assertThat(one.events).containsOnlyOnce("connected 2", "connected 3");
-        assertThat(in.available()).isZero();
-      }
+      soon().during(Duration.ofMillis(Silence.MAX_MS + 500)).until(() -> one.peers.timeouts() == 0);
+      assertThat(one.events).containsOnlyOnce("connected 2");
     }
   }
 
@@ -412,18 +392,18 @@ class PeerLinksTest {
               PeerHello.Response.Rejection.class,
               rejection ->
                   assertThat(rejection.reason())
-                      .contains("versions 12 to 13", "40 to 41", "one release at a time"));
+                      .contains("version 13", "40 to 41", "one release at a time"));
       assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }
 
   @Test
-  void brokerOfProtocol11IsToldToUpgradeOrRestart() throws Exception {
+  void brokerOfProtocol12IsToldToUpgradeOrRestart() throws Exception {
     try (var one = new ToyServer(1, 0, 1, SETTINGS);
         var two = new ToyServer(2, 0, 1, SETTINGS);
         var socket = new java.net.Socket("localhost", one.port())) {
       PeerHello earlier =
-          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(10, 11)).get();
+          Modified.of(two.hello).with(PeerHello::versions, new PeerHello.Versions(11, 12)).get();
       socket.getOutputStream().write(earlier.requestFrame().array());
       var in = new java.io.DataInputStream(socket.getInputStream());
 
@@ -434,7 +414,7 @@ class PeerLinksTest {
                   assertThat(rejection.reason())
                       .contains(
                           "broker 2",
-                          "versions 10 to 11",
+                          "versions 11 to 12",
                           "one release at a time",
                           "stop all brokers"));
     }
@@ -443,7 +423,7 @@ class PeerLinksTest {
   @Test
   void overlappingVersionRangesAreCompatible() {
     assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(13, 14))).isEmpty();
-    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(11, 12))).isEmpty();
+    assertThat(PeerHello.Versions.CURRENT.mismatch(new PeerHello.Versions(12, 13))).isEmpty();
   }
 
   private static PeerHello helloOfTwo(Endpoint address) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,18 +36,9 @@ class ReplicationLinksTest {
       new NetSettings(1 << 20, 4 << 20, 600_000, 100, 1 << 20);
   private static final NodeId TWO = new NodeId(2);
 
-  /** A broker of the previous release, whose control connection needs no confirmations. */
   private static final PeerHello FAKE =
-      Modified.of(
-              new PeerHello(
-                  TWO,
-                  UUID.randomUUID(),
-                  Optional.empty(),
-                  new Endpoint("x", 1),
-                  List.of(),
-                  List.of()))
-          .with(PeerHello::versions, new PeerHello.Versions(11, 12))
-          .get();
+      new PeerHello(
+          TWO, UUID.randomUUID(), Optional.empty(), new Endpoint("x", 1), List.of(), List.of());
 
   private int sent;
 
@@ -120,9 +112,10 @@ class ReplicationLinksTest {
       server.setSoTimeout(10_000);
       dialFake(one, server);
       try (Socket control = welcome(server, FAKE)) {
+        List<PeerMessage> received = receiveAndConfirm(control);
         soon().until(() -> one.events.remove("connected 2"));
         replicate(one, 1);
-        assertThat(receive(control)).containsExactly(message(1));
+        soon().until(() -> received.contains(message(1)));
         try (Socket _ = welcome(server, FAKE)) {
           soon().until(() -> one.events.remove("connected 2"));
           replicate(one, 1); // lost, because records may have caused the silence
@@ -130,7 +123,7 @@ class ReplicationLinksTest {
           soon().until(() -> one.events.remove("connected 2"));
           replicate(one, 1);
 
-          assertThat(receive(control)).containsExactly(message(3));
+          soon().untilAsserted(() -> assertThat(received).containsExactly(message(1), message(3)));
         }
       }
     }
@@ -167,7 +160,8 @@ class ReplicationLinksTest {
       greet(control, FAKE);
       assertThat(greet(replication, FAKE.toReplicate()))
           .isInstanceOf(PeerHello.Response.Welcome.class);
-      assertThat(replication.getInputStream().read()).as("the sign of life").isZero();
+      replication.getOutputStream().write(new byte[Integer.BYTES]);
+      assertThat(replication.getInputStream().read()).as("the confirmation").isZero();
 
       greet(successor, Modified.of(FAKE).with(PeerHello::process, UUID.randomUUID()).get());
       ByteBuffer body = PeerCodec.encode(List.of(message(1))).getFirst();
@@ -212,8 +206,21 @@ class ReplicationLinksTest {
     return PeerHello.readResponse(frame(socket));
   }
 
-  private static List<PeerMessage> receive(Socket socket) throws IOException {
-    return PeerCodec.decode(frame(socket));
+  /** Returns a list that receives the socket's messages until it closes. */
+  private static List<PeerMessage> receiveAndConfirm(Socket socket) {
+    List<PeerMessage> received = new CopyOnWriteArrayList<>();
+    Thread.ofVirtual()
+        .start(() -> {
+          try {
+            while (true) {
+              received.addAll(PeerCodec.decode(frame(socket)));
+              socket.getOutputStream().write(0);
+            }
+          } catch (IOException e) {
+            // the test has finished
+          }
+        });
+    return received;
   }
 
   private static ByteBuffer frame(Socket socket) throws IOException {

@@ -66,15 +66,7 @@ public record PeerHello(
      * The versions that this release supports. A new message or tagged field does not require a new
      * version; a change that older nodes must not ignore does.
      */
-    public static final Versions CURRENT = new Versions(12, 13);
-
-    /**
-     * Returns whether the node sends data on all its connections every second, and confirms the
-     * data that it receives. In version 12, only replication connections are confirmed.
-     */
-    public boolean confirmsData() {
-      return max >= 13;
-    }
+    public static final Versions CURRENT = new Versions(13, 13);
 
     /** Describes the conflict and its remedy if the ranges have no version in common. */
     public Optional<String> mismatch(Versions other) {

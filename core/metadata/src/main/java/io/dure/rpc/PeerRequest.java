@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests that only nodes send to each other. Their IDs are below 100. */
+/**
+ * The requests that only nodes send to each other. Their IDs are below 100. ID 9 is reserved,
+ * because releases up to 0.3.0 serve another request under it.
+ */
 public sealed interface PeerRequest<R> extends TypedRequest<R> {
   /**
    * A Kafka protocol request, with its header.
@@ -128,15 +131,6 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
 
     @Id(2)
     public record Rejected(String reason) implements Authorities.Response {}
-  }
-
-  /**
-   * Requests that the receiver forward a request to its target node, which the sender cannot reach.
-   */
-  @Id(9)
-  record Relay(AdminRequest.NodeRequest<?> request) implements PeerRequest<Relay.Response> {
-    /** The encoded response; empty if that node does not respond. */
-    public record Response(Optional<ByteBuffer> response) {}
   }
 
   /** The groups or transactional IDs of one coordinator. */

@@ -55,7 +55,7 @@ public final class History implements AutoCloseable {
 
   /**
    * Returns the samples after {@code sinceMs} (exclusive) as column names and rows. The coarser
-   * series are in the field {@code coarse}, which consoles of earlier releases ignore.
+   * series are in the field {@code coarse}.
    */
   public synchronized String write(long sinceMs) {
     var json = new JsonWriter().begin();

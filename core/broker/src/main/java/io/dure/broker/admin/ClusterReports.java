@@ -16,11 +16,8 @@ import io.dure.rpc.AdminRequest.ListUnflushedTopics;
 import io.dure.rpc.AdminRequest.NodeRequest;
 import io.dure.rpc.BalanceReport;
 import io.dure.rpc.NodeStatus;
-import io.dure.rpc.PeerRequest.Relay;
 import io.dure.rpc.ReplicaReport;
-import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TopicProducer;
-import io.dure.rpc.TypedRequest;
 import io.dure.runtime.host.ProducerActivity;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.RequestHandlers;
@@ -76,7 +73,6 @@ public final class ClusterReports {
         ListTopicProducers.class,
         (request, respond) ->
             blocking.execute(() -> respond.accept(Optional.of(producersOf(request.topic())))));
-    handlers.register(Relay.class, (relay, respond) -> relay(relay.request(), respond));
   }
 
   /** Sends a request to its target node. {@code done} runs on the context's loop. */
@@ -87,25 +83,7 @@ public final class ClusterReports {
       local.handle(request, response -> context.loop().run(() -> done.accept(response)));
       return;
     }
-    send(node, request, context.loop(), done);
-  }
-
-  /** Only brokers of the previous release ask for this; see {@code PeerMessage.Relayed}. */
-  private <R> void relay(NodeRequest<R> request, Consumer<Optional<Relay.Response>> respond) {
-    send(
-        request.node(),
-        request,
-        home,
-        response ->
-            respond.accept(
-                Optional.of(
-                    new Relay.Response(
-                        response.map(it -> RequestCodec.encodeResponse(request, it))))));
-  }
-
-  private <R> void send(
-      NodeId to, TypedRequest<R> request, Executor caller, Consumer<Optional<R>> done) {
-    cluster.requests().request(to, request, cluster.nowMs() + TIMEOUT_MS, caller, done);
+    cluster.requests().request(node, request, cluster.nowMs() + TIMEOUT_MS, context.loop(), done);
   }
 
   /**

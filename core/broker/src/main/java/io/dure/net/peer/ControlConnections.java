@@ -191,7 +191,7 @@ final class ControlConnections implements ControlLinks.Host {
     private void open(PeerConnection connection, PeerHello peer) {
       NodeId node = peer.node();
       linked = Optional.of(node);
-      connection.open(peer);
+      connection.open();
       var replication =
           new ReplicationLinks(
               loops,
@@ -205,7 +205,7 @@ final class ControlConnections implements ControlLinks.Host {
         replication.avoidControlConnection();
       }
       open.put(node, new Open(connection, queuedBytes, replication));
-      monitor.onOpened(peer, connection);
+      monitor.onOpened(node, connection);
       log.info("connected to broker {} at {}", node.value(), address);
       events.onPeerHello(peer);
       peer.missing().ifPresent(events::onMissingProcess);

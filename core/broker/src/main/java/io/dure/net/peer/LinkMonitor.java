@@ -5,7 +5,6 @@ import io.dure.base.NodeId;
 import io.dure.link.LinkHealth;
 import io.dure.link.Silence;
 import io.dure.runtime.loop.Loop;
-import io.dure.wire.PeerHello;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,6 @@ final class LinkMonitor {
     private final LinkHealth outgoing = new LinkHealth();
     private final LinkHealth incoming = new LinkHealth();
     private Optional<PeerConnection> last = Optional.empty();
-    private boolean confirmsData = true;
     private long receivedMs = NEVER;
   }
 
@@ -57,10 +55,8 @@ final class LinkMonitor {
         });
   }
 
-  void onOpened(PeerHello hello, PeerConnection control) {
-    Peer peer = peers.computeIfAbsent(hello.node(), _ -> new Peer());
-    peer.last = Optional.of(control);
-    peer.confirmsData = hello.versions().confirmsData();
+  void onOpened(NodeId node, PeerConnection control) {
+    peers.computeIfAbsent(node, _ -> new Peer()).last = Optional.of(control);
   }
 
   /** Called on any thread when an open connection to the peer has turned out to be dead. */
@@ -99,8 +95,7 @@ final class LinkMonitor {
     long nowMs = clock.nowMs();
     incoming.idleMs(node).ifPresent(idleMs -> peer.receivedMs = nowMs - idleMs);
     long confirmedMs = peer.last.map(PeerConnection::confirmedMs).orElse(NEVER);
-    // The socket accepts data for a broker of the previous release even if that is frozen.
-    long heardMs = peer.confirmsData ? Math.max(confirmedMs, peer.receivedMs) : peer.receivedMs;
+    long heardMs = Math.max(confirmedMs, peer.receivedMs);
     boolean sends = !silent.remove(node) && nowMs - confirmedMs <= RECENT_MS;
     boolean receives = nowMs - peer.receivedMs <= RECENT_MS;
     peer.outgoing.onSample(nowMs, sends, heardMs);

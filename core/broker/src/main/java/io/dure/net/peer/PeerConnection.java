@@ -89,9 +89,6 @@ final class PeerConnection implements SocketLoop.Channel {
   /** Whether TLS is skipped, because the peer closed the connection at the first TLS byte. */
   private boolean isPlaintext;
 
-  /** Whether the peer confirms data on all connections; see {@link PeerHello.Versions}. */
-  private boolean confirmsData;
-
   PeerConnection(
       Endpoint address,
       SocketLoop sockets,
@@ -357,9 +354,8 @@ final class PeerConnection implements SocketLoop.Channel {
   }
 
   /** Starts to carry frames to the process that has accepted the hello. */
-  void open(PeerHello peer) {
+  void open() {
     state = State.STREAMING;
-    confirmsData = peer.versions().confirmsData();
     onConfirmation();
   }
 
@@ -433,13 +429,10 @@ final class PeerConnection implements SocketLoop.Channel {
 
   private void checkSilence() {
     reportDropped(); // another queue may have used up the shared limit
-    if (!confirmsData && !owner.self().forReplication() && unsent.isAdvancing()) {
-      onConfirmation(); // the previous release confirms nothing on a control connection
-    }
     if (silence.check()) {
       abort();
       fail(Kind.SILENT, "timed out; the peer has not confirmed any data");
-    } else if (confirmsData && unsent.isEmpty()) {
+    } else if (unsent.isEmpty()) {
       unsent.addOwn(ByteBuffer.allocate(Integer.BYTES)); // a frame without messages
     }
   }

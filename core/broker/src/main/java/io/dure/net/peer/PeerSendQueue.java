@@ -1,6 +1,5 @@
 package io.dure.net.peer;
 
-import io.dure.link.Silence;
 import io.dure.net.InboundConnections;
 import io.dure.net.SendQueue;
 import io.dure.net.SocketLoop;
@@ -97,11 +96,6 @@ final class PeerSendQueue {
    */
   long progressMs() {
     return progressMs;
-  }
-
-  /** Returns whether the socket has accepted all frames, or some data since the last check. */
-  boolean isAdvancing() {
-    return isEmpty() || inbound.nowMs() - progressMs <= Silence.CHECK_MS;
   }
 
   void flush(TransportLayer transport) throws IOException {

@@ -140,7 +140,7 @@ final class ReplicationLinks {
         case PeerHello.Response.Welcome(PeerHello responder) -> {
           isOpen = responder.process().equals(peer.process());
           if (isOpen) {
-            connection.open(responder);
+            connection.open();
             openedMs = connection.confirmedMs();
             if (avoidsControl) {
               avoidsControl = false;

@@ -21,11 +21,10 @@ import io.dure.pki.JoinToken;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.MirrorRequest;
 import io.dure.rpc.NodeStatus;
-import io.dure.rpc.PeerRequest.Relay;
 import io.dure.rpc.ReplicaReport;
 import io.dure.rpc.RequestCodec;
-import io.dure.runtime.peer.RequestHandlers;
 import io.dure.security.AclOperation;
 import io.dure.wire.AdminFrame;
 import io.dure.wire.Request;
@@ -38,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the audit entries, errors and routing of admin requests. */
@@ -146,7 +146,7 @@ class AdminApiTest {
   @Test
   void unknownAndMalformedRequestsReturnErrors() {
     AdminFrame.Response unknown = send(new FieldWriter().varint(199).toBuffer());
-    ByteBuffer ofPeer = RequestCodec.encode(new Relay(new DescribeNode(SELF)));
+    ByteBuffer ofPeer = RequestCodec.encode(new MirrorRequest.DescribeSync(new UUID(1, 1)));
     ByteBuffer truncated = RequestCodec.encode(new DescribeNode(SELF)).limit(2);
 
     assertThat(unknown.errorCode()).isEqualTo(WireError.UNSUPPORTED_VERSION.code());
@@ -207,26 +207,6 @@ class AdminApiTest {
     fixture.reports.registerWith(cluster.handlersOf(OTHER));
 
     assertThat(call(new DescribeNode(OTHER))).isEqualTo(AdminFixture.STATUS);
-  }
-
-  @Test
-  void requestOfThePreviousReleaseIsRelayed() {
-    var controller = new AdminFixture();
-    controller.reports.registerWith(controller.cluster.handlersOf(OTHER));
-    var handlers = new RequestHandlers();
-    controller.reports.registerWith(handlers);
-    var request = new DescribeNode(OTHER);
-    List<NodeStatus> relayed = new ArrayList<>();
-
-    handlers.handle(
-        new Relay(request),
-        response ->
-            relayed.add(
-                RequestCodec.decodeResponse(
-                    request, response.orElseThrow().response().orElseThrow())));
-    controller.cluster.loop.turn();
-
-    assertThat(relayed).containsExactly(AdminFixture.STATUS);
   }
 
   @Test
