@@ -102,6 +102,7 @@ public record MirrorFinding(
     /** A group is not selected, after a typo or a change. Otherwise it is only omitted. */
     GROUP_NOT_SELECTED(Kind.DIFFERENCE),
     GROUP_OMITTED(Kind.NOTE),
+    /** The offsets were not stored, or {@code amount} of them are beyond the source's end. */
     OFFSETS_NOT_COPIED(Kind.DIFFERENCE),
     /** The group has committed a later offset in this cluster, so it would skip records. */
     OFFSETS_AHEAD(Kind.DIFFERENCE),

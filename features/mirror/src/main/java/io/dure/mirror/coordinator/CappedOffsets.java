@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the group offsets beyond the source's own end, which even a complete copy caps. A consumer
- * resets such an offset on the source, but would continue at the end in this cluster.
+ * resets such an offset on the source, but would continue at the end in this cluster. The finding
+ * is a note until a promotion begins.
  */
 final class CappedOffsets {
   private record Excess(SourcePartition partition, long offset, long end) {}
@@ -51,7 +52,8 @@ final class CappedOffsets {
       ranges.forEach((partition, range) ->
           range.handle(it -> ends.put(partition, it.highWatermark()), _ -> {}));
       return beyond(groups, ends).entrySet().stream()
-          .map(it -> finding(it.getKey(), it.getValue()))
+          .map(it ->
+              finding(it.getKey(), it.getValue()).advisory(round.mirror().activeSwitch().isEmpty()))
           .toList();
     });
   }
@@ -95,6 +97,7 @@ final class CappedOffsets {
                 others);
     return Code.OFFSETS_NOT_COPIED
         .of(group, text)
+        .withAmount(all.size())
         .in(all.stream().map(it -> it.partition().topic()).distinct().toList());
   }
 }

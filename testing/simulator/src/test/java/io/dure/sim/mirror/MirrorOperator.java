@@ -160,6 +160,8 @@ final class MirrorOperator {
             .filter(it ->
                 acceptsAny
                     || it.code() == MirrorFinding.Code.OFFSETS_AHEAD
+                    // A truncation leaves offsets beyond the source's end.
+                    || (it.code() == MirrorFinding.Code.OFFSETS_NOT_COPIED && it.amount() > 0)
                     || it.code() == MirrorFinding.Code.RECORDS_COMPACTED)
             .map(it -> it.name().isEmpty() ? it.code().name() : it.code() + ":" + it.name())
             .toList();
