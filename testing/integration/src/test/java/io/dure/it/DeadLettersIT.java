@@ -60,6 +60,32 @@ class DeadLettersIT {
   }
 
   @Test
+  void compactedRecordIsReportedAsDeleted() throws Exception {
+    try (ShareQueue queue = queue("table");
+        var client = new BackupClient(cluster)) {
+      ok(
+          "config set topic table cleanup.policy=compact segment.ms=100 min.cleanable.dirty.ratio=0 --yes");
+      queue.send("a0", "b0");
+      finish(queue, 2, AcknowledgeType.REJECT, 2);
+      BackupClient.eventually()
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> {
+            queue.send("a1");
+            return !client.values("table").contains("a0");
+          });
+
+      assertThat(fails("queue redrive table --topic table --partition 0 --offset 0"))
+          .contains("deletion from the log");
+      assertThat(ok("queue redrive table --all --dry-run")).contains("would redrive 1 record ");
+      Result all = dure("queue redrive table --all --yes -o json");
+      assertThat(all.status()).isOne();
+      assertThat(all.out()).contains("\"records\":2,\"redriven\":1,\"pending\":0,\"deleted\":1");
+      assertThat(ok("queue redrive table --all --yes")).contains("redrove 0 records");
+      assertThat(ok("queue dead table")).containsPattern("deleted .* a0");
+    }
+  }
+
+  @Test
   void deadLetterOfADeletedTopicIsListedButNotRedriven() throws Exception {
     try (ShareQueue queue = queue("again")) {
       queue.send("old");
