@@ -84,8 +84,18 @@ class ReleasedDataIT {
   }
 
   @Test
-  void dataOfReleaseWithBackupsIsReadable() throws Exception {
-    extract("3d4232ef", directory);
+  void dataOfPreviousReleaseIsReadable() throws Exception {
+    checkWithBackup("160e4817");
+  }
+
+  @Test
+  @Tag("soak")
+  void dataOfFirstReleaseWithBackupsIsReadable() throws Exception {
+    checkWithBackup("3d4232ef");
+  }
+
+  private void checkWithBackup(String release) throws Exception {
+    extract(release, directory);
     TieredSampleData.link(directory.resolve("store"));
     int port = FreePorts.next();
     String address = "127.0.0.1:" + port;
@@ -95,8 +105,11 @@ class ReleasedDataIT {
     options.addAll(List.of("-c", "backup.interval.ms=1000"));
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, directory, options);
     try {
-      check(broker, address, "3d4232ef");
+      check(broker, address, release);
       FeatureSampleData.check(address);
+      if (!release.equals("3d4232ef")) {
+        RestoredSampleData.check(address);
+      }
       TieredSampleData.check(address);
       assertThat(broker.stop()).isZero();
       assertThat(directory.resolve("data.log")).content().doesNotContain("corrupt");

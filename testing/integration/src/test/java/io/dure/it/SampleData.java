@@ -57,11 +57,13 @@ final class SampleData {
     String sourceAddress = "127.0.0.1:" + (Integer.parseInt(args[1]) + 1);
     TieredSampleData.link(Files.createDirectory(directory.resolve("store")));
     Process broker = start(args[0], address, directory.resolve("data"), TieredSampleData.OPTIONS);
-    Process source = start(args[0], sourceAddress, directory.resolve("source"), List.of());
+    Process source =
+        start(args[0], sourceAddress, directory.resolve("source"), TieredSampleData.OPTIONS);
     try {
       store(address);
       FeatureSampleData.store(address, sourceAddress);
       TieredSampleData.store(address);
+      RestoredSampleData.store(address, sourceAddress);
       NewerSampleData.store(address);
     } finally {
       broker.destroyForcibly().waitFor();
