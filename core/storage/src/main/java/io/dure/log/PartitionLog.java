@@ -40,7 +40,6 @@ import java.util.function.LongSupplier;
  * appended records that includes everything below {@code flushedEnd}.
  */
 public final class PartitionLog implements AutoCloseable {
-
   private static final int UNKNOWN_EPOCH = -1;
 
   private final LogState logState;
@@ -48,7 +47,6 @@ public final class PartitionLog implements AutoCloseable {
   private final PurgeGuard purgeGuard;
   private final EpochRecorder epochRecorder;
   private Optional<DirectTail.Source> direct = Optional.empty();
-
   private Optional<String> incompleteReason;
 
   private PartitionLog(
@@ -160,7 +158,6 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Applies new settings. */
   public void settings(LogSettings next) {
-
     logState.settings(next);
   }
 
@@ -267,7 +264,6 @@ public final class PartitionLog implements AutoCloseable {
   /** Like {@link #appendAsLeader(ByteBuffer, int, long)}. A mirror's batches only get the epoch. */
   public AppendInfo appendAsLeader(
       ByteBuffer batches, int epoch, long wallMs, AppendOrigin origin) {
-
     return appends().appendAsLeader(batches, epoch, wallMs, origin);
   }
 
