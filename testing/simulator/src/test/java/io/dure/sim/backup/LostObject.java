@@ -30,7 +30,7 @@ final class LostObject implements Incident {
   private final SimRng rng;
   private final boolean putsBack;
   private Optional<String> lost = Optional.empty();
-  private Runnable consume = () -> {};
+  private Optional<Runnable> consume = Optional.empty();
   private boolean isFlipped;
   private boolean isOver;
   private long harmlessMs;
@@ -46,7 +46,7 @@ final class LostObject implements Incident {
 
   /** Sets the action that reads some remote records, which alone reveals a flipped bit. */
   LostObject withConsumer(Runnable next) {
-    consume = next;
+    consume = Optional.of(next);
     return this;
   }
 
@@ -82,7 +82,9 @@ final class LostObject implements Incident {
       Damage damage =
           rng.pick(
               List.of(
-                  Damage.MISSING, Damage.TRUNCATED, isRemote ? Damage.FLIPPED : Damage.MISSING));
+                  Damage.MISSING,
+                  Damage.TRUNCATED,
+                  isRemote && consume.isPresent() ? Damage.FLIPPED : Damage.MISSING));
       String url = rng.pick(urls);
       site.log(() -> url + " is " + damage);
       site.store.contents().damage(url, new Flaw(damage, rng.below(1 << 20), false));
@@ -142,7 +144,7 @@ final class LostObject implements Incident {
             .filter(need -> key.filter(need::mayUse).isPresent())
             .allMatch(it -> it.isReadable(site.store.contents()::open));
     if (!isHarmless && isFlipped && site.scheduler.nowMs() >= nextReadMs) {
-      consume.run();
+      consume.orElseThrow().run();
       // A leader serves records from its cache for as long as they are read again and again.
       nextReadMs = ++reads % READS_PER_PAUSE == 0 ? site.scheduler.nowMs() + PAUSE_MS : 0;
     }
