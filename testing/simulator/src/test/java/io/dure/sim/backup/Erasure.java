@@ -86,6 +86,17 @@ final class Erasure {
    * fail while the balancer moves leaders.
    */
   void await() {
+    // A change of a range that the faults have lost must time out first.
+    site.await(
+        "the ranges of deleted records are removed",
+        () ->
+            site.image().backup().remote().values().stream()
+                .filter(it ->
+                    !it.range().spans().isEmpty()
+                        && site.image().forClients().topic(it.partition().topic()).isPresent())
+                .allMatch(it ->
+                    it.range().end()
+                        >= partitions.getOrDefault(it.partition(), Remaining.ALL).start()));
     BackupProfile profile = site.profile;
     long dueMs = site.wallMs() + 3 * profile.retentionMs() + POINTS * profile.intervalMs() + 3_000;
     BucketReader bucket = site.store.contents().open(site.url());
