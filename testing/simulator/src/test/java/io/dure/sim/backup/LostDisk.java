@@ -43,6 +43,8 @@ final class LostDisk {
     String name = site.image().topic(partition.id.topic()).orElseThrow().storageName();
     String directory = PartitionDirectories.name(name, partition.id.index());
     before.members().stream().sorted().forEach(it -> site.cluster.loseDirectory(it, directory));
+    // Meanwhile, the points may omit the topic.
+    site.scheduler.runForMs(site.rng.pick(List.of(0L, 10 * site.profile.intervalMs())));
     var recover =
         new Command.ElectLeaders(
             true,
