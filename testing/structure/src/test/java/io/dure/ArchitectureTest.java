@@ -243,7 +243,7 @@ class ArchitectureTest {
         source + "mirror.check mirror.verify mirror.copy mirror.coordinator broker.operation");
     allowedDependencies.put(
         "backup.core",
-        Set.of("base", "text", "model", "codec", "config", "log", "metadata", "rpc"));
+        Set.of("base", "text", "model", "codec", "config", "log", "metadata", "rpc", "security"));
     allowedDependencies.put("backup.store", Set.of("base", "text", "config", "pki", "backup.core"));
     allowedDependencies.put(
         "backup.format", union(DATA, Set.of("metadata", "backup.core", "backup.store")));
