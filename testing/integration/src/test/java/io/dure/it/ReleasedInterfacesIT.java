@@ -82,7 +82,8 @@ class ReleasedInterfacesIT {
         return scenario;
       });
     }
-    try (var threads = Executors.newCachedThreadPool()) {
+    // If all brokers started together, their handshakes could time out on a small machine.
+    try (var threads = Executors.newFixedThreadPool(2)) {
       for (Future<Scenario> each : threads.invokeAll(tasks)) {
         each.get();
       }
