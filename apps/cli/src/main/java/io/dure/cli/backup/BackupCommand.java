@@ -6,9 +6,11 @@ import static io.dure.text.Units.formatDuration;
 
 import io.dure.cli.client.DefaultTimeout;
 import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.Plural;
 import io.dure.cli.terminal.ProgressLines;
 import io.dure.cli.terminal.TerminalOutput.Cell;
 import io.dure.doctor.BackupCheck;
+import io.dure.model.BackupHealth;
 import io.dure.model.BackupStatus;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
@@ -62,7 +64,8 @@ public final class BackupCommand {
       show("backup", status.url().orElse("none; start all brokers with backup.url"));
       if (status.url().isPresent()) {
         String age = ageMs.map(ms -> ", " + formatDuration(ms) + " old").orElse("");
-        String missing = status.isKnown() ? "none yet" : "unknown; the backup has not been read";
+        String none = status.problem().isEmpty() ? "none yet" : "none found";
+        String missing = status.isKnown() ? none : "unknown; the backup has not been read";
         show("newest point", status.newest().map(it -> it.name() + age).orElse(missing));
         String interval = ", taken every " + formatDuration(status.intervalMs());
         show("points", (status.isKnown() ? status.points() : "unknown") + interval);
@@ -99,6 +102,7 @@ public final class BackupCommand {
     boolean takeOver;
 
     private Optional<CreateRestorePoint.Response> request = Optional.empty();
+    private int unreadableRanges;
 
     @Override
     public Integer call() throws Exception {
@@ -106,6 +110,12 @@ public final class BackupCommand {
         BackupStatus.Point point = await(progress, () -> poll(progress));
         cluster.print(point, "stored restore point " + point.name());
         point.notices().forEach(it -> show("notice", it));
+      }
+      if (unreadableRanges > 0) {
+        show(
+            "warning",
+            "the last check has found %s of tiered records, which points lack too; see %s backup status"
+                .formatted(Plural.count(unreadableRanges, "unreadable range"), DURE));
       }
       return 0;
     }
@@ -120,6 +130,7 @@ public final class BackupCommand {
         return Optional.empty();
       }
       if (status.newest().filter(it -> it.timeMs() >= fromMs).isPresent()) {
+        unreadableRanges = status.health().map(BackupHealth::unreadableRanges).orElse(0);
         return status.newest();
       }
       var problem = status.problem().filter(it -> it.attemptMs() >= fromMs);

@@ -1,8 +1,12 @@
 package io.dure.backup.tier;
 
 import io.dure.backup.cache.RemoteCache;
+import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
 import io.dure.backup.read.GapException;
+import io.dure.backup.store.BackupException;
+import io.dure.backup.store.BucketReader;
+import io.dure.backup.store.Workers;
 import io.dure.base.PartitionId;
 import io.dure.base.StepException;
 import io.dure.metadata.backup.RemoteRange;
@@ -27,6 +31,11 @@ public final class RecentProblems implements RemoteCache.Listener {
   private final Map<PartitionId, Entry> entries = new HashMap<>();
   private final Map<PartitionId, Long> reportDueMs = new HashMap<>();
 
+  /**
+   * Why the whole backup could not be found at the last gap. That is then the cause of all gaps.
+   */
+  private Optional<StepException> absence = Optional.empty();
+
   RecentProblems(BackupServices services) {
     this.services = services;
   }
@@ -47,7 +56,19 @@ public final class RecentProblems implements RemoteCache.Listener {
     if (e instanceof GapException found && reportDueMs.getOrDefault(id, nowMs) <= nowMs) {
       reportDueMs.put(id, nowMs + Math.min(REPORT_MS, services.settings().intervalMs()));
       services.reportDamage(found.gap()).start();
+      services.ownUrl().map(services::reader).ifPresent(this::checkPresence);
     }
+  }
+
+  private void checkPresence(BucketReader own) {
+    services
+        .work(Workers.Lane.READ, () -> Keys.newestClaim(own).isEmpty())
+        .accept(isAbsent ->
+            absence =
+                isAbsent
+                    ? Optional.of(BackupException.disappeared(own.urlOf("")))
+                    : Optional.empty())
+        .start();
   }
 
   void expire() {
@@ -63,6 +84,7 @@ public final class RecentProblems implements RemoteCache.Listener {
         .filter(it ->
             !(it instanceof GapException e)
                 || e.gap().end() > range.end()
-                || range.spans().stream().anyMatch(span -> e.gap().isIn(span)));
+                || range.spans().stream().anyMatch(span -> e.gap().isIn(span)))
+        .map(it -> it instanceof GapException ? absence.orElse(it) : it);
   }
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.backup.format.Keys;
 import io.dure.config.BackupKeys;
 import io.dure.model.BackupStatus;
+import io.dure.model.TierUsage;
+import io.dure.rpc.BackupAdminRequest;
 import io.dure.rpc.BackupRequest;
 import io.dure.wire.WireError;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +53,12 @@ class VanishedBackupTest extends SweepScenario {
     assertThat(errorAt(0)).isEqualTo(WireError.KAFKA_STORAGE_ERROR);
     site.cluster.runForMs(500);
 
+    TierUsage usage =
+        site.call(() -> site.brokers.call(new BackupAdminRequest.DescribeTiers(List.of("t"))))
+            .of("t")
+            .get(0);
+    assertThat(usage.problem().orElseThrow()).contains("has disappeared");
+    assertThat(usage.lost()).isEmpty();
     assertThat(damage()).isEmpty();
     assertThat(objects()).isEmpty();
   }
