@@ -120,7 +120,8 @@ record RestoreRequests(BackupServices services, Downloads downloads) {
       RestorePlan plan,
       RestoredMetadata metadata) {
     List<String> names = plan.topics().stream().map(BackupChange.TopicCopy::name).toList();
-    List<String> changes = new ArrayList<>(metadata.changes());
+    List<String> changes = new ArrayList<>(plan.addedSettings());
+    changes.addAll(metadata.changes());
     if (!plan.offsets().isEmpty() && !names.isEmpty()) {
       changes.addFirst("adds the offsets of groups and the state of queues in the restored topics");
     }

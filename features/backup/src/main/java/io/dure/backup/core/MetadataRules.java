@@ -140,6 +140,7 @@ public final class MetadataRules {
     Optional<Double> own =
         Optional.ofNullable(existing.image().quotas().of(quota.entity()).get(quota.key()));
     List<QuotaEntity.Part> parts = quota.entity().parts();
+    boolean isLimited = !existing.image().quotas().of(quota.entity()).isEmpty();
     boolean isDefault = parts.stream().allMatch(it -> it.name().isEmpty());
     boolean isOfExistingUser =
         parts.stream()
@@ -147,7 +148,8 @@ public final class MetadataRules {
             .anyMatch(it -> it.name().filter(this::hasUser).isPresent());
     Optional<Reason> obstacle =
         Optional.of(Reason.EXISTING_CLIENTS)
-            .filter(_ -> !existing.topics().isEmpty() && (isDefault || isOfExistingUser));
+            .filter(
+                _ -> !existing.topics().isEmpty() && (isDefault || isOfExistingUser || isLimited));
     if (!own.equals(quota.value())) {
       addUnless(quota, own.map(_ -> Reason.OWN_VALUE).or(() -> obstacle));
     }

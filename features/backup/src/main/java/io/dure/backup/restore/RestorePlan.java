@@ -27,6 +27,7 @@ import io.dure.metadata.backup.TieredTopics;
 import io.dure.metadata.format.MetadataFormatException;
 import io.dure.model.PartitionBackup;
 import io.dure.model.RestoreOptions;
+import io.dure.text.PrintableText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -121,6 +122,26 @@ public record RestorePlan(
 
   public RestorePoint.Topic sourceOf(TopicCopy topic) {
     return Objects.requireNonNull(sources.get(topic.sourceId()));
+  }
+
+  /** Returns a line for each setting that topics get although they did not have it in the point. */
+  public List<String> addedSettings() {
+    Map<String, List<String>> bySetting = new TreeMap<>();
+    for (TopicCopy topic : topics) {
+      topic.settings().entrySet().stream()
+          .filter(it -> !it.getValue().equals(sourceOf(topic).settings().get(it.getKey())))
+          .forEach(it ->
+              bySetting
+                  .computeIfAbsent(it.getKey() + "=" + it.getValue(), _ -> new ArrayList<>())
+                  .add(topic.name()));
+    }
+    return bySetting.entrySet().stream()
+        .map(it ->
+            "sets "
+                + PrintableText.escape(it.getKey())
+                + " on "
+                + RestorePoint.listed(it.getValue()))
+        .toList();
   }
 
   List<SourcePartition> partitionsOf(TopicCopy topic) {

@@ -64,7 +64,7 @@ public record RestoredGroups(BackupServices services, GroupShards groups) {
     return problem.accept(it ->
         BackupServices.require(
             it.map(text ->
-                "Group '%.200s' cannot be restored: %s Otherwise, cancel the restore, and repeat it with --without-groups."
+                "Group '%.200s' cannot be restored: %s If this cluster has a group of another type with that ID, the restore continues when that group is deleted. Otherwise, cancel the restore, and repeat it with --without-groups."
                     .formatted(PrintableText.escape(group), text))));
   }
 

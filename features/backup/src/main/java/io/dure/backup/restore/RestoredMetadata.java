@@ -81,6 +81,7 @@ public record RestoredMetadata(
     return switch (record) {
       case ScramCredentialChanged it -> it.user();
       case ConfigChanged it -> it.resource();
+      case QuotaChanged it -> it.entity();
       default -> record;
     };
   }

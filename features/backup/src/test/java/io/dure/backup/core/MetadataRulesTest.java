@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 
 class MetadataRulesTest {
   private final NavigableSet<String> topics = new TreeSet<>();
+  private ClusterImage image = ClusterImage.EMPTY;
   private Optional<Set<String>> startupKeys = Optional.of(Set.of());
 
   private MetadataRules.Selection select(MetadataRecord... records) {
-    var existing =
-        new MetadataRules.Existing(ClusterImage.EMPTY, topics, Set.of(), startupKeys, 600_000);
+    var existing = new MetadataRules.Existing(image, topics, Set.of(), startupKeys, 600_000);
     return MetadataRules.select(List.of(records), List.of("shop.orders", "logs"), existing);
   }
 
@@ -95,5 +95,21 @@ class MetadataRulesTest {
 
     topics.add("ledger");
     assertThat(select(ofAll, ofOne).added()).containsExactly(ofOne);
+  }
+
+  @Test
+  void clientThatHasAQuotaGetsNoFurtherOne() {
+    var client = QuotaEntity.of(Map.of(QuotaEntity.Kind.CLIENT_ID, Optional.of("app")));
+    image =
+        image.apply(
+            List.of(
+                new MetadataRecord.QuotaChanged(client, "producer_byte_rate", Optional.of(9e6))),
+            1);
+    topics.add("ledger");
+
+    assertThat(
+            select(new MetadataRecord.QuotaChanged(client, "consumer_byte_rate", Optional.of(1e3)))
+                .omitted())
+        .containsOnlyKeys(Reason.EXISTING_CLIENTS);
   }
 }

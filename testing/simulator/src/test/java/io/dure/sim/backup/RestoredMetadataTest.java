@@ -83,10 +83,12 @@ class RestoredMetadataTest {
     configureSource(ConfigResource.ALL_BROKERS, "log.retention.ms", DAY_MS);
     configureSource(ConfigResource.group("new"), "consumer.session.timeout.ms", 50_000);
     target.create("ledger", target.node(0));
+    source.create("orders", source.node(0));
     var request = new BackupAdminRequest.RestoreBackup(source.point().ref(), WITHOUT_LEDGER, true);
 
     assertThat(target.call(() -> target.brokers.call(request)).changes())
         .containsExactly(
+            "sets retention.ms=86400000 on orders",
             "adds setting consumer.session.timeout.ms=50000 of group new",
             "omits setting log.retention.ms=86400000 of all brokers, because this cluster already has topics");
   }
