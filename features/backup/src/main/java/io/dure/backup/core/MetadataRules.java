@@ -33,13 +33,15 @@ public final class MetadataRules {
    *
    * @param topics the names of its topics, including the deleted ones that can return, but neither
    *     internal ones nor those of this restore
-   * @param groups those of the point's groups that exist here
+   * @param groups existing groups, at least one for each setting or ACL that concerns any
+   * @param isOpen whether a resource without any ACL is open to all users
    * @param startupKeys the keys that some broker has in its startup settings; empty if unknown
    */
   public record Existing(
       ClusterImage image,
       NavigableSet<String> topics,
-      Set<String> groups,
+      NavigableSet<String> groups,
+      boolean isOpen,
       Optional<Set<String>> startupKeys,
       long backupRetentionMs) {}
 
@@ -63,8 +65,29 @@ public final class MetadataRules {
   private final Set<MetadataRecord> added = new LinkedHashSet<>();
   private final Map<Reason, List<MetadataRecord>> omitted = new EnumMap<>(Reason.class);
 
-  private MetadataRules(Existing existing) {
+  /** The patterns of the denials that the cluster does not have yet. */
+  private final List<ResourcePattern> denials;
+
+  private MetadataRules(Existing existing, List<MetadataRecord> records) {
     this.existing = existing;
+    this.denials =
+        aclsIn(records)
+            .filter(it ->
+                it.permission() == PermissionType.DENY && !existing.image().acls().contains(it))
+            .map(Acl::resource)
+            .distinct()
+            .toList();
+  }
+
+  public static Stream<Acl> aclsIn(List<MetadataRecord> records) {
+    return records.stream()
+        .flatMap(it -> it instanceof AclCreated(Acl acl) ? Stream.of(acl) : Stream.<Acl>empty());
+  }
+
+  /** Returns the first of these names that a pattern covers. */
+  public static Optional<String> firstCovered(ResourcePattern pattern, NavigableSet<String> names) {
+    return Optional.ofNullable(names.ceiling(pattern.isWildcard() ? "" : pattern.name()))
+        .filter(pattern::covers);
   }
 
   /**
@@ -72,15 +95,9 @@ public final class MetadataRules {
    */
   public static Selection select(
       List<MetadataRecord> records, List<String> restored, Existing existing) {
-    var rules = new MetadataRules(existing);
+    var rules = new MetadataRules(existing, records);
     List<ResourcePattern> omittedDenials =
-        records.stream()
-            .flatMap(it -> it instanceof AclCreated(Acl acl) ? Stream.of(acl) : Stream.<Acl>empty())
-            .filter(it ->
-                it.permission() == PermissionType.DENY && !existing.image().acls().contains(it))
-            .map(Acl::resource)
-            .filter(rules::coversExistingTopic)
-            .toList();
+        rules.denials.stream().filter(rules::affectsExisting).toList();
     for (MetadataRecord record : records) {
       switch (record) {
         case ConfigChanged it -> rules.selectSetting(it);
@@ -159,19 +176,22 @@ public final class MetadataRules {
     return !existing.image().credentials().of(name).isEmpty();
   }
 
-  /** An ACL within an omitted denial would give access to future topics that the source denied. */
+  /**
+   * An ACL within an omitted denial would give access to future resources that the source denied.
+   */
   private void selectAcl(Acl acl, List<String> restored, List<ResourcePattern> omittedDenials) {
     if (existing.image().acls().contains(acl)) {
       return;
     }
     ResourcePattern pattern = acl.resource();
+    boolean isOfTopics = pattern.type() == ResourceType.TOPIC;
     boolean affectsOthers =
-        coversExistingTopic(pattern)
+        affectsExisting(pattern)
             || (omittedDenials.stream().anyMatch(it -> it.includes(pattern))
-                && !(pattern.isSingle() && restored.contains(pattern.name())));
-    addUnless(
-        new AclCreated(acl), Optional.of(Reason.ACCESS_TO_OTHER_TOPICS).filter(_ -> affectsOthers));
-    if (affectsOthers) {
+                && !(isOfTopics && pattern.isSingle() && restored.contains(pattern.name())));
+    Reason reason = isOfTopics ? Reason.ACCESS_TO_OTHER_TOPICS : Reason.EXISTING_CLIENTS;
+    addUnless(new AclCreated(acl), Optional.of(reason).filter(_ -> affectsOthers));
+    if (affectsOthers && isOfTopics) {
       restored.stream()
           .filter(pattern::covers)
           .map(name -> acl.on(ResourcePattern.literal(ResourceType.TOPIC, name)))
@@ -180,8 +200,18 @@ public final class MetadataRules {
     }
   }
 
-  private boolean coversExistingTopic(ResourcePattern pattern) {
-    String first = existing.topics().ceiling(pattern.isWildcard() ? "" : pattern.name());
-    return pattern.type() == ResourceType.TOPIC && first != null && pattern.covers(first);
+  /**
+   * It is unknown which other resources than topics and groups are in use, so their ACLs count if
+   * those of the same type could take a permission away.
+   */
+  private boolean affectsExisting(ResourcePattern pattern) {
+    return switch (pattern.type()) {
+      case TOPIC -> firstCovered(pattern, existing.topics()).isPresent();
+      case GROUP -> firstCovered(pattern, existing.groups()).isPresent();
+      default ->
+          !existing.topics().isEmpty()
+              && (existing.isOpen()
+                  || denials.stream().anyMatch(it -> it.type() == pattern.type()));
+    };
   }
 }

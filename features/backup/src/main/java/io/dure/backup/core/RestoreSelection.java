@@ -27,7 +27,13 @@ public final class RestoreSelection {
     }
     if (options.topics().isEmpty() && !Set.copyOf(options.excluded()).containsAll(existing)) {
       return Optional.of(
-          "The cluster already has topics; backup status shows whether a restore has finished. Restore into a new cluster, select topics with --topic, or name each existing topic with --exclude.");
+          "The cluster already has topics, such as '"
+              + existing.stream()
+                  .filter(it -> !options.excluded().contains(it))
+                  .sorted()
+                  .findFirst()
+                  .orElseThrow()
+              + "'; backup status shows whether a restore has finished. Restore into a new cluster, select topics with --topic, or name each existing topic with --exclude.");
     }
     return selectedNames(options).stream()
         .filter(existing::contains)

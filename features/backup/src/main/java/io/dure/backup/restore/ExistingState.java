@@ -5,17 +5,21 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.store.BackupException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.InternalTopics;
+import io.dure.config.SecurityKeys;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.metadata.backup.BackupImage;
 import io.dure.rpc.BackupRequest.DescribeSettings;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.loop.Async;
+import io.dure.security.Acl;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Finds what the cluster has that a restore must not change. Runs on the home event loop. */
 record ExistingState(BackupServices services, ClusterImage image) {
@@ -41,10 +46,24 @@ record ExistingState(BackupServices services, ClusterImage image) {
         topics.isEmpty() && resources.contains(ConfigResource.ALL_BROKERS)
             ? startupKeys()
             : Async.of(Optional.empty());
+    // Without topics, a group can only be waiting for the restored ones, and needs its metadata.
+    List<ResourcePattern> groupPatterns =
+        Stream.concat(
+                resources.stream()
+                    .filter(it -> it.kind() == ConfigResource.Kind.GROUP)
+                    .map(it -> ResourcePattern.literal(ResourceType.GROUP, it.name())),
+                MetadataRules.aclsIn(records)
+                    .map(Acl::resource)
+                    .filter(it -> it.type() == ResourceType.GROUP))
+            .filter(_ -> !topics.isEmpty())
+            .distinct()
+            .toList();
+    boolean isOpen = services.settings().values().get(SecurityKeys.ALLOW_EVERYONE);
     return startup.then(keys ->
-        groupsAmong(resources)
+        groupsCoveredBy(groupPatterns)
             .map(groups ->
-                new MetadataRules.Existing(image, topics, groups, keys, services.retentionMs())));
+                new MetadataRules.Existing(
+                    image, topics, groups, isOpen, keys, services.retentionMs())));
   }
 
   /** Returns empty if a broker runs release 0.3.0, which does not report them. */
@@ -62,22 +81,22 @@ record ExistingState(BackupServices services, ClusterImage image) {
         });
   }
 
-  private Async<Set<String>> groupsAmong(Set<ConfigResource> resources) {
-    List<PartitionId> shards =
-        resources.stream()
-            .filter(it -> it.kind() == ConfigResource.Kind.GROUP)
-            .flatMap(
-                it -> Coordinators.partitionFor(image, InternalTopics.OFFSETS, it.name()).stream())
-            .distinct()
-            .toList();
-    Set<String> found = new HashSet<>();
+  /** Keeps only one group per pattern and coordinator partition. */
+  private Async<NavigableSet<String>> groupsCoveredBy(List<ResourcePattern> patterns) {
+    List<PartitionImage> shards =
+        image
+            .topic(InternalTopics.OFFSETS)
+            .filter(_ -> !patterns.isEmpty())
+            .map(TopicImage::partitions)
+            .orElse(List.of());
+    NavigableSet<String> found = new TreeSet<>();
     Consumer<List<PeerRequest.ListGroups.Entry>> add =
-        groups ->
-            groups.stream()
-                .map(PeerRequest.ListGroups.Entry::groupId)
-                .filter(it -> resources.contains(ConfigResource.group(it)))
-                .forEach(found::add);
-    return Async.each(shards, 1, it -> groupsIn(it).accept(add)).map(_ -> found);
+        groups -> {
+          var names =
+              new TreeSet<>(groups.stream().map(PeerRequest.ListGroups.Entry::groupId).toList());
+          patterns.forEach(it -> MetadataRules.firstCovered(it, names).ifPresent(found::add));
+        };
+    return Async.each(shards, 1, it -> groupsIn(it.id()).accept(add)).map(_ -> found);
   }
 
   private Async<List<PeerRequest.ListGroups.Entry>> groupsIn(PartitionId shard) {

@@ -24,11 +24,13 @@ import org.junit.jupiter.api.Test;
 
 class MetadataRulesTest {
   private final NavigableSet<String> topics = new TreeSet<>();
+  private final NavigableSet<String> groups = new TreeSet<>();
+  private boolean isOpen;
   private ClusterImage image = ClusterImage.EMPTY;
   private Optional<Set<String>> startupKeys = Optional.of(Set.of());
 
   private MetadataRules.Selection select(MetadataRecord... records) {
-    var existing = new MetadataRules.Existing(image, topics, Set.of(), startupKeys, 600_000);
+    var existing = new MetadataRules.Existing(image, topics, groups, isOpen, startupKeys, 600_000);
     return MetadataRules.select(List.of(records), List.of("shop.orders", "logs"), existing);
   }
 
@@ -38,10 +40,14 @@ class MetadataRulesTest {
 
   /** A name that ends with a dot is a prefix. */
   private static MetadataRecord acl(PermissionType permission, String name) {
+    return acl(permission, ResourceType.TOPIC, name);
+  }
+
+  private static MetadataRecord acl(PermissionType permission, ResourceType type, String name) {
     ResourcePattern pattern =
         name.endsWith(".")
-            ? ResourcePattern.prefixed(ResourceType.TOPIC, name)
-            : ResourcePattern.literal(ResourceType.TOPIC, name);
+            ? ResourcePattern.prefixed(type, name)
+            : ResourcePattern.literal(type, name);
     return new MetadataRecord.AclCreated(
         new Acl(pattern, "User:a", "*", AclOperation.READ, permission));
   }
@@ -111,5 +117,26 @@ class MetadataRulesTest {
             select(new MetadataRecord.QuotaChanged(client, "consumer_byte_rate", Optional.of(1e3)))
                 .omitted())
         .containsOnlyKeys(Reason.EXISTING_CLIENTS);
+  }
+
+  @Test
+  void aclThatCoversAnExistingGroupIsOmitted() {
+    topics.add("ledger");
+    groups.add("mine");
+    MetadataRecord other = acl(ALLOW, ResourceType.GROUP, "other");
+
+    assertThat(select(acl(ALLOW, ResourceType.GROUP, "*"), other).added()).containsExactly(other);
+  }
+
+  @Test
+  void aclsOfTheClusterAreOmittedIfTheyCouldLockOutItsClients() {
+    topics.add("ledger");
+    MetadataRecord grant = acl(ALLOW, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+    assertThat(select(grant).added()).containsExactly(grant);
+    assertThat(select(grant, acl(DENY, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)).added())
+        .isEmpty();
+
+    isOpen = true;
+    assertThat(select(grant).added()).isEmpty();
   }
 }
