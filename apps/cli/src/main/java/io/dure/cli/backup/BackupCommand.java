@@ -111,6 +111,13 @@ public final class BackupCommand {
         cluster.print(point, "stored restore point " + point.name());
         point.notices().forEach(it -> show("notice", it));
       }
+      if (takeOver) {
+        show(
+            "notice",
+            "if tiered records are lost, consumers wait until you give them up; see "
+                + DURE
+                + " backup status");
+      }
       if (unreadableRanges > 0) {
         show(
             "warning",

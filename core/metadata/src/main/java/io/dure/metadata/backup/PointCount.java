@@ -20,18 +20,21 @@ public record PointCount(long fromMs, long untilMs, int stored, int missing, lon
    * Returns the count after a listing. A loss is reported for one retention, after which the points
    * would have expired.
    *
-   * @param listed the times of the points in the backup
+   * @param listed the times of the points in the backup, in ascending order
    * @param retentionMs empty if it is not known yet
    */
   public PointCount after(List<Long> listed, long wallMs, Optional<Long> retentionMs) {
     int lost = Math.max(0, stored + missing - count(listed, fromMs, untilMs));
     long sinceMs = lost > missing ? wallMs : noticedMs;
     // Expiry waits for a while, because a point that returns is recognized only within the range.
-    long nextFromMs =
+    long expiredMs =
         retentionMs
             .filter(ms -> lost == 0 || wallMs - sinceMs >= Math.min(MAX_RETURN_MS, ms / 10))
             .map(ms -> Math.min(wallMs, Math.max(fromMs, wallMs - ms)))
             .orElse(fromMs);
+    // Older points that appear later must not stand in for missing ones.
+    long oldestMs = lost == 0 && !listed.isEmpty() ? Math.min(wallMs, listed.getFirst()) : 0;
+    long nextFromMs = Math.max(expiredMs, oldestMs);
     long nextUntilMs = listed.stream().reduce(untilMs, Math::max);
     return new PointCount(
         nextFromMs,

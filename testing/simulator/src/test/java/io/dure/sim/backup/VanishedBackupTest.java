@@ -104,4 +104,21 @@ class VanishedBackupTest extends SweepScenario {
 
     assertThat(health().missingPoints()).isZero();
   }
+
+  @Test
+  void shareThatIsMountedOverANewBackupShowsItsPointsAsMissing() {
+    restart();
+    site.point();
+    Map<String, byte[]> share = Map.copyOf(objects());
+    objects().clear();
+    site.awaitPoint(site.requestPoint(false, true));
+    site.point();
+    int hidden = site.points().size();
+
+    objects().clear();
+    objects().putAll(share);
+    site.point();
+
+    assertThat(health().missingPoints()).isEqualTo(hidden);
+  }
 }
