@@ -67,7 +67,8 @@ class BackupAdminRequestsTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            List.of())
+            List.of(),
+            Map.of())
         .write(fixture.buckets.open(url));
   }
 

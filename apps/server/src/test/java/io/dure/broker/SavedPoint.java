@@ -72,7 +72,8 @@ final class SavedPoint {
             Optional.empty(),
             List.of(),
             List.of(),
-            List.of())
+            List.of(),
+            Map.of())
         .write(bucket);
   }
 

@@ -45,6 +45,8 @@ import java.util.zip.InflaterInputStream;
  * @param notices what the point omits
  * @param loans the chunks that the restored topics of this point or an earlier one borrow
  * @param omissions the topics that were unavailable; empty before {@code dure.version} 3
+ * @param named the times of the points that the omissions of this point or of an unexpired earlier
+ *     one name, each with the time of the newest such point
  */
 public record RestorePoint(
     BackupChange.Source source,
@@ -58,7 +60,8 @@ public record RestorePoint(
     Optional<ByteBuffer> users,
     List<String> notices,
     @Tag(0) List<Loan> loans,
-    @Tag(1) List<Omission> omissions) {
+    @Tag(1) List<Omission> omissions,
+    @Tag(2) Map<Long, Long> named) {
   /** Each entry takes several times as much in the metadata, which has a budget. */
   private static final int MAX_ENTRIES = Trailer.MAX_BYTES / 128;
 
@@ -108,9 +111,13 @@ public record RestorePoint(
     return times;
   }
 
-  /** Returns the time of the oldest point that may have the last copy of a topic. */
+  /**
+   * Returns the time of the oldest point that may have the last copy of a topic. That outlasts the
+   * outage by one retention, because an operator may end it by giving up the topic's records.
+   */
   public long neededFromMs() {
-    return omissions.stream().mapToLong(it -> it.lastMs().orElse(0L)).min().orElse(timeMs);
+    boolean isUnknown = omissions.stream().anyMatch(it -> it.lastMs().isEmpty());
+    return isUnknown ? 0 : named.keySet().stream().reduce(timeMs, Math::min);
   }
 
   /** Returns the first names of a list, for a notice. */

@@ -61,8 +61,10 @@ record PointContents(
    * Returns the point.
    *
    * @param oldestMs the time of the oldest point in the backup
+   * @param expiredMs the time before which points are older than the retention
    */
-  RestorePoint of(long timeMs, Optional<RestorePoint> previous, long oldestMs, long holdMs) {
+  RestorePoint of(
+      long timeMs, Optional<RestorePoint> previous, long oldestMs, long expiredMs, long holdMs) {
     List<String> notices = new ArrayList<>();
     var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
     Set<String> omitted = new TreeSet<>();
@@ -75,6 +77,9 @@ record PointContents(
       notices.add("Omitted, because of backup.enable=false or a running restore: " + names + ".");
     }
     List<Omission> omissions = omissions(previous);
+    Map<Long, Long> named = new TreeMap<>(previous.map(RestorePoint::named).orElse(Map.of()));
+    named.values().removeIf(ms -> ms < expiredMs);
+    omissions.forEach(it -> it.lastMs().ifPresent(ms -> named.put(ms, timeMs)));
     if (!omissions.isEmpty()) {
       String names = RestorePoint.listed(omissions.stream().map(Omission::text).toList());
       notices.add("Omitted, because a partition had no leader or no quorum: " + names + ".");
@@ -107,7 +112,8 @@ record PointContents(
             oldestMs,
             beforeCut.backup().remote().values(),
             timeMs),
-        omissions);
+        omissions,
+        named);
   }
 
   private List<Omission> omissions(Optional<RestorePoint> previous) {

@@ -267,9 +267,11 @@ public final class PointSchedule {
                 .map(partitions -> new PointContents(services, before, after, partitions, omitted)))
         .then(contents -> {
           long holdMs = current.holdMs();
+          long expiredMs = claims.points().fromMs();
           return services.work(
               Lane.CONTROL,
-              () -> contents.of(timeMs, listing.newest(), oldestMs, holdMs).write(bucket));
+              () ->
+                  contents.of(timeMs, listing.newest(), oldestMs, expiredMs, holdMs).write(bucket));
         })
         .accept(point -> {
           newest = Optional.of(point);

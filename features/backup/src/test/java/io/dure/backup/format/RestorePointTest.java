@@ -61,7 +61,8 @@ class RestorePointTest {
         Optional.of(ByteBuffer.allocate(50)),
         List.of("A notice."),
         List.of(),
-        List.of());
+        List.of(),
+        Map.of());
   }
 
   private RestorePoint read() {

@@ -92,7 +92,8 @@ class RestorePlanTest {
             users,
             List.of(),
             List.of(),
-            List.of());
+            List.of(),
+            Map.of());
     var markers = Set.copyOf(purged.stream().map(Keys::ofPurged).toList());
     var opened = new OpenedPoint(REF.url(), new MemoryBuckets().open(REF.url()), point, markers);
     return RestorePlan.of(services, cluster.image(), opened, restore, options);

@@ -48,8 +48,8 @@ class OmittedTopicsTest {
   void lastPointWithTheTopicExpiresOnlyAfterItsReturn() {
     StoredPoint complete = createAndFail(failing);
     for (int i = 0; i < 3; i++) {
-      site.point();
       site.cluster.runForMs(ScriptedCluster.RETENTION_MS + 100);
+      site.point();
     }
     assertThat(complete.exists()).isTrue();
     assertThat(ScriptedCluster.valuesIn(complete, "offline")).containsExactly("0");
@@ -59,6 +59,10 @@ class OmittedTopicsTest {
     site.point();
 
     assertThat(ScriptedCluster.valuesIn(site.point(), "offline")).containsExactly("0", "2");
+    assertThat(complete.exists()).as("the topic may have returned without its records").isTrue();
+
+    site.cluster.runForMs(ScriptedCluster.RETENTION_MS + 100);
+    site.point();
     assertThat(complete.exists()).isFalse();
   }
 
