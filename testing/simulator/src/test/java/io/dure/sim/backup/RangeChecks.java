@@ -71,14 +71,7 @@ final class RangeChecks {
       return;
     }
     RecordLog committed = site.committed(need.partition(), span.last().epoch());
-    span.size()
-        .filter(_ -> committed.isKnownFrom(span.from()) && !span.isRestored())
-        .ifPresent(it ->
-            requireEqual(
-                committed.bytesBefore(it.end()) - committed.bytesBefore(it.from()),
-                it.bytes(),
-                "a measured size is exact",
-                need));
+
     try {
       List<LogRecord> found = need.read(site.store.contents()::asUploaded);
       requireEqual(
@@ -86,6 +79,14 @@ final class RangeChecks {
           committed.withoutSkipped(found),
           "a span has the committed records",
           need);
+      span.size()
+          .filter(_ -> committed.isKnownFrom(span.from()) && !span.isRestored())
+          .ifPresent(it ->
+              requireEqual(
+                  committed.bytesBefore(it.end()) - committed.bytesBefore(it.from()),
+                  it.bytes(),
+                  "a measured size is exact",
+                  need));
     } catch (BackupException e) {
       throw new Violation("%s: %s: %s".formatted(rule, need, e.text()));
     }

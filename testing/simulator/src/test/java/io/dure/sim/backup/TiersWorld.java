@@ -126,6 +126,9 @@ final class TiersWorld {
     long loadsDuringFaults = readers.loads();
     site.endBackupFaults();
     var erasure = new Erasure(site);
+    if (plot == Plot.LOST_OBJECT) {
+      readers.stop(); // they would keep an intact copy of a flipped object in the cache
+    }
     incidents.forEach(Incident::finish);
     site.await(
         "the transactions end",
