@@ -107,7 +107,9 @@ final class EnglishFindings {
               "A leader election requires a majority of a partition's replicas. Start the"
                   + " {brokers:broker|brokers} with the missing replicas: {brokers}. After an"
                   + " unclean shutdown, a bare majority waits up to unclean.restart.wait.ms for"
-                  + " another replica.");
+                  + " another replica. If the replicas have lost their records, run: "
+                  + DURE
+                  + " broker recover --dry-run");
       case WRITES_REFUSED ->
           new FindingText(
               "{count} {count:partition is|partitions are} rejecting writes because too few"

@@ -94,7 +94,9 @@ final class KoreanFindings {
               "파티션 {count}개에 리더가 없습니다: {partitions}.",
               "리더를 선출하려면 파티션 복제본의 과반수가 필요합니다. 빠진 복제본이 있는 브로커를"
                   + " 시작하세요: {brokers}. 비정상 종료 후에는 과반수만 모인 경우 다른 복제본을"
-                  + " 최대 unclean.restart.wait.ms 동안 기다립니다.");
+                  + " 최대 unclean.restart.wait.ms 동안 기다립니다. 복제본의 레코드가 손실되었다면 실행하세요: "
+                  + DURE
+                  + " broker recover --dry-run");
       case WRITES_REFUSED ->
           new FindingText(
               "온라인 복제본이 부족해 파티션 {count}개가 쓰기를 거부합니다:" + " {partitions}.",

@@ -83,6 +83,10 @@ final class PartitionCheck {
     for (Partition partition : affected) {
       partition.replicas().stream().filter(it -> !isInSync(it, partition)).forEach(missing::add);
     }
+    if (missing.isEmpty()) {
+      // The last in-sync replicas are online, but have lost records.
+      affected.forEach(it -> missing.addAll(it.replicas()));
+    }
     findings.add(
         new Finding(
             code,

@@ -192,6 +192,13 @@ class CheckupTest {
   }
 
   @Test
+  void offlinePartitionWhoseReplicasAreAllOnlineListsThem() {
+    partitions.set(0, partition(0, Optional.empty(), List.of(1, 2, 3), List.of(1, 2, 3), 100));
+
+    assertThat(onlyFinding().facts()).containsEntry("brokers", "1, 2, 3");
+  }
+
+  @Test
   void outOfSyncReplicaIsReportedOnlyAfterGracePeriod() {
     partitions.set(0, partition(0, Optional.of(1), List.of(1, 2, 3), List.of(1, 2), 9_000));
     assertThat(findings()).isEmpty();
