@@ -7,6 +7,8 @@ import static io.dure.it.TieredTopics.offset;
 import static io.dure.it.TieredTopics.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.model.PointRef;
+import io.dure.model.RestoreOptions;
 import io.dure.model.TierUsage;
 import io.dure.rpc.BackupAdminRequest;
 import java.nio.file.Files;
@@ -189,6 +191,39 @@ class DeletionEvidenceIT {
       assertThat(client.get(ConfigResource.Type.TOPIC, "orders", "retention.ms"))
           .isEqualTo("86400000");
     }
+  }
+
+  @Test
+  void borrowedRecordsOutliveTheMergeOfTheirChunks() throws Exception {
+    String rate = "remote.log.manager.copy.max.bytes.per.second";
+    try (ClusterFork source = start(1);
+        var client = new BackupClient(source);
+        ClusterFork target = new BackupDirectory(root).start(1, "target", rate + "=1");
+        var reader = new BackupClient(target)) {
+      createLogs(client, -1);
+      writeSmallChunks(client, 0, 6);
+      PointRef point = client.takePoint();
+      List<Path> small = BackupDirectory.chunks(point.url(), client.id("logs"));
+      reader.restore(point, RestoreOptions.CLUSTER);
+      target.broker(1).kill();
+
+      writeSmallChunks(client, 6, 24);
+      client.set(ConfigResource.Type.BROKER, "", "backup.retention.ms", "3000");
+      eventually().until(() -> small.stream().noneMatch(Files::exists));
+      target.broker(1).restart(List.of("-c", rate + "=100000000"));
+      target.broker(1).awaitReady();
+
+      reader.awaitStatus(it -> it.health().orElseThrow().otherLocations().isEmpty());
+      assertThat(reader.values("logs")).hasSize(6);
+    }
+  }
+
+  private static void writeSmallChunks(BackupClient client, int from, int end) {
+    for (int i = from; i < end; i++) {
+      client.produce("logs", i, i + 1);
+      client.takePoint();
+    }
+    awaitLocalStart(client, LOGS, end);
   }
 
   private static void createLedger(BackupClient client) throws Exception {

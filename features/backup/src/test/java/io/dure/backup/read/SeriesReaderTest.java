@@ -269,6 +269,21 @@ class SeriesReaderTest {
     assertThat(chunks.read(series, 1, 2)).hasSize(1);
   }
 
+  @Test
+  void laterChunkInAnotherLocationIsReadOnlyIfItHasTheSameHistory() {
+    List<ByteBuffer> log = List.of(batch(0, 1, 1), batch(1, 2, 1), batch(2, 3, 3));
+    Chunk named = chunks.upload(log, 0, 2);
+    remove(named);
+    Span span = Span.of("file:///backup", named, 0, 2, 0, 0);
+    Series series = Series.of(chunks.store::open, Optional.of("file:///new"), PARTITION, span);
+
+    chunks.upload(List.of(batch(0, 1, 1), batch(1, 2, 2), batch(2, 4, 2)), 0, 4);
+    assertThatThrownBy(() -> chunks.read(series, 0, 2)).isInstanceOf(GapException.class);
+
+    chunks.upload(log, 0, 3);
+    assertThat(chunks.read(series, 0, 2)).isEqualTo(log.subList(0, 2));
+  }
+
   private record DeniedBucket(BackupException failure) implements BucketReader {
     @Override
     public String urlOf(String key) {
