@@ -60,11 +60,18 @@ record PointContents(
   /**
    * Returns the point.
    *
-   * @param oldestMs the time of the oldest point in the backup
+   * @param latest the newest point that is known, even if it is not listed. The new point keeps
+   *     what that has kept
+   * @param oldestMs at most the time of the oldest point that the backup may have
    * @param expiredMs the time before which points are older than the retention
    */
   RestorePoint of(
-      long timeMs, Optional<RestorePoint> previous, long oldestMs, long expiredMs, long holdMs) {
+      long timeMs,
+      Optional<RestorePoint> previous,
+      Optional<RestorePoint> latest,
+      long oldestMs,
+      long expiredMs,
+      long holdMs) {
     List<String> notices = new ArrayList<>();
     var topics = services.backedUpTopics(image).stream().map(this::topic).toList();
     Set<String> omitted = new TreeSet<>();
@@ -77,7 +84,7 @@ record PointContents(
       notices.add("Omitted, because of backup.enable=false or a running restore: " + names + ".");
     }
     List<Omission> omissions = omissions(previous);
-    Map<Long, Long> named = new TreeMap<>(previous.map(RestorePoint::named).orElse(Map.of()));
+    Map<Long, Long> named = new TreeMap<>(latest.map(RestorePoint::named).orElse(Map.of()));
     named.values().removeIf(ms -> ms < expiredMs);
     omissions.forEach(it -> it.lastMs().ifPresent(ms -> named.put(ms, timeMs)));
     if (!omissions.isEmpty()) {
@@ -108,7 +115,7 @@ record PointContents(
         users,
         notices,
         Loan.next(
-            previous.map(RestorePoint::loans).orElse(List.of()),
+            latest.map(RestorePoint::loans).orElse(List.of()),
             oldestMs,
             beforeCut.backup().remote().values(),
             timeMs),

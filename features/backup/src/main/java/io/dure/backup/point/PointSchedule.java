@@ -25,6 +25,7 @@ import io.dure.rpc.BackupAdminRequest.CreateRestorePoint;
 import io.dure.rpc.BackupRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.loop.Async.Unit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +54,10 @@ public final class PointSchedule {
   private Optional<List<Long>> points = Optional.empty();
 
   private Optional<RestorePoint> newest = Optional.empty();
+
+  /** The last point of this term. Unlike {@link #newest}, no listing can remove it. */
+  private Optional<RestorePoint> lastStored = Optional.empty();
+
   private Phase phase = new Phase.Idle();
 
   /** The options that operators have requested, until a claim has applied them. */
@@ -111,7 +116,6 @@ public final class PointSchedule {
 
   /** Records damage that a reader has found. */
   public Async<Unit> onDamage(BackupRequest.Damaged damaged) {
-
     return maintenance.report(
         new Gap(damaged.partition(), damaged.series(), damaged.from(), damaged.end()));
   }
@@ -256,7 +260,9 @@ public final class PointSchedule {
     var current = new Cut(services, omitted);
     phase = new Phase.Cutting(current);
     long timeMs = listing.points().stream().map(ms -> ms + 1).reduce(attemptMs, Math::max);
-    long oldestMs = listing.points().stream().findFirst().orElse(timeMs);
+    Optional<RestorePoint> latest =
+        Stream.concat(listing.newest().stream(), lastStored.stream())
+            .max(Comparator.comparingLong(RestorePoint::timeMs));
     return current
         .take(before, claim.token())
         .then(_ -> claims.confirm(claim, listing.points()))
@@ -268,13 +274,17 @@ public final class PointSchedule {
         .then(contents -> {
           long holdMs = current.holdMs();
           long expiredMs = claims.points().fromMs();
+          long oldestMs = listing.points().stream().reduce(expiredMs, Math::min);
           return services.work(
               Lane.CONTROL,
               () ->
-                  contents.of(timeMs, listing.newest(), oldestMs, expiredMs, holdMs).write(bucket));
+                  contents
+                      .of(timeMs, listing.newest(), latest, oldestMs, expiredMs, holdMs)
+                      .write(bucket));
         })
         .accept(point -> {
           newest = Optional.of(point);
+          lastStored = newest;
           claims.onPointStored(timeMs);
           points =
               Optional.of(Stream.concat(listing.points().stream(), Stream.of(timeMs)).toList());

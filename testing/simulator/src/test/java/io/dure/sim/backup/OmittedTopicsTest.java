@@ -2,7 +2,10 @@ package io.dure.sim.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.backup.format.Keys;
 import io.dure.base.NodeId;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -76,5 +79,23 @@ class OmittedTopicsTest {
     site.awaitPoint(requestedMs);
 
     assertThat(site.points()).allMatch(it -> site.read(it).point().notices().isEmpty());
+  }
+
+  @Test
+  void emptyListingDoesNotReleaseTheLastPointWithTheTopic() {
+    StoredPoint complete = createAndFail(failing);
+    site.point();
+    site.cluster.start(failing);
+    site.produce("offline", "k=2");
+    Map<String, byte[]> objects = site.store.objects().objects;
+    Map<String, byte[]> points = new HashMap<>(objects);
+    points.keySet().removeIf(it -> !it.contains(Keys.POINTS));
+
+    objects.keySet().removeAll(points.keySet());
+    site.point();
+    objects.putAll(points);
+    site.point();
+
+    assertThat(complete.exists()).isTrue();
   }
 }
