@@ -97,15 +97,16 @@ class JsonOutputIT {
         """
             .formatted(ref);
     assertJson(backup("restore --topic t --as u"), restore);
-    assertJson(
-        backup("status"),
+    String status =
         """
         {'ageMs':0,'checkAgeMs':0,'controller':'n1','nowMs':0,'requestedMs':0,'url':'U','intervalMs':0,'retentionMs':0,'isKnown':true,
-         'points':2,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s,
+         'points':3,'oldestMs':0,'newest':%s,'attempt':null,'problem':null,'expiryProblem':null,'restore':%s,
          'settingNotices':[],'health':{'checkedMs':0,'checkProblem':null,'damagedRanges':0,'unreadableRanges':0,
           'damage':[],'otherLocations':[],'pendingPurges':[],'purgeSinceMs':null,'missingPoints':0}}
         """
-            .formatted(point, restore));
+            .formatted(point, restore);
+    // The end of the restore adds a point.
+    BackupClient.eventually().untilAsserted(() -> assertJson(backup("status"), status));
   }
 
   /** Replaces the values that differ between runs. */
