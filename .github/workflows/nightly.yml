@@ -34,6 +34,14 @@ jobs:
             target/*.log
             */*/target/surefire-reports
 
+  new-seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: ./dev sim --minutes 60
+
   patches:
     runs-on: ubuntu-24.04
     timeout-minutes: 180

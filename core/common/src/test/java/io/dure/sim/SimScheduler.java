@@ -41,6 +41,9 @@ public final class SimScheduler {
 
   /** Runs the next task. Returns false if the queue is empty. */
   public boolean step() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new IllegalStateException("the simulation was interrupted");
+    }
     ScheduledTask due = queue.poll();
     if (due == null) {
       return false;

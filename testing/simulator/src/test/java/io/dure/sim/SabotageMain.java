@@ -34,56 +34,15 @@ import javax.tools.ToolProvider;
  * that make its fault more likely ({@code With: sim.memory=true}). If random schedules rarely reach
  * the fault, it specifies a test with a scripted schedule ({@code Test: io.dure.SomeTest#method}).
  * With both, the test catches the patch when a change has made the seed miss it. {@code Simulation:
- * CLASS} selects another simulation than that of its level.
+ * NAME} selects another simulation than those of its level.
  *
  * <p>The options {@code --level}, {@code --only}, {@code --changed} and {@code --sample} select
  * patches, and {@code --seeds} limits the search. {@code --with seeds} selects the patches that
  * have a seed, and ignores their tests.
  */
 public final class SabotageMain {
-  private static final int SEEDS = 20_000;
-  private static final int NODE_SEEDS = 1_000;
-  private static final int TXN_SEEDS = 8_000;
   private static final String OPTIONS =
       "--seeds N, --level LEVEL, --only PART-OF-A-NAME, --changed COMMIT, --sample N, --with seeds";
-
-  /**
-   * The simulation that a patch is tested with. Patches for the cores are directly in {@code
-   * sabotage}.
-   */
-  private enum Level {
-    CORES("sabotage", "io.dure.sim.core.CoreSimulation"),
-    OFFSETS("offsets", "io.dure.broker.group.TxnOffsetsSimulation"),
-    GROUPS("groups", "io.dure.sim.group.GroupSimulation"),
-    COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation"),
-    TXN("txn", "io.dure.sim.txn.TxnSimulation"),
-    QUEUES("queues", "io.dure.sim.queue.QueueSimulation"),
-    MIRROR("mirror", "io.dure.sim.mirror.MirrorSimulation"),
-    BACKUP("backup", "io.dure.sim.backup.BackupSimulation"),
-    TIERS("tiers", "io.dure.sim.backup.TiersSimulation"),
-    COMBINED("combined", "io.dure.sim.combined.CombinedSimulation"),
-    NODES("nodes", "io.dure.sim.node.NodeSimulation");
-
-    private final String directory;
-    private final String entry;
-
-    Level(String directory, String entry) {
-      this.directory = directory;
-      this.entry = entry;
-    }
-
-    /** Returns true if {@code name} is this level, or is empty, which selects all levels. */
-    boolean isNamed(String name) {
-      return name.isEmpty() || name().equalsIgnoreCase(name);
-    }
-
-    static Level of(Path patch) {
-      return Stream.of(values())
-          .filter(level -> patch.getParent().endsWith(level.directory))
-          .findFirst()
-          .orElseThrow();
-    }
-  }
 
   /** A run that throws if the classes of a loader violate a rule. */
   private record Trial(String name, Run run) {
@@ -91,10 +50,14 @@ public final class SabotageMain {
       void in(ClassLoader loader) throws ReflectiveOperationException;
     }
 
-    static Trial ofSeed(String entry, long seed) {
+    static Trial ofSeed(String simulation, long seed) {
       return new Trial(
           "seed " + seed,
-          loader -> loader.loadClass(entry).getMethod("check", long.class).invoke(null, seed));
+          loader ->
+              loader
+                  .loadClass(Level.class.getName())
+                  .getMethod("check", String.class, long.class)
+                  .invoke(null, simulation, seed));
     }
 
     /**
@@ -167,11 +130,12 @@ public final class SabotageMain {
         }
         given.put(args[i], args[i + 1]);
       }
+      String level = given.get("--level");
       List<Path> patches =
           PatchSelection.all().stream()
               .filter(
                   patch -> PatchSelection.name(patch).contains(given.getOrDefault("--only", "")))
-              .filter(patch -> Level.of(patch).isNamed(given.getOrDefault("--level", "")))
+              .filter(patch -> level == null || levelOf(patch).name().equals(level))
               .toList();
       boolean usesTests = !given.containsKey("--with");
       if (!usesTests && !given.get("--with").equals("seeds")) {
@@ -187,7 +151,7 @@ public final class SabotageMain {
       }
       return new Options(
           PatchSelection.sample(count(given, "--sample", patches.size()), patches),
-          count(given, "--seeds", SEEDS),
+          count(given, "--seeds", Integer.MAX_VALUE),
           usesTests);
     }
 
@@ -209,11 +173,13 @@ public final class SabotageMain {
   }
 
   private static String runMutation(Path patch, Options options) throws Exception {
-    int seeds = options.seeds();
     Path work = Files.createTempDirectory("dure-sabotage");
     var before = (Properties) System.getProperties().clone();
     try {
-      Level level = Level.of(patch);
+      String simulation = simulationOf(patch);
+      if (Level.simulationsOf(simulation).isEmpty()) {
+        return "UNKNOWN SIMULATION: " + simulation;
+      }
       List<Path> sources = copyPatched(work, patch);
       String rejected = apply(work, patch);
       if (!rejected.isEmpty()) {
@@ -223,13 +189,7 @@ public final class SabotageMain {
       if (!errors.isEmpty()) {
         return "DOES NOT COMPILE: " + errors;
       }
-      int most =
-          switch (level) {
-            case CORES -> seeds;
-            case TXN -> Math.min(seeds, TXN_SEEDS);
-            case OFFSETS, GROUPS, COMPACTION, QUEUES, MIRROR, BACKUP, TIERS, COMBINED, NODES ->
-                Math.min(seeds, NODE_SEEDS);
-          };
+      int most = Math.min(options.seeds(), levelOf(patch).patchSeeds());
       List<String> with = header(patch, "With: ").toList();
       with.stream()
           .map(each -> each.split("="))
@@ -237,18 +197,32 @@ public final class SabotageMain {
       if (!UNPATCHED.containsKey(with)) {
         UNPATCHED.put(with, loader(List.of()));
       }
-      String entry = header(patch, "Simulation: ").findFirst().orElse(level.entry);
       List<Trial> trials = new ArrayList<>();
-      header(patch, "Seed: ").forEach(it -> trials.add(Trial.ofSeed(entry, Long.parseLong(it))));
+      header(patch, "Seed: ")
+          .forEach(it -> trials.add(Trial.ofSeed(simulation, Long.parseLong(it))));
       if (options.usesTests()) {
         header(patch, "Test: ").map(Trial::ofTest).forEach(trials::add);
       }
-      LongStream.range(0, most).forEach(seed -> trials.add(Trial.ofSeed(entry, seed)));
+      LongStream.range(0, most).forEach(seed -> trials.add(Trial.ofSeed(simulation, seed)));
       return verdict(work, UNPATCHED.get(with), trials).orElse("NOT CAUGHT in " + most + " seeds");
     } finally {
       System.setProperties(before);
       delete(work);
     }
+  }
+
+  /** Returns the name of the simulation or level whose seeds must catch a patch. */
+  static String simulationOf(Path patch) throws IOException {
+    return header(patch, "Simulation: ").findFirst().orElse(levelOf(patch).name());
+  }
+
+  private static Level levelOf(Path patch) {
+    String name = PatchSelection.name(patch);
+    String directory = name.contains("/") ? name.substring(0, name.indexOf('/')) : "cores";
+    return Level.ALL.stream()
+        .filter(level -> level.name().equals(directory))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("no level for the patch " + name));
   }
 
   private static Stream<String> header(Path patch, String key) throws IOException {

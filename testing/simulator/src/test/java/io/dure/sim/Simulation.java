@@ -3,6 +3,7 @@ package io.dure.sim;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** A simulation whose runs are determined by a seed. */
 public interface Simulation {
@@ -10,6 +11,20 @@ public interface Simulation {
 
   /** Runs one seed to its end. Throws {@link Violation} if an invariant is violated. */
   Stats run(long seed, Trace.Sink sink);
+
+  static Simulation of(String name, BiFunction<Long, Trace.Sink, Stats> runs) {
+    return new Simulation() {
+      @Override
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public Stats run(long seed, Trace.Sink sink) {
+        return runs.apply(seed, sink);
+      }
+    };
+  }
 
   /** Describes the statistics of some runs in one line. */
   default String summary(Stats stats) {
@@ -24,7 +39,8 @@ public interface Simulation {
   /**
    * The statistics of one or more runs.
    *
-   * @param others additional counters of this simulation, by name
+   * @param others additional counters of this simulation, by name. A run includes those that are 0,
+   *     so that the report can name what never occurred
    */
   record Stats(
       long steps,
@@ -49,6 +65,17 @@ public interface Simulation {
           messages + other.messages,
           virtualMs + other.virtualMs,
           sum);
+    }
+
+    /** Returns these statistics with a 0 for each of the counters that they lack. */
+    public Stats including(List<String> counters) {
+      var zeros = new Stats(0, 0, 0, 0, 0);
+      counters.forEach(name -> zeros.others.put(name, 0L));
+      return plus(zeros);
+    }
+
+    public List<String> neverOccurred() {
+      return others.keySet().stream().filter(name -> others.getOrDefault(name, 0L) == 0).toList();
     }
 
     @Override

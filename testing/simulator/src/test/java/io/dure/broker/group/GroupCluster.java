@@ -18,6 +18,7 @@ import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -103,6 +104,10 @@ final class GroupCluster {
     public void markerCommitted(PartitionId partition, TxnMarker marker, long offset) {
       to.markerCommitted(partition, marker, offset);
     }
+  }
+
+  SimScheduler scheduler() {
+    return cluster.scheduler();
   }
 
   SimRng rng() {

@@ -3,6 +3,7 @@ package io.dure.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.sim.Seeds;
+import io.dure.sim.Trace;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,8 @@ class TxnOffsetsChaosTest {
   @Tag("seeds")
   @MethodSource("seeds")
   void offsetsMatchCommittedTransactionsInLog(long seed) {
-    assertThat(TxnOffsetsSimulation.run(seed)).as("acknowledged commits").isPositive();
+    assertThat(TxnOffsetsSimulation.run(seed, Trace.DISCARD).committed())
+        .as("acknowledged commits")
+        .isPositive();
   }
 }

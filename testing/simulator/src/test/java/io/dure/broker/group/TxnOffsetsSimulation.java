@@ -21,7 +21,10 @@ import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.LedPartition;
 import io.dure.runtime.partition.api.Partitions.Preparation;
+import io.dure.sim.EventCounts;
 import io.dure.sim.SimNode;
+import io.dure.sim.Simulation.Stats;
+import io.dure.sim.Trace;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -104,7 +107,16 @@ public final class TxnOffsetsSimulation {
     }
   }
 
+  private enum Event {
+    COMMITTED_TRANSACTIONS,
+    ABORTED_TRANSACTIONS,
+    REJECTED_COMMITS,
+    UNSTABLE_FETCHES
+  }
+
   private final GroupCluster cluster;
+  private final Trace trace;
+  private final EventCounts<Event> events = new EventCounts<>(Event.class);
   private final List<Producer> producers = new ArrayList<>();
 
   /**
@@ -117,26 +129,20 @@ public final class TxnOffsetsSimulation {
   private long nextOffset = 1;
   private int acknowledgedInTxn;
 
-  private TxnOffsetsSimulation(long seed) {
+  private TxnOffsetsSimulation(long seed, Trace.Sink sink) {
     cluster = new GroupCluster(seed);
+    trace = new Trace(cluster.scheduler(), sink);
     for (int i = 0; i < PRODUCERS; i++) {
       producers.add(new Producer(i + 1L));
     }
   }
 
-  /**
-   * Runs a seed and throws if an invariant is violated. Used by {@link io.dure.sim.SabotageMain}.
-   */
-  public static void check(long seed) {
-    run(seed);
+  /** Runs a seed, and throws if an invariant is violated. */
+  public static Stats run(long seed, Trace.Sink sink) {
+    return new TxnOffsetsSimulation(seed, sink).run();
   }
 
-  /** Runs a seed and returns the number of acknowledged transactional commits. */
-  static int run(long seed) {
-    return new TxnOffsetsSimulation(seed).run();
-  }
-
-  private int run() {
+  private Stats run() {
     for (int step = 0; step < STEPS; step++) {
       cluster.injectRandomFault();
       act();
@@ -149,7 +155,8 @@ public final class TxnOffsetsSimulation {
     assertOffsetsMatchLog();
     cluster.failOver();
     assertOffsetsMatchLog();
-    return acknowledgedInTxn;
+    return new Stats(
+        cluster.scheduler().steps(), acknowledgedInTxn, 0, 0, cluster.nowMs(), events.byName());
   }
 
   private void act() {
@@ -280,6 +287,7 @@ public final class TxnOffsetsSimulation {
             sim.loop(),
             coordinatorReply -> {
               txn.pendingRequests--;
+              trace.log(sim.id().toString(), () -> command + ": " + coordinatorReply);
               if (coordinatorReply
                       instanceof CoordinatorReply.Answered<GroupResponse.Committed>(var response)
                   && response.errors().getFirst() == WireError.NONE) {
@@ -289,6 +297,7 @@ public final class TxnOffsetsSimulation {
                     txn.isOpen() || !txn.isDecidedToCommit(),
                     "an offset commit was acknowledged after its transaction was committed");
               } else {
+                events.count(Event.REJECTED_COMMITS);
                 txn.failed = true;
               }
             });
@@ -315,6 +324,9 @@ public final class TxnOffsetsSimulation {
   private void decide(Txn txn) {
     boolean whole = !txn.failed && txn.pendingRequests == 0 && !txn.places.isEmpty();
     txn.state = whole && cluster.rng().below(4) > 0 ? State.COMMITTING : State.ABORTING;
+    events.count(
+        txn.isDecidedToCommit() ? Event.COMMITTED_TRANSACTIONS : Event.ABORTED_TRANSACTIONS);
+    trace.log("p" + txn.producer.id, () -> "epoch " + txn.epoch + " is " + txn.state);
   }
 
   private void sendMarkers(Txn txn) {
@@ -398,6 +410,10 @@ public final class TxnOffsetsSimulation {
   }
 
   private void observed(FetchedOffset fetched, OffsetReader reader, Set<Txn> pendingTxns) {
+    trace.log("fetch", fetched::toString);
+    if (fetched.error() == WireError.UNSTABLE_OFFSET_COMMIT) {
+      events.count(Event.UNSTABLE_FETCHES);
+    }
     fetched
         .offset()
         .map(StoredOffset::offset)

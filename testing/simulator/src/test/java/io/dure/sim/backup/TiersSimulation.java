@@ -17,9 +17,4 @@ public final class TiersSimulation implements Simulation {
   public Stats run(long seed, Trace.Sink sink) {
     return new TiersWorld(seed, sink).run();
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new TiersSimulation().run(seed, Trace.DISCARD);
-  }
 }

@@ -18,11 +18,6 @@ public final class CoreSimulation {
         of("replication", CoreWorld.Kind.PARTITION), of("quorum", CoreWorld.Kind.QUORUM));
   }
 
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    all().forEach(simulation -> simulation.run(seed, Trace.DISCARD));
-  }
-
   private static Simulation of(String name, CoreWorld.Kind kind) {
     return new Simulation() {
       @Override

@@ -1,6 +1,7 @@
 package io.dure.sim.group;
 
 import io.dure.sim.Seeds;
+import io.dure.sim.Trace;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,6 @@ class GroupSimulationTest {
   @Tag("seeds")
   @MethodSource("seeds")
   void partitionsHaveOneOwnerAndAreEventuallyAssigned(long seed) {
-    GroupSimulation.check(seed);
+    GroupSimulation.run(seed, Trace.DISCARD);
   }
 }

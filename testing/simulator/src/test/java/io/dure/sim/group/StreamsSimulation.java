@@ -57,11 +57,6 @@ public final class StreamsSimulation {
     world = new StreamsWorld(application, rng.split(), seed, rng.pick(List.of(0, 20, 100)), sink);
   }
 
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    run(seed, Trace.DISCARD);
-  }
-
   public static Simulation.Stats run(long seed, Trace.Sink sink) {
     return new StreamsSimulation(seed, sink).run();
   }

@@ -1,6 +1,7 @@
 package io.dure.sim.group;
 
 import io.dure.sim.Seeds;
+import io.dure.sim.Trace;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,6 @@ class StreamsSimulationTest {
   @Tag("seeds")
   @MethodSource("seeds")
   void tasksHaveOneActiveOwnerAndAreEventuallyAssigned(long seed) {
-    StreamsSimulation.check(seed);
+    StreamsSimulation.run(seed, Trace.DISCARD);
   }
 }

@@ -14,9 +14,4 @@ public final class MirrorSimulation implements Simulation {
   public Stats run(long seed, Trace.Sink sink) {
     return new MirrorWorld(seed, sink).run();
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new MirrorSimulation().run(seed, Trace.DISCARD);
-  }
 }

@@ -14,9 +14,4 @@ public final class LivenessSimulation implements Simulation {
   public Stats run(long seed, Trace.Sink sink) {
     return new LivenessWorld(seed, sink).run();
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new LivenessSimulation().run(seed, Trace.DISCARD);
-  }
 }

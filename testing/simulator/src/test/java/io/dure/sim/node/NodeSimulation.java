@@ -53,9 +53,4 @@ public final class NodeSimulation implements Simulation {
         world.nowMs(),
         others);
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new NodeSimulation().run(seed, Trace.DISCARD);
-  }
 }

@@ -15,9 +15,4 @@ public final class QueueSimulation implements Simulation {
   public Stats run(long seed, Trace.Sink sink) {
     return new QueueWorld(seed, sink).run();
   }
-
-  /** Runs a seed and throws on a violation. Called by {@link io.dure.sim.SabotageMain}. */
-  public static void check(long seed) {
-    new QueueSimulation().run(seed, Trace.DISCARD);
-  }
 }
