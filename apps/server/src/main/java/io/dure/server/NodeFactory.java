@@ -1,11 +1,7 @@
 package io.dure.server;
 
-import io.dure.config.BalanceKeys;
-import io.dure.config.GroupKeys;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
-import io.dure.config.StorageKeys;
-import io.dure.controller.api.BalanceSettings;
 import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.Budget;
 import io.dure.memory.MemoryBudgets;
@@ -32,7 +28,7 @@ final class NodeFactory {
         environment,
         QuorumSettings.DEFAULT,
         ReplicaSettings.DEFAULT,
-        controllerSettings(config));
+        config.startupSettings().controller(ControllerSettings.DEFAULTS));
   }
 
   private static NodeSettings nodeSettings(Config config, NodeIdentity identity) {
@@ -52,20 +48,6 @@ final class NodeFactory {
         JournalSettings.DEFAULT,
         DirectSettings.of(config.sizing().tailCacheBytes()),
         identity.meta().controllerOnly());
-  }
-
-  private static ControllerSettings controllerSettings(Config config) {
-    return ControllerSettings.DEFAULTS
-        .withTopicDefaults(
-            config.get(StorageKeys.NUM_PARTITIONS),
-            config.get(StorageKeys.DEFAULT_REPLICATION_FACTOR))
-        .withBalance(
-            BalanceSettings.DEFAULTS.withStaticSettings(
-                config.get(BalanceKeys.BALANCE),
-                config.get(BalanceKeys.BALANCE_GRACE_MS),
-                config.get(BalanceKeys.BALANCE_MOVES)))
-        .withGroups(GroupKeys.Brokers.of(config::getOrDefault))
-        .withAuthorizer(config.authorizer());
   }
 
   static NetSettings netSettings(

@@ -1,13 +1,14 @@
 package io.dure.server;
 
 import io.dure.base.Clock;
-import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerAssembly;
 import io.dure.model.QueueProblem;
 import io.dure.net.peer.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions;
+import io.dure.share.ShareFeature;
 import io.dure.text.Version;
 import java.io.File;
 import java.util.LinkedHashMap;
@@ -22,8 +23,7 @@ import java.util.function.Supplier;
 /** Collects the status of this node. Blocks briefly. Thread-safe. */
 record NodeStatusReader(
     Node node,
-    Supplier<Optional<ApiHandlers>> handlers,
-    Supplier<Optional<Features>> features,
+    Supplier<Optional<BrokerAssembly>> broker,
     File dataDirectory,
     List<String> openAddresses,
     Optional<Tls> tls,
@@ -43,10 +43,13 @@ record NodeStatusReader(
     var queuesChecked =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(false, LOOPS_WAIT_MS, TimeUnit.MILLISECONDS);
-    features
+    broker
         .get()
         .ifPresentOrElse(
-            all -> all.share().problems().find(queues::add, () -> queuesChecked.complete(true)),
+            it ->
+                it.feature(ShareFeature.class)
+                    .problems()
+                    .find(queues::add, () -> queuesChecked.complete(true)),
             () -> queuesChecked.complete(true));
     var failures = new CompletableFuture<List<Partitions.Failure>>();
     node.partitions().failures(Runnable::run, failures::complete);
@@ -61,7 +64,7 @@ record NodeStatusReader(
     long wallMs = clock.wallMs();
     return new NodeStatus(
         unheard,
-        handlers.get().map(apis -> apis.quotas().recentWaits()).orElse(List.of()),
+        broker.get().map(it -> it.handlers().quotas().recentWaits()).orElse(List.of()),
         openAddresses,
         node.memory().usage().stream().map(NodeStatus.Share::of).toList(),
         Optional.of(wallMs),

@@ -2,12 +2,9 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
-import io.dure.broker.ApiHandlers;
-import io.dure.broker.BrokerFeature;
-import io.dure.broker.BrokerServices;
+import io.dure.broker.BrokerAssembly;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.audit.AuditTrail;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
@@ -121,8 +118,7 @@ final class Server {
   private final CertificateRefresh certificates;
 
   private volatile Optional<Node> node = Optional.empty();
-  private volatile Optional<ApiHandlers> handlers = Optional.empty();
-  private volatile Optional<Features> features = Optional.empty();
+  private volatile Optional<BrokerAssembly> broker = Optional.empty();
   private Optional<NodeClient> client = Optional.empty();
   private boolean open;
   private boolean serving;
@@ -170,7 +166,7 @@ final class Server {
             clock,
             memory.of(Budget.CONSOLE),
             () -> node,
-            () -> handlers);
+            () -> broker.map(BrokerAssembly::handlers));
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.clientListeners());
@@ -213,7 +209,7 @@ final class Server {
             List.of(
                 watchdog::close,
                 console::close,
-                () -> features.ifPresent(all -> all.forEach(BrokerFeature::close)),
+                () -> broker.ifPresent(BrokerAssembly::close),
                 peers::close,
                 threads::close,
                 disk::close))
@@ -344,27 +340,24 @@ final class Server {
     Loop home = threads.first();
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
     var audit = new AuditFile(disk, clock);
-    fresh.setAudit(new AuditTrail(audit, Thread::startVirtualThread)::writeOwn);
-    var nodes = new NodeClient(cluster, () -> handlers.orElseThrow().operations());
+    var nodes = new NodeClient(cluster, () -> broker.orElseThrow().handlers().operations());
     client = Optional.of(nodes);
     security.connect(cluster, audit);
     var status =
         new NodeStatusReader(
             fresh,
-            () -> handlers,
-            () -> features,
+            () -> broker,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             unprotectedAddresses,
             listeners.tls(),
             peers,
             console::flushP99Ms,
             clock);
-    BrokerServices services =
-        BrokerServicesFactory.create(
+    fresh.onImage(image -> FatalErrors.exitOnUnsupportedFeatureLevel(image, identity));
+    BrokerAssembly assembly =
+        BrokerFactory.create(
             config,
             cluster,
-            fresh,
-            clock,
             rng,
             home,
             audit,
@@ -372,14 +365,8 @@ final class Server {
             security.joinTokens(),
             new ListenerStores(listeners.secured(), console::refreshCertificates),
             security.certificateAuthorities(nodes, cluster));
-    ApiHandlers apis = ApiHandlers.of(services);
-    Features added = Features.of(services, apis, config);
-    added.forEach(feature -> feature.register(apis.operations(), fresh.brokerHandlers()));
-    console.addTo(apis.operations());
-    features = Optional.of(added);
-    handlers = Optional.of(apis);
-    apis.registerWith(fresh.brokerHandlers());
-    apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
+    console.addTo(assembly.handlers().operations());
+    broker = Optional.of(assembly);
     console.connect(nodes, fresh.brokerHandlers());
     fresh
         .brokerHandlers()
@@ -391,14 +378,12 @@ final class Server {
           storeIdentity(identity.meta().upgraded());
           upgrade.run();
         }));
-    fresh.onImage(image -> FatalErrors.exitOnUnsupportedFeatureLevel(image, identity));
     fresh.onImage(console::onImage);
-    fresh.onImage(_ -> added.forEach(BrokerFeature::onImage));
     fresh.onImage(image -> post(() -> onImage(image)));
     peerEvents.start(fresh);
     node = Optional.of(fresh);
     watchdog.start(fresh);
-    added.forEach(BrokerFeature::start);
+    assembly.start();
     home.schedule(MAX_OPEN_DELAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));
   }
@@ -415,9 +400,9 @@ final class Server {
   }
 
   private void openForRequests() {
-    if (!open && handlers.isPresent()) {
+    if (!open && broker.isPresent()) {
       open = true;
-      listeners.serve(handlers.get().dispatcher());
+      listeners.serve(broker.get().handlers().dispatcher());
     }
   }
 

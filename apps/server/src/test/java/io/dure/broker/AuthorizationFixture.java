@@ -33,7 +33,6 @@ import io.dure.mirror.MirrorFeature;
 import io.dure.rpc.AdminRequest;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
-import io.dure.server.Features;
 import io.dure.server.console.CheckupRequests;
 import io.dure.share.ShareFeature;
 import io.dure.txn.TxnSettings;
@@ -130,7 +129,7 @@ final class AuthorizationFixture {
           return () -> {};
         };
     var backup = TestSettings.of(Map.of("backup.url", "file:///backup"));
-    new Features(
+    List.of(
             new ShareFeature(services, handlers),
             new MirrorFeature(services, handlers, (_, _) -> new EmptySource()),
             new BackupFeature(services, handlers, backup, buckets, inline, new MemoryScratch()))

@@ -24,8 +24,13 @@ import java.util.Set;
  *
  * @param addresses the broker addresses advertised to clients
  */
-public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses addresses)
+public record NodeCluster(
+    NodeId self, Node node, Clock clock, ClientAddresses addresses, BrokerRequests requests)
     implements Cluster {
+  public NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses addresses) {
+    this(self, node, clock, addresses, node.requests());
+  }
+
   /**
    * Creates the instance and registers the handler for Kafka requests that other nodes forward to
    * this node's controller.
@@ -96,10 +101,5 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
   @Override
   public long wallMs() {
     return clock.wallMs();
-  }
-
-  @Override
-  public BrokerRequests requests() {
-    return node.requests();
   }
 }

@@ -9,6 +9,8 @@ import static io.dure.config.ValueType.int32;
 import static io.dure.config.ValueType.int64;
 import static io.dure.config.ValueType.string;
 
+import java.util.Optional;
+
 /** The settings of the backup. */
 public final class BackupKeys {
   public static final Section KEYS = new Section("Backup");
@@ -105,4 +107,14 @@ public final class BackupKeys {
           .text("The size at which records are uploaded between restore points. For testing only.");
 
   private BackupKeys() {}
+
+  /** Returns the normalized value of {@link #URL}, or empty if the backup is disabled. */
+  public static Optional<String> urlIn(Setting.Values values) {
+    return Optional.of(values.get(URL)).filter(it -> !it.isEmpty()).map(BackupKeys::normalized);
+  }
+
+  /** Returns a URL without surrounding white space and trailing slashes. */
+  public static String normalized(String url) {
+    return url.strip().replaceFirst("/+$", "");
+  }
 }

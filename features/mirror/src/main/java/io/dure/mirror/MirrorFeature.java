@@ -69,4 +69,9 @@ public final class MirrorFeature implements BrokerFeature {
   public void close() {
     mirrors.close();
   }
+
+  /** Visible for the simulator's invariant checks. */
+  public Mirrors mirrors() {
+    return mirrors;
+  }
 }

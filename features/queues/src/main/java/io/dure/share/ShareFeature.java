@@ -88,4 +88,14 @@ public final class ShareFeature implements BrokerFeature {
   public QueueProblems problems() {
     return problems;
   }
+
+  /** Visible for the simulator's invariant checks. */
+  public ShareGroupApis groups() {
+    return groups;
+  }
+
+  /** Visible for the simulator, which records each lock at the moment at which it is taken. */
+  public SharePartitions partitions() {
+    return partitions;
+  }
 }

@@ -1,5 +1,6 @@
 package io.dure.server.config;
 
+import io.dure.broker.StartupSettings;
 import io.dure.config.ConfigException;
 import io.dure.config.NetworkKeys;
 import io.dure.config.NodeKeys;
@@ -273,6 +274,12 @@ public final class Config {
         ? Optional.of(
             new Authorizer(SecurityKeys.SUPER_USERS.get(given), get(SecurityKeys.ALLOW_EVERYONE)))
         : Optional.empty();
+  }
+
+  /** Returns the settings of the controller, the handlers and the coordinators. */
+  public StartupSettings startupSettings() {
+    return new StartupSettings(
+        this::getOrDefault, this::isGiven, this::textOf, topicDefaults, authorizer());
   }
 
   /** Returns the threads and caches for this machine. */

@@ -10,7 +10,6 @@ import io.dure.backup.host.BackupServices;
 import io.dure.backup.read.Downloads;
 import io.dure.backup.restore.OpenedPoint;
 import io.dure.backup.store.BackupException;
-import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.BucketReader;
 import io.dure.backup.store.Workers.Lane;
 import io.dure.base.StepException;
@@ -200,7 +199,7 @@ public final class BackupAdminRequests {
   }
 
   private static String valid(String given) {
-    String url = BackupSettings.normalized(given);
+    String url = BackupKeys.normalized(given);
     if (url.isEmpty() || BackupKeys.URL.rejection(url).isPresent()) {
       throw permanent(
           "The location of a backup must be s3://BUCKET/PREFIX or file:///DIRECTORY, without credentials.");
@@ -245,7 +244,7 @@ public final class BackupAdminRequests {
       String directory = key.substring(0, key.indexOf('/') + 1);
       after = directory.isEmpty() ? key : Collections.max(List.of(key, directory + Keys.LAST));
       if (directory.matches("[\\w-]{22}/") && key.compareTo(after) < 0) {
-        clusterAt(BackupSettings.normalized(url + "/" + directory)).ifPresent(clusters::add);
+        clusterAt(BackupKeys.normalized(url + "/" + directory)).ifPresent(clusters::add);
       }
     }
     throw permanent(

@@ -13,11 +13,7 @@ public record BackupSettings(Setting.Values values) {
   }
 
   public Optional<String> url() {
-    return text(BackupKeys.URL).map(BackupSettings::normalized);
-  }
-
-  public static String normalized(String url) {
-    return url.strip().replaceFirst("/+$", "");
+    return BackupKeys.urlIn(values);
   }
 
   public long intervalMs() {
