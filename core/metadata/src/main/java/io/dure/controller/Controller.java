@@ -208,7 +208,7 @@ public final class Controller {
    * Returns the initial records that the metadata log still lacks: those of a new cluster, and the
    * feature levels, which are missing in a cluster created by an early release.
    */
-  private static List<MetadataRecord> bootstrapRecords(
+  private List<MetadataRecord> bootstrapRecords(
       ClusterImage image, ControllerEvent.Activated activated) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.clusterId().isEmpty()) {
@@ -219,8 +219,10 @@ public final class Controller {
     }
     if (image.features().isEmpty()) {
       for (Feature feature : Feature.values()) {
-        if (feature.initial() > 0) {
-          records.add(new MetadataRecord.FeatureLevelSet(feature.featureName(), feature.initial()));
+        int level =
+            feature == Feature.DURE_VERSION ? settings.initialDureVersion() : feature.initial();
+        if (level > 0) {
+          records.add(new MetadataRecord.FeatureLevelSet(feature.featureName(), level));
         }
       }
     }

@@ -41,7 +41,8 @@ class BoundedStepsTest {
         of.balance(),
         of.groups(),
         of.uncleanRestartWaitMs(),
-        Optional.empty());
+        Optional.empty(),
+        of.initialDureVersion());
   }
 
   @Test

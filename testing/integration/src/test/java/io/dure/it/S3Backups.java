@@ -1,10 +1,10 @@
 package io.dure.it;
 
-import io.dure.backup.store.BackupSettings;
 import io.dure.backup.store.Bucket;
 import io.dure.backup.store.Stores;
 import io.dure.backup.store.TestSettings;
 import io.dure.base.Repository;
+import io.dure.config.BackupKeys;
 import io.dure.s3.S3Server;
 import io.dure.test.FreePorts;
 import java.io.IOException;
@@ -28,7 +28,7 @@ final class S3Backups {
   }
 
   static String url(String prefix) {
-    return BackupSettings.normalized("s3://" + S3Server.BUCKET + "/" + prefix);
+    return BackupKeys.normalized("s3://" + S3Server.BUCKET + "/" + prefix);
   }
 
   /** Returns the settings, as key=value, with which a broker can restore from the server. */

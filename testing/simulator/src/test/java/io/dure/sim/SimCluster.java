@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +39,7 @@ public final class SimCluster {
   private Consumer<SimNode> setup = _ -> {};
   private SimLinks links = new SimLinks();
   private SimNode.Tuning tuning = settings -> settings;
+  private Function<NodeId, Map<String, String>> given = _ -> Map.of();
   private SimNode.Timeouts timeouts = SimNode.Timeouts.DEFAULT;
 
   public SimCluster(long seed, int nodeCount, int loops) {
@@ -59,6 +61,12 @@ public final class SimCluster {
 
   public SimCluster withTuning(SimNode.Tuning wanted) {
     tuning = wanted;
+    return this;
+  }
+
+  /** Sets the configuration file of each node that starts from now on. */
+  public SimCluster withSettings(Function<NodeId, Map<String, String>> ofNode) {
+    given = ofNode;
     return this;
   }
 
@@ -116,6 +124,7 @@ public final class SimCluster {
             disk,
             this::send,
             placed,
+            given.apply(id),
             timeouts,
             Map.of());
     nodes.put(id, node);

@@ -6,8 +6,8 @@ import io.dure.base.Endpoint;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
+import io.dure.broker.StartupSettings;
 import io.dure.broker.request.ClientAddresses;
-import io.dure.broker.request.Cluster;
 import io.dure.codec.MalformedData;
 import io.dure.config.GroupKeys;
 import io.dure.config.StorageKeys;
@@ -85,7 +85,8 @@ public final class SimNode {
                 BalanceSettings.of(400, 2, 50),
                 GroupKeys.Brokers.DEFAULTS,
                 0,
-                Optional.empty()));
+                Optional.empty(),
+                ControllerSettings.DEFAULTS.initialDureVersion()));
   }
 
   /** The operations that wait while a disk is stalled. */
@@ -104,6 +105,8 @@ public final class SimNode {
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
   private final UUID process;
+  private final StartupSettings startup;
+  private final Endpoint endpoint;
   private final Node node;
   private boolean dead;
   private long clockSkewMs;
@@ -131,18 +134,9 @@ public final class SimNode {
     }
   }
 
-  public SimNode(
-      NodeId id,
-      List<NodeId> voters,
-      int loopCount,
-      SimScheduler scheduler,
-      SimRng rng,
-      SimDisk disk,
-      Wire wire,
-      Tuning tuning) {
-    this(id, voters, loopCount, scheduler, rng, disk, wire, tuning, Timeouts.DEFAULT, Map.of());
-  }
-
+  /**
+   * @param given the contents of the configuration file; see {@link GivenSettings}
+   */
   public SimNode(
       NodeId id,
       List<NodeId> voters,
@@ -152,6 +146,7 @@ public final class SimNode {
       SimDisk disk,
       Wire wire,
       Tuning tuning,
+      Map<String, String> given,
       Timeouts timeouts,
       Map<Budget, Long> memoryLimits) {
     this.id = id;
@@ -165,7 +160,7 @@ public final class SimNode {
     for (int i = 0; i < loopCount; i++) {
       loops.add(new SimLoop(scheduler, () -> beginTurn(maxWaitUs)));
     }
-    NodeSettings settings =
+    NodeSettings tuned =
         tuning.apply(
             Modified.of(
                     TestNodeSettings.of(
@@ -175,6 +170,10 @@ public final class SimNode {
                         voters))
                 .with(StorageKeys.UNCLEAN_RESTART_WAIT_MS, 0L)
                 .get());
+    var file = new GivenSettings(given);
+    NodeSettings settings = file.applyTo(tuned);
+    this.startup = file.startupOf(settings);
+    this.endpoint = settings.endpoint();
     this.process = settings.process();
     Outbox outbox =
         new Outbox() {
@@ -218,7 +217,7 @@ public final class SimNode {
                 stop),
             timeouts.quorum(),
             timeouts.replica(),
-            timeouts.controller());
+            startup.controller(timeouts.controller()).withBalance(timeouts.controller().balance()));
   }
 
   /** The machine has memory to spare for three seconds at a time, and then needs all of it back. */
@@ -435,6 +434,14 @@ public final class SimNode {
     return process;
   }
 
+  public StartupSettings startup() {
+    return startup;
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
   public Node node() {
     return node;
   }
@@ -450,12 +457,17 @@ public final class SimNode {
   }
 
   /** Returns the view of the node that the Kafka API handlers use. */
-  public Cluster cluster() {
+  public NodeCluster cluster() {
     return new NodeCluster(id, node, clock, ClientAddresses.SINGLE_LISTENER);
   }
 
   public SimLoop loop() {
     return loops.getFirst();
+  }
+
+  /** Returns the event loop that owns the client connection with this number. */
+  public SimLoop loopOf(int connection) {
+    return loops.get(Math.floorMod(connection, loops.size()));
   }
 
   public boolean isDead() {

@@ -1,6 +1,7 @@
 package io.dure.controller.api;
 
 import io.dure.base.Check;
+import io.dure.config.Feature;
 import io.dure.config.GroupKeys;
 import io.dure.security.Authorizer;
 import java.util.Map;
@@ -35,6 +36,8 @@ import java.util.Optional;
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
  *     after an unclean shutdown; 0 disables the wait
  * @param authorizer empty if all operations are allowed for all users
+ * @param initialDureVersion the level of {@code dure.version} at which a new cluster begins. Only
+ *     the simulator lowers it
  */
 public record ControllerSettings(
     int brokerTimeoutMs,
@@ -54,7 +57,8 @@ public record ControllerSettings(
     BalanceSettings balance,
     GroupKeys.Brokers groups,
     long uncleanRestartWaitMs,
-    Optional<Authorizer> authorizer) {
+    Optional<Authorizer> authorizer,
+    int initialDureVersion) {
   public static final ControllerSettings DEFAULTS =
       new ControllerSettings(
           800,
@@ -74,7 +78,8 @@ public record ControllerSettings(
           BalanceSettings.DEFAULTS,
           GroupKeys.Brokers.DEFAULTS,
           0,
-          Optional.empty());
+          Optional.empty(),
+          Feature.DURE_VERSION.initial());
 
   public ControllerSettings {
     staticDefaults = Map.copyOf(staticDefaults);
@@ -190,6 +195,7 @@ public record ControllerSettings(
         otherBalance,
         brokers,
         waitMs,
-        rules);
+        rules,
+        initialDureVersion);
   }
 }

@@ -182,7 +182,8 @@ class TopicCommandsTest {
             BalanceSettings.DEFAULTS,
             GroupKeys.Brokers.DEFAULTS,
             0,
-            Optional.empty());
+            Optional.empty(),
+            ControllerSettings.DEFAULTS.initialDureVersion());
     TestCluster bounded = TestCluster.of(1, small);
 
     assertThat(bounded.create("a", 8, 1).result().isDone()).isTrue();

@@ -1,19 +1,10 @@
 package io.dure.sim.backup;
 
-import io.dure.backup.BackupFeature;
-import io.dure.backup.MemoryScratch;
-import io.dure.backup.store.BackupSettings;
-import io.dure.backup.store.TestSettings;
-import io.dure.base.Modified;
-import io.dure.base.NodeId;
 import io.dure.config.BackupKeys;
 import io.dure.sim.SimRng;
-import io.dure.sim.SimScheduler;
-import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.store.FaultyStore;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 
 /**
  * The settings of a run. Some are below the minimum that an operator can set.
@@ -41,36 +32,19 @@ public record BackupProfile(
         FaultyStore.Faults.pick(rng));
   }
 
-  public BackupSettings settings() {
-    return Modified.of(TestSettings.of(Map.of(BackupKeys.URL.key(), URL)))
-        .with(BackupKeys.INTERVAL_MS, intervalMs)
-        .with(BackupKeys.RETENTION_MS, retentionMs)
-        .with(BackupKeys.REQUEST_TIMEOUT_MS, requestTimeoutMs)
-        .with(BackupKeys.CHUNK_BYTES, chunkBytes)
-        .get();
-  }
-
-  /**
-   * @param ofNode returns the settings of a node, given those of the profile
-   */
-  CompleteBrokers brokers(
-      SimScheduler scheduler,
-      FaultyStore store,
-      SimRng rng,
-      BiFunction<NodeId, BackupSettings, BackupSettings> ofNode) {
-    BackupSettings settings = settings();
-    return new CompleteBrokers(
-        scheduler,
-        rng,
-        (sim, services, handlers) ->
-            List.of(
-                new BackupFeature(
-                    services,
-                    handlers,
-                    ofNode.apply(sim.id(), settings),
-                    store,
-                    store.workersOf(sim),
-                    new MemoryScratch())));
+  /** Returns the startup settings of the brokers. */
+  public Map<String, String> settings() {
+    return Map.of(
+        BackupKeys.URL.key(),
+        URL,
+        BackupKeys.INTERVAL_MS.key(),
+        Long.toString(intervalMs),
+        BackupKeys.RETENTION_MS.key(),
+        Long.toString(retentionMs),
+        BackupKeys.REQUEST_TIMEOUT_MS.key(),
+        Integer.toString(requestTimeoutMs),
+        BackupKeys.CHUNK_BYTES.key(),
+        Integer.toString(chunkBytes));
   }
 
   /** Returns the settings of a topic whose tombstones and markers are purged soon. */

@@ -3,70 +3,48 @@ package io.dure.sim.backup;
 import static io.dure.sim.Violation.require;
 
 import io.dure.backup.format.Keys;
-import io.dure.backup.store.BackupSettings;
-import io.dure.base.Identity;
-import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Cluster;
+import io.dure.broker.NodeCluster;
 import io.dure.config.BackupKeys;
+import io.dure.config.Feature;
 import io.dure.controller.api.Command;
 import io.dure.controller.state.TopicNames;
-import io.dure.metadata.ClusterImage;
-import io.dure.metadata.FeatureLevel;
-import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.PartitionImage;
-import io.dure.metadata.TopicImage;
 import io.dure.rpc.BackupAdminRequest;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
-import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
-import io.dure.sim.broker.CompleteBrokers;
-import io.dure.sim.broker.ObservedLogs;
+import io.dure.sim.broker.BrokerCluster;
 import io.dure.sim.broker.RecordLog;
 import io.dure.sim.node.FaultyCluster;
 import io.dure.sim.store.FaultyStore;
 import io.dure.sim.store.StoreContents;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** A cluster with faults and a backup, and everything that it has ever committed. */
-final class Deployment implements FaultyCluster.Listener {
+final class Deployment extends BrokerCluster {
   static final long TIMEOUT_MS = 60_000;
 
-  final FaultyCluster cluster;
-  final SimScheduler scheduler;
-  final FaultyStore store;
-  final CompleteBrokers brokers;
   final BackupProfile profile;
-  final SimRng rng;
   final HealthWatch health;
   final SizeLimits sizes = new SizeLimits(this);
   private final Trace trace;
-  private final ObservedLogs logs = new ObservedLogs();
-  private final Set<PartitionId> adopted = new HashSet<>();
   private final List<Runnable> turnChecks = new ArrayList<>();
-  private final List<Runnable> imageListeners = new ArrayList<>();
   private final Map<PartitionId, FormerLog> formerLogs = new HashMap<>();
   private final Map<NodeId, String> roots = new HashMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
   private String root = BackupProfile.URL;
-  private boolean isFinalized = true;
-  private ClusterImage image = ClusterImage.EMPTY;
 
   /** The records of a partition up to an epoch, before some of them were lost. */
   private record FormerLog(int epoch, RecordLog log) {}
@@ -77,25 +55,17 @@ final class Deployment implements FaultyCluster.Listener {
       BackupProfile profile,
       SimRng rng,
       Trace.Sink sink) {
-    this.cluster = cluster;
+    super(cluster, contents, rng, new Trace(cluster.scheduler(), sink));
     this.profile = profile;
-    this.rng = rng;
-    scheduler = cluster.scheduler();
     trace = new Trace(scheduler, sink);
-    store = new FaultyStore(contents, scheduler, rng.split(), trace);
     store.setLatency(FaultyStore.Latency.pick(rng));
-    brokers = profile.brokers(scheduler, store, rng.split(), this::settingsOf);
+    cluster.configure(profile.settings());
     health = new HealthWatch(this);
   }
 
   void start() {
     cluster.start(this);
     health.start();
-  }
-
-  private BackupSettings settingsOf(NodeId node, BackupSettings common) {
-    roots.put(node, root);
-    return Modified.of(common).with(BackupKeys.URL, root).get();
   }
 
   /** Returns the {@code backup.url} with which a node starts now. */
@@ -105,6 +75,7 @@ final class Deployment implements FaultyCluster.Listener {
 
   void setRoot(String next) {
     root = next;
+    cluster.configure(Map.of(BackupKeys.URL.key(), next));
   }
 
   /** Returns the nodes whose last process has started with an earlier {@code backup.url}. */
@@ -113,50 +84,12 @@ final class Deployment implements FaultyCluster.Listener {
   }
 
   /**
-   * Makes the backup run at {@code dure.version} 1 for this long. A new cluster begins at the
-   * highest level and cannot lower it, so only the backup's view of the metadata has this one, and
-   * a check takes the place of the controller's rejection.
+   * Makes the cluster begin at an earlier {@code dure.version}, and finalizes it after this time.
    */
   void postponeFinalization(long ms) {
-    isFinalized = false;
-    count("runs that begin at dure.version 1");
-    scheduler.afterMs(ms, () -> isFinalized = true);
-    brokers.setImageFilter(EarlierLevel::new);
-    onImage(() -> scheduler.afterUs(0, this::checkLevel));
-  }
-
-  private final class EarlierLevel implements UnaryOperator<ClusterImage> {
-    private ClusterImage actual = ClusterImage.EMPTY;
-    private ClusterImage lowered = ClusterImage.EMPTY;
-
-    @Override
-    public ClusterImage apply(ClusterImage next) {
-      if (!isFinalized && !Identity.same(actual, next)) {
-        actual = next;
-        lowered = next.apply(List.of(FeatureLevel.RELEASE_0_2.record()), next.endOffset());
-      }
-      return isFinalized ? next : lowered;
-    }
-  }
-
-  private void checkLevel() {
-    if (!isFinalized) {
-      for (MetadataRecord record : image.toRecords()) {
-        require(
-            record.requiredLevel().compareTo(FeatureLevel.RELEASE_0_3) < 0,
-            "release 0.2.0 can read the metadata until the upgrade is finalized",
-            record::toString);
-      }
-    }
-  }
-
-  boolean isFinalized() {
-    return isFinalized;
-  }
-
-  /** Adds a listener for each change of {@link #image}. It runs inside a node's turn. */
-  void onImage(Runnable listener) {
-    imageListeners.add(listener);
+    count("runs that begin at an earlier dure.version");
+    cluster.beginAtLevel(1 + rng.below(Feature.DURE_VERSION.max() - 1));
+    scheduler.afterMs(ms, this::finalizeUpgrade);
   }
 
   void count(String event) {
@@ -194,30 +127,9 @@ final class Deployment implements FaultyCluster.Listener {
   }
 
   @Override
-  public void onStart(SimNode sim, Cluster view) {
-    brokers.onStart(sim, view);
-    sim.node().onImage(_ -> onImage(sim.node().completeImage()));
-  }
-
-  private void onImage(ClusterImage next) {
-    if (next.endOffset() <= image.endOffset()) {
-      return;
-    }
-    for (TopicImage topic : image.topics()) {
-      if (next.topic(topic.id()).isEmpty()) {
-        cluster.forget(topic.id());
-      }
-    }
-    image = next;
-    for (TopicImage topic : next.topics()) {
-      for (PartitionImage partition : topic.partitions()) {
-        // The sequence numbers begin again with each transaction.
-        if (adopted.add(partition.id())) {
-          cluster.adoptCopy(topic, partition, isCompacted(topic.configs()));
-        }
-      }
-    }
-    imageListeners.forEach(Runnable::run);
+  public void onStart(SimNode sim, NodeCluster view) {
+    roots.put(sim.id(), root);
+    super.onStart(sim, view);
   }
 
   static boolean isCompacted(Map<String, String> settings) {
@@ -226,8 +138,8 @@ final class Deployment implements FaultyCluster.Listener {
 
   @Override
   public void afterTurn(SimNode sim) {
+    super.afterTurn(sim);
     if (!sim.isDead()) {
-      NodeProbe.eachLog(sim.node(), logs);
       NodeProbe.eachLog(sim.node(), sizes);
       turnChecks.forEach(Runnable::run);
     }
@@ -235,11 +147,6 @@ final class Deployment implements FaultyCluster.Listener {
 
   void afterEachTurn(Runnable check) {
     turnChecks.add(check);
-  }
-
-  /** Returns the committed records, including those that have been deleted or compacted. */
-  RecordLog committed(PartitionId partition) {
-    return logs.of(partition);
   }
 
   /** Returns the records that a chunk of this leader epoch has been read from. */
@@ -264,17 +171,12 @@ final class Deployment implements FaultyCluster.Listener {
     brokers.call(new BackupAdminRequest.CreateRestorePoint(full, takeOver)).run(_ -> {}, _ -> {});
   }
 
-  /** Returns the newest metadata that any node has published. */
-  ClusterImage image() {
-    return image;
-  }
-
   PartitionId partition(String topic, int index) {
-    return new PartitionId(image.forClients().topic(topic).orElseThrow().id(), index);
+    return new PartitionId(image().forClients().topic(topic).orElseThrow().id(), index);
   }
 
   String url() {
-    return root + "/" + image.clusterIdText();
+    return root + "/" + image().clusterIdText();
   }
 
   long wallMs() {
@@ -305,10 +207,10 @@ final class Deployment implements FaultyCluster.Listener {
     await(
         name + " is created",
         () -> {
-          if (image.topic(name).isEmpty()) {
+          if (image().topic(name).isEmpty()) {
             requestTopic(name, partitions, replicas, settings);
           }
-          return image.topic(name).isPresent();
+          return image().topic(name).isPresent();
         });
   }
 

@@ -7,6 +7,7 @@ import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.LogRecord;
+import io.dure.metadata.FeatureLevel;
 import io.dure.model.BackupFloor;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.broker.CompleteBrokers;
@@ -147,7 +148,7 @@ final class Erasure {
       return Optional.empty();
     }
     Optional<BackupFloor> floor = site.image().backup().remoteOf(key.partition()).floor();
-    if (!site.isFinalized()
+    if (!FeatureLevel.RELEASE_0_3.isReached(site.image())
         && floor.filter(it -> it.series().compareTo(key.chunk().series()) < 0).isPresent()) {
       return Optional.empty();
     }
@@ -158,7 +159,8 @@ final class Erasure {
     int batchBytes = ChunkFooter.read(intact, key.partition(), key.chunk()).batchBytes();
     ByteBuffer batches = intact.get(Keys.ofChunk(key.partition(), key.chunk()), 0, batchBytes);
     for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
-      long unitEnd = site.isFinalized() ? batch.nextOffset() : key.chunk().end();
+      long unitEnd =
+          FeatureLevel.RELEASE_0_3.isReached(site.image()) ? batch.nextOffset() : key.chunk().end();
       for (Record record : batch) {
         long offset = record.offset();
         boolean isCompacted =

@@ -2,6 +2,7 @@ package io.dure.sim.backup;
 
 import io.dure.backup.format.Keys;
 import io.dure.backup.host.BackupServices;
+import io.dure.metadata.FeatureLevel;
 import io.dure.sim.SimRng;
 import io.dure.sim.store.StoreContents.Damage;
 import io.dure.sim.store.StoreContents.Flaw;
@@ -101,7 +102,9 @@ final class LostObject implements Incident {
         lost.flatMap(Deployment::chunkAt)
             .flatMap(it -> site.image().deletedTopic(it.partition().topic()))
             .isPresent();
-    if (putsBack || isDeleted || (isUnreadable && !site.isFinalized())) {
+    if (putsBack
+        || isDeleted
+        || (isUnreadable && !FeatureLevel.RELEASE_0_3.isReached(site.image()))) {
       site.log(() -> "the object is put back");
       site.store.contents().putBack(lost.orElseThrow());
     } else {

@@ -2,13 +2,10 @@ package io.dure.sim.backup;
 
 import io.dure.backup.MemoryBuckets;
 import io.dure.backup.format.Keys;
-import io.dure.backup.store.BackupSettings;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.NodeCluster;
-import io.dure.broker.request.ClientAddresses;
 import io.dure.config.Setting;
 import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
@@ -23,7 +20,6 @@ import io.dure.rpc.TypedRequest;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
-import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Trace;
 import io.dure.sim.broker.Client;
@@ -68,9 +64,9 @@ final class ScriptedCluster {
     store =
         new FaultyStore(
             objects, scheduler, cluster.rng().split(), new Trace(scheduler, Trace.DISCARD));
-    brokers =
-        new BackupProfile(3_600_000, RETENTION_MS, 60_000, 8_000, 0, 0, FaultyStore.Faults.NONE)
-            .brokers(scheduler, store, cluster.rng().split(), this::settingsOf);
+    brokers = new CompleteBrokers(scheduler, cluster.rng().split());
+    brokers.setStore(store);
+    brokers.attachTo(cluster);
     brokers.setDispatch((to, request, send) -> {
       if (pauses.test(to, request)) {
         paused.add(send);
@@ -85,15 +81,7 @@ final class ScriptedCluster {
                 .with(StorageKeys.DISK_RESERVE_BYTES, RESERVE_BYTES)
                 .with(StorageKeys.COMPACTION_CHECK_MS, 50L)
                 .get())
-        .withSetup(sim ->
-            brokers.onStart(
-                sim,
-                NodeCluster.of(
-                    sim.id(),
-                    sim.node(),
-                    sim.clock(),
-                    new SimRng(seed),
-                    ClientAddresses.SINGLE_LISTENER)));
+        .withSettings(this::settingsOf);
     client = new Client(brokers);
     admin = new SimClient(cluster);
   }
@@ -109,15 +97,13 @@ final class ScriptedCluster {
     return this;
   }
 
-  private BackupSettings settingsOf(NodeId node, BackupSettings common) {
-    Map<String, String> own = Map.copyOf(startupSettings.getOrDefault(node, Map.of()));
-    return new BackupSettings(
-        new Setting.Values() {
-          @Override
-          public <V> V get(Setting<V> setting) {
-            return setting.in(own).orElseGet(() -> common.values().get(setting));
-          }
-        });
+  private Map<String, String> settingsOf(NodeId node) {
+    Map<String, String> all = new HashMap<>(CompleteBrokers.FEW_COORDINATORS);
+    all.putAll(
+        new BackupProfile(3_600_000, RETENTION_MS, 60_000, 8_000, 0, 0, FaultyStore.Faults.NONE)
+            .settings());
+    all.putAll(startupSettings.getOrDefault(node, Map.of()));
+    return all;
   }
 
   /** Restarts these nodes together, with another value of a startup setting. */

@@ -31,9 +31,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  *
  * @param memberId the member of a group that commits the offsets, or empty
  */
-public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) {
+public record Client(Connections connections, String memberId, int memberEpoch) {
   public Client(CompleteBrokers brokers) {
-    this(brokers, "", -1);
+    this(brokers.as(CompleteBrokers.ADMINISTRATOR));
+  }
+
+  public Client(Connections connections) {
+    this(connections, "", -1);
   }
 
   /** A producer in one transaction, each of which has its own epoch. */
@@ -47,9 +51,9 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
   }
 
   public Async<Producer> init(String transactionalId) {
-    return brokers
+    return connections
         .<InitProducerIdResponseData>call(
-            brokers.coordinatorOf(InternalTopics.TRANSACTIONS, transactionalId),
+            connections.brokers.coordinatorOf(InternalTopics.TRANSACTIONS, transactionalId),
             5,
             new InitProducerIdRequestData()
                 .setTransactionalId(transactionalId)
@@ -61,9 +65,10 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
   }
 
   public Async<Producer> end(Producer producer, boolean commit) {
-    return brokers
+    return connections
         .<EndTxnResponseData>call(
-            brokers.coordinatorOf(InternalTopics.TRANSACTIONS, producer.transactionalId()),
+            connections.brokers.coordinatorOf(
+                InternalTopics.TRANSACTIONS, producer.transactionalId()),
             5,
             new EndTxnRequestData()
                 .setTransactionalId(producer.transactionalId())
@@ -97,8 +102,8 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
                         new ProduceRequestData.PartitionProduceData()
                             .setIndex(partition.index())
                             .setRecords(MemoryRecords.readableRecords(batch)))));
-    return brokers
-        .<ProduceResponseData>call(brokers.leaderOf(partition), 12, request)
+    return connections
+        .<ProduceResponseData>call(connections.brokers.leaderOf(partition), 12, request)
         .accept(it ->
             require(it.responses().iterator().next().partitionResponses().getFirst().errorCode()));
   }
@@ -117,9 +122,9 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
                                 new OffsetFetchRequestData.OffsetFetchRequestTopics()
                                     .setName(topic)
                                     .setPartitionIndexes(List.of(partition))))));
-    return brokers
+    return connections
         .<OffsetFetchResponseData>call(
-            brokers.coordinatorOf(InternalTopics.OFFSETS, group), 8, request)
+            connections.brokers.coordinatorOf(InternalTopics.OFFSETS, group), 8, request)
         .map(response -> {
           require(response.groups().getFirst().errorCode());
           var found = response.groups().getFirst().topics().getFirst().partitions().getFirst();
@@ -143,9 +148,9 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
                                 new OffsetCommitRequestData.OffsetCommitRequestPartition()
                                     .setPartitionIndex(partition)
                                     .setCommittedOffset(offset)))));
-    return brokers
+    return connections
         .<OffsetCommitResponseData>call(
-            brokers.coordinatorOf(InternalTopics.OFFSETS, group), 9, request)
+            connections.brokers.coordinatorOf(InternalTopics.OFFSETS, group), 9, request)
         .accept(it -> require(it.topics().getFirst().partitions().getFirst().errorCode()));
   }
 
@@ -168,9 +173,9 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
                                 new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()
                                     .setPartitionIndex(partition)
                                     .setCommittedOffset(offset)))));
-    return brokers
+    return connections
         .<TxnOffsetCommitResponseData>call(
-            brokers.coordinatorOf(InternalTopics.OFFSETS, group), 5, request)
+            connections.brokers.coordinatorOf(InternalTopics.OFFSETS, group), 5, request)
         .accept(it -> require(it.topics().getFirst().partitions().getFirst().errorCode()));
   }
 
@@ -187,8 +192,8 @@ public record Client(CompleteBrokers brokers, String memberId, int memberEpoch) 
                                 new DeleteRecordsRequestData.DeleteRecordsPartition()
                                     .setPartitionIndex(partition.index())
                                     .setOffset(offset)))));
-    return brokers
-        .<DeleteRecordsResponseData>call(brokers.leaderOf(partition), 2, request)
+    return connections
+        .<DeleteRecordsResponseData>call(connections.brokers.leaderOf(partition), 2, request)
         .accept(it ->
             require(it.topics().iterator().next().partitions().iterator().next().errorCode()));
   }

@@ -1,37 +1,45 @@
 package io.dure.sim.broker;
 
-import io.dure.backup.store.BackupException;
+import io.dure.backup.BackupFeature;
+import io.dure.backup.MemoryBuckets;
+import io.dure.backup.MemoryScratch;
+import io.dure.backup.read.ScratchFiles;
+import io.dure.backup.store.BackupSettings;
 import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.ApiHandlers;
+import io.dure.broker.BrokerAssembly;
+import io.dure.broker.BrokerEnvironment;
 import io.dure.broker.BrokerFeature;
 import io.dure.broker.BrokerServices;
+import io.dure.broker.NodeCluster;
 import io.dure.broker.admin.AdminFixture;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.produce.ValidationThreads;
-import io.dure.broker.quota.QuotaWindow;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
-import io.dure.broker.request.Reply;
-import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TlsStores;
-import io.dure.group.GroupSettings;
-import io.dure.metadata.ClusterImage;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.mirror.MirrorFeature;
+import io.dure.mirror.core.MirrorTiming;
+import io.dure.mirror.link.SourceLink;
 import io.dure.rpc.AdminRequest;
 import io.dure.rpc.TypedRequest;
-import io.dure.runtime.Node;
 import io.dure.runtime.loop.Async;
 import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
+import io.dure.share.ShareFeature;
+import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
-import io.dure.txn.TxnSettings;
-import java.lang.reflect.Proxy;
+import io.dure.sim.Trace;
+import io.dure.sim.store.FaultyStore;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,77 +47,72 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Runs the production handlers, the coordinators and features on every node, assembled as the
- * server does, and passes the requests of clients to them.
+ * Runs the production {@link BrokerAssembly} with all features on every node, and lets clients find
+ * the brokers.
  */
 public final class CompleteBrokers {
-  private static final long TIMEOUT_MS = 1_200;
+  /** The user of {@link #call}. It is a super user. */
+  public static final String ADMINISTRATOR = "admin";
 
-  private static final BrokerSettings SETTINGS =
-      Modified.of(BrokerSettings.DEFAULT)
-          .with(BrokerSettings::offsetsPartitions, 2)
-          .with(BrokerSettings::transactionPartitions, 2)
-          .get();
+  /** The startup settings that make the internal topics cheap to simulate. */
+  public static final Map<String, String> FEW_COORDINATORS =
+      Map.of(
+          CoordinatorKeys.OFFSETS_PARTITIONS.key(),
+          "2",
+          CoordinatorKeys.TRANSACTION_PARTITIONS.key(),
+          "2");
+
+  /** The startup settings that enable ACLs. */
+  public static final Map<String, String> AUTHORIZER =
+      Map.of(
+          SecurityKeys.AUTHORIZER.key(),
+          "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+          SecurityKeys.SUPER_USERS.key(),
+          "User:" + ADMINISTRATOR);
 
   private static final BinaryOperator<Leadership> NEWER =
       BinaryOperator.maxBy(Comparator.comparingInt(Leadership::epoch));
 
   /** One process. */
-  public record Broker(SimNode sim, Cluster view, ApiHandlers handlers) {
-    public void handle(ApiMessage request, RequestContext context, Reply<ApiMessage> reply) {
-      handlers
-          .operations()
-          .handlerOf(ApiKeys.forId(request.apiKey()))
-          .orElseThrow()
-          .handle(request, context, reply);
+  public record Broker(SimNode sim, Cluster view, BrokerAssembly assembly) {
+    public ApiHandlers handlers() {
+      return assembly.handlers();
     }
   }
 
-  /** Creates the features of a process. */
-  public interface Assembly {
-    List<BrokerFeature> of(SimNode sim, BrokerServices services, ApiHandlers handlers);
-  }
-
-  /** Decides when the feature's requests to other brokers are sent. */
+  /** Decides when the backup's requests to other brokers are sent. */
   public interface Dispatch {
     void send(NodeId to, TypedRequest<?> request, Runnable send);
   }
 
-  /** Passes a Kafka request to its handler, on the broker's event loop. */
-  public interface Transport {
-    /** Passes the messages as objects, without quotas. */
-    Transport DIRECT =
-        (broker, version, request, reply) ->
-            broker.handle(request, RequestContext.ofNode(version, broker.sim().loop()), reply);
-
-    void deliver(Broker to, short version, ApiMessage request, Reply<ApiMessage> reply);
-  }
-
-  private final SimScheduler scheduler;
+  final SimScheduler scheduler;
   private final SimRng rng;
-  private final Assembly assembly;
+  private final Map<String, Connections> clients = new HashMap<>();
   private final Map<NodeId, Broker> brokers = new TreeMap<>();
   private final Map<PartitionId, Leadership> newest = new HashMap<>();
   private boolean keepsEpochs;
-  private UnaryOperator<BrokerServices> tuning = UnaryOperator.identity();
-  private Transport transport = Transport.DIRECT;
-  private Supplier<UnaryOperator<ClusterImage>> imageFilters = UnaryOperator::identity;
+  private FaultyStore store;
+  private Supplier<ScratchFiles> scratch = MemoryScratch::new;
+  private MirrorTiming mirrorTiming = MirrorTiming.DEFAULTS;
+  private Function<SimNode, SourceLink> sourceLinks =
+      _ -> {
+        throw new IllegalStateException("this run has no source for a mirror");
+      };
   private Dispatch dispatch = (_, _, send) -> send.run();
 
-  public CompleteBrokers(SimScheduler scheduler, SimRng rng, Assembly assembly) {
+  public CompleteBrokers(SimScheduler scheduler, SimRng rng) {
     this.scheduler = scheduler;
     this.rng = rng;
-    this.assembly = assembly;
+    store =
+        new FaultyStore(
+            new MemoryBuckets(), scheduler, rng.split(), new Trace(scheduler, Trace.DISCARD));
   }
 
   /** Makes clients ignore a leader whose epoch is older than one that they know, as Kafka's do. */
@@ -117,18 +120,20 @@ public final class CompleteBrokers {
     keepsEpochs = true;
   }
 
-  /** Changes the metadata that the feature sees. */
-  public void setImageFilter(Supplier<UnaryOperator<ClusterImage>> ofProcess) {
-    imageFilters = ofProcess;
+  /** Sets the store to which {@code backup.url} refers. */
+  public void setStore(FaultyStore next) {
+    store = next;
   }
 
-  /** Changes the settings of the processes that start from now on. */
-  public void setTuning(UnaryOperator<BrokerServices> next) {
-    tuning = next;
+  /** Limits the disk space in which a process caches records from the store. */
+  public void limitCache(long bytes) {
+    scratch = () -> new MemoryScratch(bytes);
   }
 
-  public void setTransport(Transport next) {
-    transport = next;
+  /** Sets how a process connects to the source of a mirror. */
+  public void setSource(Function<SimNode, SourceLink> links, MirrorTiming timing) {
+    sourceLinks = links;
+    mirrorTiming = timing;
   }
 
   public void setDispatch(Dispatch next) {
@@ -136,49 +141,57 @@ public final class CompleteBrokers {
   }
 
   /** Must be called for each new process, before it starts. */
-  public void onStart(SimNode sim, Cluster view) {
-    Node node = sim.node();
-    var defaults =
-        new BrokerServices(
-            view,
-            node.partitions(),
-            node::metadata,
-            SETTINGS,
-            GroupSettings.DEFAULTS,
-            TxnSettings.DEFAULTS,
-            List.of(),
-            1 << 20,
+  public Broker onStart(SimNode sim, NodeCluster view) {
+    var environment =
+        new BrokerEnvironment(
             new FakeVolume(),
             new FakeLoggers(),
             (_, _) -> {},
-            Optional.empty(),
             () -> AdminFixture.STATUS,
             Optional.empty(),
             CertificateAuthorities.NONE,
             TlsStores.NONE,
-            QuotaWindow.DEFAULT,
-            node.memory(),
-            sim.clock(),
             rng.split(),
             ValidationThreads.DIRECT,
             sim.loop(),
             Runnable::run);
-    BrokerServices services = tuning.apply(defaults);
-    ApiHandlers handlers = ApiHandlers.of(services);
-    List<BrokerFeature> features =
-        assembly.of(
-            sim,
-            Modified.of(services).with(BrokerServices::cluster, dispatched(sim, view)).get(),
-            handlers);
-    features.forEach(it -> it.register(handlers.operations(), node.brokerHandlers()));
-    handlers.registerWith(node.brokerHandlers());
-    sim.onKafkaRequest(handlers.dispatcher().forNodes(sim.loop()));
-    node.onImage(_ -> features.forEach(BrokerFeature::onImage));
-    sim.loop().execute(() -> features.forEach(BrokerFeature::start));
-    brokers.put(sim.id(), new Broker(sim, view, handlers));
+    var assembly =
+        BrokerAssembly.of(
+            view,
+            sim.startup(),
+            environment,
+            (services, handlers) -> features(sim, services, handlers));
+    sim.loop().execute(assembly::start);
+    var broker = new Broker(sim, view, assembly);
+    brokers.put(sim.id(), broker);
+    return broker;
   }
 
-  private Cluster dispatched(SimNode sim, Cluster view) {
+  /** Makes the nodes of a scripted cluster brokers. */
+  public void attachTo(SimCluster cluster) {
+    cluster.withSetup(sim ->
+        onStart(
+            sim,
+            NodeCluster.of(
+                sim.id(), sim.node(), sim.clock(), rng.split(), ClientAddresses.SINGLE_LISTENER)));
+  }
+
+  private List<BrokerFeature> features(SimNode sim, BrokerServices services, ApiHandlers handlers) {
+    return List.of(
+        new ShareFeature(services, handlers),
+        new MirrorFeature(services, handlers, (_, _) -> sourceLinks.apply(sim), mirrorTiming),
+        new BackupFeature(
+            Modified.of(services)
+                .with(BrokerServices::cluster, dispatched(sim, sim.cluster()))
+                .get(),
+            handlers,
+            new BackupSettings(sim.startup().values()),
+            store,
+            store.workersOf(sim),
+            scratch.get()));
+  }
+
+  private Cluster dispatched(SimNode sim, NodeCluster view) {
     var requests =
         new BrokerRequests() {
           @Override
@@ -203,17 +216,7 @@ public final class CompleteBrokers {
             view.requests().requestController(request, deadlineMs, caller, done);
           }
         };
-    UnaryOperator<ClusterImage> filter = imageFilters.get();
-    return (Cluster)
-        Proxy.newProxyInstance(
-            Cluster.class.getClassLoader(),
-            new Class<?>[] {Cluster.class},
-            (_, method, arguments) ->
-                switch (method.getName()) {
-                  case "requests" -> requests;
-                  case "image" -> filter.apply(view.image());
-                  default -> method.invoke(view, arguments);
-                });
+    return Modified.of(view).with(NodeCluster::requests, requests).get();
   }
 
   public List<Broker> alive() {
@@ -241,76 +244,23 @@ public final class CompleteBrokers {
         .flatMap(this::leaderOf);
   }
 
-  /** Sends a Kafka request. The step fails without a broker, or after a timeout. */
+  /** Returns the connections of a user, whose name is also its client ID. */
+  public Connections as(String user) {
+    return clients.computeIfAbsent(user, _ -> new Connections(this, rng.split(), user));
+  }
+
+  /** Sends a Kafka request as the administrator. */
   public <R extends ApiMessage> Async<R> call(
       Optional<Broker> to, int version, ApiMessage request) {
-    return call(to, transport, TIMEOUT_MS, version, request);
+    return as(ADMINISTRATOR).call(to, version, request);
   }
 
-  /** Sends a Kafka request of another client than the applications. */
-  @SuppressWarnings("unchecked") // each handler returns the response type of its API
-  public <R extends ApiMessage> Async<R> call(
-      Optional<Broker> to, Transport over, long timeoutMs, int version, ApiMessage request) {
-    return exchange(
-        to,
-        timeoutMs,
-        (broker, done) ->
-            over.deliver(
-                broker,
-                (short) version,
-                request,
-                new Reply<>() {
-                  @Override
-                  public void send(ApiMessage response) {
-                    done.accept(Async.of((R) response));
-                  }
-
-                  @Override
-                  public void completeWithoutResponse() {}
-
-                  @Override
-                  public void closeConnection(String reason) {
-                    done.accept(failure(reason));
-                  }
-                }));
-  }
-
-  /** Sends an admin request to any broker. */
+  /** Sends an admin request as the administrator. */
   public <R> Async<R> call(AdminRequest<R> request) {
-    return exchange(
-        any(),
-        TIMEOUT_MS,
-        (broker, done) ->
-            broker
-                .handlers()
-                .operations()
-                .handle(
-                    request,
-                    RequestContext.ofNode((short) 0, broker.sim().loop()),
-                    response -> done.accept(Async.of(response)),
-                    denial -> done.accept(failure(denial.toString()))));
+    return as(ADMINISTRATOR).call(request);
   }
 
-  private <R> Async<R> exchange(
-      Optional<Broker> to, long timeoutMs, BiConsumer<Broker, Consumer<Async<R>>> send) {
-    return (done, failed) -> {
-      var isComplete = new AtomicBoolean();
-      Consumer<Async<R>> complete =
-          result ->
-              scheduler.afterUs(
-                  rng.between(100, 2_000),
-                  () -> {
-                    if (!isComplete.getAndSet(true)) {
-                      result.run(done, failed);
-                    }
-                  });
-      scheduler.afterMs(
-          to.isPresent() ? timeoutMs : 0, () -> complete.accept(failure("no response")));
-      to.ifPresent(broker -> broker.sim().loop().execute(() -> send.accept(broker, complete)));
-    };
-  }
-
-  private static <R> Async<R> failure(String reason) {
-    return (_, failed) -> failed.accept(BackupException.retriable(reason));
+  public long throttledResponses() {
+    return clients.values().stream().mapToLong(Connections::throttledResponses).sum();
   }
 }

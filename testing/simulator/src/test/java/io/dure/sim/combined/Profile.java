@@ -7,8 +7,11 @@ import static io.dure.sim.combined.Feature.QUEUES;
 import static io.dure.sim.combined.Feature.TIERING;
 import static io.dure.sim.combined.Feature.TRANSACTIONS;
 
+import io.dure.config.NetworkKeys;
+import io.dure.config.StorageKeys;
 import io.dure.sim.SimRng;
 import io.dure.sim.backup.BackupProfile;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.queue.QueueProfile;
 import io.dure.sim.store.FaultyStore;
 import java.util.ArrayList;
@@ -158,6 +161,22 @@ record Profile(
     } else if (topic.equals(DEAD_LETTERS)) {
       settings.put(Operator.ACCEPTS_DEAD_LETTERS, "true");
     }
+    return settings;
+  }
+
+  /** Returns the startup settings of the brokers. */
+  Map<String, String> brokerSettings() {
+    Map<String, String> settings = new TreeMap<>(CompleteBrokers.FEW_COORDINATORS);
+    if (has(BACKUPS)) {
+      settings.putAll(backup.settings());
+    }
+    settings.put("log.segment.bytes", Integer.toString(backup.segmentBytes()));
+    settings.put(StorageKeys.RETENTION_CHECK_MS.key(), "200");
+    settings.put(StorageKeys.COMPACTION_CHECK_MS.key(), "200");
+    settings.put("group.share.min.record.lock.duration.ms", Integer.toString(queue.lockMs()));
+    settings.put("group.share.record.lock.duration.ms", Integer.toString(queue.lockMs()));
+    settings.put("group.streams.initial.rebalance.delay.ms", "0");
+    settings.put(NetworkKeys.QUOTA_SAMPLES.key(), "1");
     return settings;
   }
 }

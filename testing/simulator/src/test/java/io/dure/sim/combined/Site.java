@@ -1,37 +1,23 @@
 package io.dure.sim.combined;
 
-import io.dure.backup.BackupFeature;
-import io.dure.backup.MemoryScratch;
 import io.dure.backup.format.Keys;
 import io.dure.backup.format.RestorePoint;
-import io.dure.backup.store.TestSettings;
 import io.dure.base.Endpoint;
-import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.ApiHandlers;
-import io.dure.broker.BrokerFeature;
-import io.dure.broker.BrokerServices;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.ClientAddresses;
-import io.dure.config.StorageKeys;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
 import io.dure.controller.state.TopicNames;
-import io.dure.group.GroupSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
-import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.core.MirrorTiming;
 import io.dure.mirror.link.SourceLink;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.NodeProbe;
-import io.dure.runtime.settings.NodeSettings;
-import io.dure.share.ShareFeature;
-import io.dure.share.core.ShareDefaults;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
@@ -66,7 +52,6 @@ final class Site {
   private final Run run;
   private final SimRng rng;
   private final SimCluster cluster;
-  private final Optional<Site> source;
   private final ObservedLogs logs = new ObservedLogs();
 
   /** The IDs of the applications' topics, also while they are deleted. */
@@ -84,65 +69,20 @@ final class Site {
   Site(Run run, String name, int nodes, Optional<Site> source) {
     this.run = run;
     this.name = name;
-    this.source = source;
     rng = run.rng().split();
     store = new FaultyStore(run.store(), run.scheduler(), rng.split(), run.trace());
     store.setFaults(run.profile().backup().faults());
     store.onChange(this::onStoreChange);
-    brokers = new CompleteBrokers(run.scheduler(), rng.split(), this::features);
-    brokers.setTuning(this::tune);
-    brokers.setTransport(new Connections(run, "application"));
+    brokers = new CompleteBrokers(run.scheduler(), rng.split());
+    brokers.setStore(store);
+    brokers.setSource(_ -> new SiteLink(source.orElseThrow(), blockedChannels), TIMING);
+    if (run.profile().hasSmallCache()) {
+      brokers.limitCache(SMALL_CACHE_BYTES);
+    }
     cluster =
         new SimCluster(run.scheduler(), rng.nextLong(), nodes, 1 + rng.below(2))
-            .withTuning(this::tune)
+            .withSettings(_ -> run.profile().brokerSettings())
             .withSetup(this::onStart);
-  }
-
-  private NodeSettings tune(NodeSettings settings) {
-    return Modified.of(settings)
-        .with(
-            NodeSettings::started,
-            "log.segment.bytes",
-            Integer.toString(run.profile().backup().segmentBytes()))
-        .with(StorageKeys.RETENTION_CHECK_MS, 200L)
-        .with(StorageKeys.COMPACTION_CHECK_MS, 200L)
-        .get();
-  }
-
-  private BrokerServices tune(BrokerServices services) {
-    String lockMs = Integer.toString(run.profile().queue().lockMs());
-    var share =
-        new ShareDefaults(
-            Map.of(
-                "group.share.min.record.lock.duration.ms", lockMs,
-                "group.share.record.lock.duration.ms", lockMs));
-    GroupSettings groups =
-        Modified.of(services.groupSettings())
-            .with(GroupSettings::share, share)
-            .with(GroupSettings::streams, Map.of("group.streams.initial.rebalance.delay.ms", "0"))
-            .get();
-    return Modified.of(services)
-        .with(BrokerServices::groupSettings, groups)
-        .with(BrokerServices::quotaWindow, new QuotaWindow(1, 1))
-        .get();
-  }
-
-  private List<BrokerFeature> features(SimNode sim, BrokerServices services, ApiHandlers handlers) {
-    Profile profile = run.profile();
-    return List.of(
-        new ShareFeature(services, handlers),
-        new MirrorFeature(
-            services,
-            handlers,
-            (_, _) -> new SiteLink(run, source.orElseThrow(), blockedChannels),
-            TIMING),
-        new BackupFeature(
-            services,
-            handlers,
-            profile.has(Feature.BACKUPS) ? profile.backup().settings() : TestSettings.DISABLED,
-            store,
-            store.workersOf(sim),
-            profile.hasSmallCache() ? new MemoryScratch(SMALL_CACHE_BYTES) : new MemoryScratch()));
   }
 
   private void onStart(SimNode sim) {
@@ -175,6 +115,9 @@ final class Site {
   }
 
   private void observe(SimNode sim) {
+    if (brokers.throttledResponses() > 0) {
+      run.coverage().count(Feature.QUOTAS);
+    }
     if (!sim.isDead()) {
       NodeProbe.eachLog(
           sim.node(),

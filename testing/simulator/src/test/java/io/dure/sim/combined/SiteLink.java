@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *
  * @param blocked the channels whose requests currently fail
  */
-record SiteLink(Run run, Site source, Set<Channel> blocked) implements SourceLink {
+record SiteLink(Site source, Set<Channel> blocked) implements SourceLink {
   private static final String CLIENT_ID = "dure-mirror";
 
   @Override
@@ -27,9 +27,9 @@ record SiteLink(Run run, Site source, Set<Channel> blocked) implements SourceLin
     Consumer<SourceResult<Response>> complete = it -> caller.execute(() -> done.accept(it));
     source
         .brokers
+        .as(CLIENT_ID)
         .<ApiMessage>call(
             source.brokerAt(broker).filter(_ -> !blocked.contains(channel)),
-            new Connections(run, CLIENT_ID),
             call.timeoutMs(),
             version,
             call.body().apply(version))

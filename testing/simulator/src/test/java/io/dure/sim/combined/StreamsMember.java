@@ -3,6 +3,7 @@ package io.dure.sim.combined;
 import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Async;
 import io.dure.sim.broker.Client;
+import io.dure.sim.broker.CompleteBrokers;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -24,7 +25,7 @@ final class StreamsMember {
 
   /** Returns a client that commits as this member, if it has the task of a partition. */
   Optional<Client> clientFor(Partition partition) {
-    return Optional.of(new Client(site.brokers, id, epoch))
+    return Optional.of(new Client(site.brokers.as(CompleteBrokers.ADMINISTRATOR), id, epoch))
         .filter(_ -> tasks.contains(partition.index()));
   }
 

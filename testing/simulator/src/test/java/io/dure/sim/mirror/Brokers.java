@@ -2,48 +2,30 @@ package io.dure.sim.mirror;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.group.CopyOffsetsHandler;
+import io.dure.broker.NodeCluster;
 import io.dure.broker.group.GroupShards;
-import io.dure.broker.produce.ProduceHandler;
-import io.dure.broker.produce.ValidationThreads;
-import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Handler;
-import io.dure.broker.request.InternalTopics;
-import io.dure.broker.request.Reply;
-import io.dure.broker.request.RequestContext;
-import io.dure.broker.txn.InitProducerIdHandler;
-import io.dure.broker.txn.ProducerIds;
-import io.dure.broker.txn.RemoteTransactionVerifier;
-import io.dure.broker.txn.TxnShards;
-import io.dure.group.GroupSettings;
-import io.dure.memory.MemoryBudgets;
+import io.dure.config.SecurityKeys;
+import io.dure.mirror.MirrorFeature;
 import io.dure.mirror.admin.Mirrors;
 import io.dure.mirror.link.SourceLink;
-import io.dure.mirror.source.MirrorServices;
-import io.dure.mirror.source.Sources;
 import io.dure.rpc.CopyProgress;
 import io.dure.rpc.SyncStatus;
-import io.dure.runtime.Node;
-import io.dure.runtime.host.ProducerActivity;
-import io.dure.runtime.partition.api.Partitions;
-import io.dure.security.Authorizer;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
-import io.dure.txn.TxnSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Runs the production classes of mirrors, groups and producers on every node. */
+/** Connects the brokers to the model of the source, and lets clients and rules find them. */
 final class Brokers implements FaultyCluster.Listener {
 
   /** One process. */
@@ -54,72 +36,21 @@ final class Brokers implements FaultyCluster.Listener {
 
     final List<SimSourceLink> links = new ArrayList<>();
     final Mirrors mirrors;
-    final ProduceHandler produce;
-    final InitProducerIdHandler initProducerId;
     final Contacts contacts;
+    private final CompleteBrokers.Broker complete;
 
-    Broker(SimNode sim, Cluster view, SourceCluster source, SimRng rng) {
-      this.sim = sim;
-      this.view = view;
-      contacts = new Contacts(source.scheduler);
-      MemoryBudgets memory = sim.node().memory();
-      Partitions partitions = sim.node().partitions();
-      groups = new GroupShards(view, GroupSettings.DEFAULTS, memory, sim.clock());
-      var ids = new ProducerIds(view, sim.loop());
-      initProducerId =
-          new InitProducerIdHandler(
-              new TxnShards(view, TxnSettings.DEFAULTS, ids, memory, sim.clock()), ids);
-      produce =
-          new ProduceHandler(
-              view,
-              partitions,
-              BrokerSettings.DEFAULT,
-              new RemoteTransactionVerifier(view),
-              new ProducerActivity(),
-              ValidationThreads.DIRECT);
-      SourceLink.Factory factory =
-          (_, _) -> {
-            links.add(new SimSourceLink(source, sim, rng.split(), contacts));
-            return links.getLast();
-          };
-      mirrors =
-          Mirrors.of(
-              new MirrorServices(
-                  view,
-                  partitions,
-                  new Sources(factory, sim.loop(), MirrorProfile.TIMING),
-                  BrokerSettings.DEFAULT,
-                  Map.of(),
-                  Optional.of(new Authorizer(Set.of(), true)).filter(_ -> source.profile.hasAcls()),
-                  memory,
-                  MirrorProfile.TIMING,
-                  rng.split(),
-                  sim.loop()));
-    }
-
-    /** Passes the latest version of a Kafka request to its handler. */
-    <Q extends ApiMessage, R extends ApiMessage> void handle(
-        Handler<Q, R> handler, Q request, Consumer<R> done) {
-      var reply =
-          new Reply<R>() {
-            @Override
-            public void send(R response) {
-              done.accept(response);
-            }
-
-            @Override
-            public void completeWithoutResponse() {}
-
-            @Override
-            public void closeConnection(String reason) {}
-          };
-      RequestContext context =
-          RequestContext.ofNode(ApiKeys.forId(request.apiKey()).latestVersion(false), sim.loop());
-      sim.loop().execute(() -> handler.handle(request, context, reply));
+    Broker(CompleteBrokers.Broker complete, Contacts contacts) {
+      this.complete = complete;
+      this.contacts = contacts;
+      sim = complete.sim();
+      view = complete.view();
+      groups = complete.handlers().groups();
+      mirrors = complete.assembly().feature(MirrorFeature.class).mirrors();
     }
   }
 
   private final FaultyCluster cluster;
+  private final CompleteBrokers complete;
   private final SourceCluster source;
   private final Copies copies;
   private final SimRng rng;
@@ -130,21 +61,33 @@ final class Brokers implements FaultyCluster.Listener {
     this.source = source;
     this.copies = copies;
     this.rng = rng;
+    complete = new CompleteBrokers(cluster.scheduler(), rng.split());
+    complete.setSource(this::connect, MirrorProfile.TIMING);
+    if (source.profile.hasAcls()) {
+      cluster.configure(CompleteBrokers.AUTHORIZER);
+      cluster.configure(Map.of(SecurityKeys.ALLOW_EVERYONE.key(), "true"));
+    }
+  }
+
+  private SourceLink connect(SimNode sim) {
+    Broker broker = brokers.get(sim.id());
+    broker.links.add(new SimSourceLink(source, sim, rng.split(), broker.contacts));
+    return broker.links.getLast();
+  }
+
+  /** Sends the latest version of a Kafka request, which may get no response. */
+  <R extends ApiMessage> void send(Broker to, ApiMessage request, Consumer<R> done) {
+    complete
+        .<R>call(
+            Optional.of(to.complete), ApiKeys.forId(request.apiKey()).latestVersion(false), request)
+        .accept(done)
+        .start();
   }
 
   @Override
-  public void onStart(SimNode sim, Cluster view) {
-    Node node = sim.node();
-    var broker = new Broker(sim, view, source, rng.split());
-    node.partitions().listen(InternalTopics.OFFSETS, broker.groups);
-    new CopyOffsetsHandler(view, broker.groups).registerWith(node.brokerHandlers());
-    broker.mirrors.registerWith(node.brokerHandlers());
-    node.onImage(image -> {
-      copies.onImage(image);
-      broker.mirrors.onImage();
-    });
-    broker.mirrors.onImage();
-    brokers.put(sim.id(), broker);
+  public void onStart(SimNode sim, NodeCluster view) {
+    sim.node().onImage(copies::onImage);
+    brokers.put(sim.id(), new Broker(complete.onStart(sim, view), new Contacts(source.scheduler)));
   }
 
   @Override

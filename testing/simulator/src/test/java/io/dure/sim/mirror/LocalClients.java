@@ -1,15 +1,12 @@
 package io.dure.sim.mirror;
 
 import io.dure.broker.request.Ids;
-import io.dure.broker.topic.DeleteRecordsHandler;
-import io.dure.broker.txn.WriteTxnMarkersHandler;
 import io.dure.model.MirrorPhase;
 import io.dure.sim.SimRng;
 import io.dure.sim.node.FaultyCluster;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,9 +14,11 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
@@ -83,8 +82,8 @@ final class LocalClients {
     brokers
         .any()
         .ifPresent(broker ->
-            broker.handle(
-                broker.initProducerId,
+            brokers.<InitProducerIdResponseData>send(
+                broker,
                 new InitProducerIdRequestData().setTransactionalId(null),
                 response -> {
                   if (response.errorCode() == 0) {
@@ -128,10 +127,8 @@ final class LocalClients {
     brokers
         .leaderOf(log.id)
         .ifPresent(leader ->
-            leader.handle(
-                new WriteTxnMarkersHandler(leader.view, leader.sim.node().partitions()),
-                new WriteTxnMarkersRequestData().setMarkers(List.of(marker)),
-                _ -> {}));
+            brokers.send(
+                leader, new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), _ -> {}));
   }
 
   private void deleteRecords(CopiedLog log) {
@@ -150,11 +147,7 @@ final class LocalClients {
     brokers
         .leaderOf(log.id)
         .filter(it -> !it.sim.isFrozen())
-        .ifPresent(leader ->
-            leader.handle(
-                new DeleteRecordsHandler(leader.view, leader.sim.node().partitions(), Map.of()),
-                request,
-                _ -> {}));
+        .ifPresent(leader -> brokers.send(leader, request, _ -> {}));
   }
 
   private void produce(CopiedLog log, long producer) {
@@ -184,8 +177,8 @@ final class LocalClients {
                   new TopicProduceData()
                       .setTopicId(Ids.wire(log.id.topic()))
                       .setPartitionData(List.of(data)));
-          leader.handle(
-              leader.produce,
+          brokers.<ProduceResponseData>send(
+              leader,
               request,
               response -> {
                 var result = response.responses().iterator().next().partitionResponses().getFirst();

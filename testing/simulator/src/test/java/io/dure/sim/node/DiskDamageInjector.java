@@ -71,6 +71,7 @@ final class DiskDamageInjector {
   }
 
   void begin() {
+    stopped = false;
     if (enabled) {
       next();
     }

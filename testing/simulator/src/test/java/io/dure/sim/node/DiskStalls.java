@@ -45,6 +45,7 @@ final class DiskStalls {
   }
 
   void begin() {
+    ended = false;
     if (rng.below(2) == 0) {
       scheduler.afterMs(rng.between(1, 3_000), this::stallBriefly);
     }

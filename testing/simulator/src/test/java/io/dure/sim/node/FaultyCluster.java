@@ -3,7 +3,7 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Cluster;
+import io.dure.broker.NodeCluster;
 import io.dure.memory.Budget;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -31,14 +32,14 @@ public final class FaultyCluster {
     Listener NONE =
         new Listener() {
           @Override
-          public void onStart(SimNode sim, Cluster cluster) {}
+          public void onStart(SimNode sim, NodeCluster cluster) {}
 
           @Override
           public void afterTurn(SimNode sim) {}
         };
 
     /** Called for each new process, before it starts. */
-    void onStart(SimNode sim, Cluster cluster);
+    void onStart(SimNode sim, NodeCluster cluster);
 
     /** Called after each turn of a node's event loops. May read the node's logs. */
     void afterTurn(SimNode sim);
@@ -52,6 +53,27 @@ public final class FaultyCluster {
    */
   public FaultyCluster(long seed, Trace.Sink sink, Map<Budget, Long> memoryLimits) {
     world = new NodeWorld(seed, sink, memoryLimits);
+  }
+
+  /**
+   * Creates a cluster that shares its time with others.
+   *
+   * @param nodeCount empty for a random number from three to five
+   */
+  public FaultyCluster(SimScheduler scheduler, long seed, Trace.Sink sink, OptionalInt nodeCount) {
+    world = new NodeWorld(scheduler, seed, sink, Map.of(), nodeCount, NodeFaults::pick);
+  }
+
+  /** Adds startup settings, by key, for the processes that start from now on. */
+  public void configure(Map<String, String> settings) {
+    world.processes().configure(settings);
+  }
+
+  /**
+   * Makes the cluster begin at this level of {@code dure.version}. Call it before {@link #start}.
+   */
+  public void beginAtLevel(int level) {
+    world.processes().setInitialDureVersion(level);
   }
 
   /**

@@ -39,6 +39,7 @@ final class FullDiskInjector {
   }
 
   void begin() {
+    stopped = false;
     if (rng.below(3) == 0) {
       next();
     }

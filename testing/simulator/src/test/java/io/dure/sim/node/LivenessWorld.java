@@ -3,7 +3,7 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.broker.request.Cluster;
+import io.dure.broker.NodeCluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.controller.api.Command;
 import io.dure.metadata.ClusterImage;
@@ -13,6 +13,7 @@ import io.dure.runtime.partition.api.Partitions;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
+import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation.Stats;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,9 +64,11 @@ final class LivenessWorld implements FaultyCluster.Listener {
   private final TreeMap<String, Long> counts = new TreeMap<>();
 
   LivenessWorld(long seed, Trace.Sink sink) {
-    world = new NodeWorld(seed, sink, Map.of(), _ -> NodeFaults.NONE);
+    world =
+        new NodeWorld(
+            new SimScheduler(), seed, sink, Map.of(), OptionalInt.empty(), _ -> NodeFaults.NONE);
     rng = new SimRng(seed ^ 0x11FE5L);
-    brokers = new CompleteBrokers(world.scheduler(), rng.split(), (_, _, _) -> List.of());
+    brokers = new CompleteBrokers(world.scheduler(), rng.split());
     brokers.keepLeaderEpochs();
     liveness = new Liveness(world, brokers);
     replicas = rng.below(5) == 0 ? 2 : 3;
@@ -237,7 +241,7 @@ final class LivenessWorld implements FaultyCluster.Listener {
   }
 
   @Override
-  public void onStart(SimNode sim, Cluster cluster) {
+  public void onStart(SimNode sim, NodeCluster cluster) {
     brokers.onStart(sim, cluster);
   }
 

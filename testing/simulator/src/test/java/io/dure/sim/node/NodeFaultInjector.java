@@ -40,6 +40,7 @@ final class NodeFaultInjector {
   }
 
   private void beginFailures(int uptimeFactor) {
+    stopped = false;
     every(uptimeFactor * faults.killMs(), () -> bringDown(false));
     every(uptimeFactor * faults.powerLossMs(), () -> bringDown(true));
     every(uptimeFactor * faults.blackoutMs(), this::blackOut);

@@ -5,6 +5,8 @@ import io.dure.base.Modified;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.ClientAddresses;
+import io.dure.config.Feature;
+import io.dure.controller.api.ControllerSettings;
 import io.dure.memory.Budget;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.runtime.settings.NodeSettings;
@@ -43,6 +45,10 @@ final class NodeProcesses {
 
   private FaultyCluster.Listener listener = FaultyCluster.Listener.NONE;
 
+  private final Map<String, String> given = new HashMap<>();
+  private int initialDureVersion = Feature.DURE_VERSION.initial();
+  private boolean isDestroyed;
+
   /** Until the first election, a node with an empty disk may act as a founding voter. */
   private boolean founded;
 
@@ -75,6 +81,20 @@ final class NodeProcesses {
     founded = true;
   }
 
+  void configure(Map<String, String> settings) {
+    given.putAll(settings);
+  }
+
+  void setInitialDureVersion(int level) {
+    initialDureVersion = level;
+  }
+
+  /** Kills all processes, and starts no others. */
+  void destroy() {
+    isDestroyed = true;
+    world.nodes().stream().filter(cluster::isUp).forEach(this::vanish);
+  }
+
   NodeIncarnation incarnation(NodeId node) {
     return incarnations.get(node);
   }
@@ -92,7 +112,7 @@ final class NodeProcesses {
   }
 
   void bringUp(NodeId node) {
-    if (cluster.isUp(node)) {
+    if (cluster.isUp(node) || isDestroyed) {
       return;
     }
     NodeIncarnation incarnation =
@@ -113,7 +133,8 @@ final class NodeProcesses {
               world.disk(node),
               world.links().streams(),
               settings -> settingsOf(incarnation, settings),
-              world.loadBalancing().tuned(world.faults().timeouts()),
+              given,
+              timeouts(),
               memoryLimits);
     } catch (DiskException e) {
       world.log(node, "cannot start: " + e.getMessage());
@@ -150,6 +171,16 @@ final class NodeProcesses {
     });
     sim.start();
     world.links().streams().started(sim);
+  }
+
+  private SimNode.Timeouts timeouts() {
+    SimNode.Timeouts tuned = world.loadBalancing().tuned(world.faults().timeouts());
+    return new SimNode.Timeouts(
+        tuned.quorum(),
+        tuned.replica(),
+        Modified.of(tuned.controller())
+            .with(ControllerSettings::initialDureVersion, initialDureVersion)
+            .get());
   }
 
   private NodeSettings settingsOf(NodeIncarnation incarnation, NodeSettings defaults) {

@@ -11,6 +11,7 @@ import io.dure.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 final class NodeWorld {
   static final long FAULT_PHASE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
 
-  private final SimScheduler scheduler = new SimScheduler();
+  private final SimScheduler scheduler;
   private final SimRng rng;
   private final SimRng placementRng;
   private final Trace trace;
@@ -60,14 +61,20 @@ final class NodeWorld {
   private final BudgetScenario budgets;
 
   NodeWorld(long seed, Trace.Sink sink, Map<Budget, Long> memoryLimits) {
-    this(seed, sink, memoryLimits, NodeFaults::pick);
+    this(new SimScheduler(), seed, sink, memoryLimits, OptionalInt.empty(), NodeFaults::pick);
   }
 
+  /**
+   * @param nodeCount empty for a random number from three to five
+   */
   NodeWorld(
+      SimScheduler scheduler,
       long seed,
       Trace.Sink sink,
       Map<Budget, Long> memoryLimits,
+      OptionalInt nodeCount,
       Function<SimRng, NodeFaults> rates) {
+    this.scheduler = scheduler;
     this.budgets = new BudgetScenario(this, new SimRng(seed ^ 0xB0D6E7L));
     this.rng = new SimRng(seed);
     this.placementRng = new SimRng(seed ^ 0xBA1A4CEL);
@@ -77,12 +84,13 @@ final class NodeWorld {
     this.faults = rates.apply(rng);
     var processors = new Processors(new SimRng(seed ^ 0xC02E5L), 1 + rng.below(2));
     var ids = new ArrayList<NodeId>();
-    for (int i = 1; i <= (rng.below(6) == 0 ? 5 : 3); i++) {
+    for (int i = 1; i <= nodeCount.orElse(rng.below(6) == 0 ? 5 : 3); i++) {
       ids.add(new NodeId(i));
     }
     this.nodes = List.copyOf(ids);
     this.cluster = new ClusterState(nodes);
-    List<NodeId> founders = nodes.subList(0, rng.below(3) == 0 ? 1 + rng.below(2) : nodes.size());
+    List<NodeId> founders =
+        nodes.stream().limit(rng.below(3) == 0 ? 1 + rng.below(2) : nodes.size()).toList();
     nodes.forEach(node -> disks.put(node, new SimDisk(rng.split())));
     if (configuration.usesDirectWrites()) {
       disks.values().forEach(SimDisk::cacheOnlyReads);
@@ -221,13 +229,7 @@ final class NodeWorld {
 
   /** Runs the faults for a workload that has its own clients and keeps its topics. */
   void runFaults(List<PartitionId> partitions, long ms, Runnable onEnd) {
-    faultInjector.begin(partitions);
-    fullDisks.begin();
-    shutdowns.begin();
-    if (checksReplicas) {
-      damagedDisks.begin();
-      stalls.begin();
-    }
+    beginFaults(partitions);
     scheduler.runForMs(ms);
     endFaults();
     onEnd.run();
@@ -235,6 +237,18 @@ final class NodeWorld {
     if (checksReplicas) {
       stalls.awaitReturn();
       longPartitions.run();
+    }
+  }
+
+  void beginFaults(List<PartitionId> partitions) {
+    log("the faults begin");
+    faultsEnded = false;
+    faultInjector.begin(partitions);
+    fullDisks.begin();
+    shutdowns.begin();
+    if (checksReplicas) {
+      damagedDisks.begin();
+      stalls.begin();
     }
   }
 
@@ -280,7 +294,7 @@ final class NodeWorld {
     return replicasWereLost || votersWereLost;
   }
 
-  private void endFaults() {
+  void endFaults() {
     faultInjector.end();
     fullDisks.end();
     shutdowns.end();

@@ -23,6 +23,7 @@ final class ShutdownInjector {
   }
 
   void begin() {
+    stopped = false;
     if (rng.below(2) == 0) {
       next();
     }

@@ -2,37 +2,30 @@ package io.dure.sim.queue;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.audit.AuditTrail;
-import io.dure.broker.group.GroupShards;
+import io.dure.broker.BrokerAssembly;
+import io.dure.broker.NodeCluster;
 import io.dure.broker.operation.Operations;
-import io.dure.broker.request.Allowance;
-import io.dure.broker.request.BrokerSettings;
-import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Delegation;
-import io.dure.broker.request.InternalTopics;
-import io.dure.group.GroupSettings;
-import io.dure.metadata.Access;
 import io.dure.rpc.ShareKey;
 import io.dure.rpc.ShareSummary;
-import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
+import io.dure.share.ShareFeature;
 import io.dure.share.api.ShareGroupApis;
-import io.dure.share.core.ShareDefaults;
-import io.dure.share.host.DeadLetterResumer;
 import io.dure.share.host.SharePartitions;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimRng;
+import io.dure.sim.broker.CompleteBrokers;
 import io.dure.sim.node.FaultyCluster;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs the production classes of share groups on every node, and lets clients find them. */
+/** Lets the clients of a share group find brokers, and gives the brokers different clocks. */
 final class Brokers implements FaultyCluster.Listener {
   /** One process. Clients keep talking to it until they notice that it is gone. */
   record Broker(SimNode sim, ShareGroupApis groups, Operations table, SharePartitions deliveries) {}
 
   private final FaultyCluster cluster;
+  private final CompleteBrokers complete;
   private final QueueProfile profile;
   private final CommittedRecords logs;
   private final SimRng rng;
@@ -45,43 +38,24 @@ final class Brokers implements FaultyCluster.Listener {
     this.profile = profile;
     this.logs = logs;
     this.rng = rng;
-  }
-
-  @Override
-  public void onStart(SimNode sim, Cluster view) {
-    long maxSkewMs = profile.maxSkewMs();
-    sim.setClockSkewMs(skewsMs.computeIfAbsent(sim.id(), _ -> rng.between(-maxSkewMs, maxSkewMs)));
-    Node node = sim.node();
-    var shards = new GroupShards(view, GroupSettings.DEFAULTS, node.memory(), sim.clock());
-    node.partitions().listen(InternalTopics.OFFSETS, shards);
-    var groups = new ShareGroupApis(view, shards, sim.loop());
-    var deliveries =
-        new SharePartitions(
-            view,
-            node.partitions(),
-            defaults(),
-            BrokerSettings.DEFAULT,
-            new Delegation(
-                _ -> Optional.of(Access.ALL), (_, _) -> Allowance.UNLIMITED, (_, _) -> {}),
-            node.memory(),
-            sim.clock(),
-            rng.split());
-    var table = new Operations(view, new AuditTrail((_, _) -> {}, Runnable::run), false);
-    groups.addTo(table);
-    groups.registerWith(node.brokerHandlers());
-    deliveries.registerWith(node.brokerHandlers());
-    node.onImage(_ -> deliveries.onImage());
-    new DeadLetterResumer(view, groups::localSummaries, sim.loop()).start();
-    brokers.put(sim.id(), new Broker(sim, groups, table, deliveries));
-  }
-
-  private ShareDefaults defaults() {
-    return new ShareDefaults(
+    complete = new CompleteBrokers(cluster.scheduler(), rng.split());
+    cluster.configure(
         Map.of(
             "group.share.min.record.lock.duration.ms",
             "1000",
             "group.share.record.lock.duration.ms",
             Integer.toString(profile.lockMs())));
+  }
+
+  @Override
+  public void onStart(SimNode sim, NodeCluster view) {
+    long maxSkewMs = profile.maxSkewMs();
+    sim.setClockSkewMs(skewsMs.computeIfAbsent(sim.id(), _ -> rng.between(-maxSkewMs, maxSkewMs)));
+    BrokerAssembly assembly = complete.onStart(sim, view).assembly();
+    ShareFeature share = assembly.feature(ShareFeature.class);
+    brokers.put(
+        sim.id(),
+        new Broker(sim, share.groups(), assembly.handlers().operations(), share.partitions()));
   }
 
   @Override
