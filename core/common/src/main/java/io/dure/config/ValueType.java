@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The allowed values of a setting and their parser. Immutable. */
@@ -59,6 +60,7 @@ public final class ValueType<T> {
   private final String range;
   private final String unit;
   private final Optional<Bounds> bounds;
+  private final List<String> choices;
   private final Parser<T> parser;
   private final Constraint<T> constraint;
 
@@ -66,7 +68,7 @@ public final class ValueType<T> {
    * @param range the allowed values, for messages and documentation
    */
   ValueType(Code code, String range, Parser<T> parser) {
-    this(code, range, "", Optional.empty(), parser, (_, _) -> {});
+    this(code, range, "", Optional.empty(), List.of(), parser, (_, _) -> {});
   }
 
   private ValueType(
@@ -74,12 +76,14 @@ public final class ValueType<T> {
       String range,
       String unit,
       Optional<Bounds> bounds,
+      List<String> choices,
       Parser<T> parser,
       Constraint<T> constraint) {
     this.code = code;
     this.range = range;
     this.unit = unit;
     this.bounds = bounds;
+    this.choices = choices;
     this.parser = parser;
     this.constraint = constraint;
   }
@@ -105,7 +109,7 @@ public final class ValueType<T> {
     Constraint<N> inRange =
         (_, value) -> checkRange(value.longValue() >= min, value.longValue() <= max, min, max);
     var bounds = Optional.of(new Bounds(min, max));
-    return new ValueType<>(code, min + " to " + max, "", bounds, parser, inRange);
+    return new ValueType<>(code, min + " to " + max, "", bounds, List.of(), parser, inRange);
   }
 
   static ValueType<String> string(String range) {
@@ -130,7 +134,7 @@ public final class ValueType<T> {
   /** Returns a type that accepts exactly one of the choices. */
   static ValueType<String> oneOf(String... choices) {
     return new ValueType<String>(Code.STRING, String.join(", ", choices), text -> text)
-        .where((_, value) -> checkChoices(List.of(value), choices));
+        .among(List::of, choices);
   }
 
   /**
@@ -140,12 +144,12 @@ public final class ValueType<T> {
   static ValueType<String> choice(String... choices) {
     Parser<String> lowerCase = text -> text.trim().toLowerCase(Locale.ROOT);
     return new ValueType<>(Code.STRING, String.join(", ", choices), lowerCase)
-        .where(oneOf(choices).constraint);
+        .among(List::of, choices);
   }
 
   static ValueType<List<String>> listOf(String... choices) {
     return new ValueType<>(Code.LIST, "a list of " + String.join(", ", choices), LIST.parser)
-        .where((_, value) -> checkChoices(value, choices));
+        .among(items -> items, choices);
   }
 
   /**
@@ -163,13 +167,13 @@ public final class ValueType<T> {
 
   /** Returns this type with a unit for the help text. */
   ValueType<T> in(String newUnit) {
-    return new ValueType<>(code, range, newUnit, bounds, parser, constraint);
+    return new ValueType<>(code, range, newUnit, bounds, choices, parser, constraint);
   }
 
   /** Returns this type extended by -1, which is parsed as {@code none}. */
   ValueType<T> orNone(T none) {
     Parser<T> either = text -> text.strip().equals("-1") ? none : read(text);
-    return new ValueType<>(code, "-1, " + range, unit, bounds, either, (_, _) -> {});
+    return new ValueType<>(code, "-1, " + range, unit, bounds, choices, either, (_, _) -> {});
   }
 
   /** Returns this type restricted to strings that match the regular expression. */
@@ -184,7 +188,12 @@ public final class ValueType<T> {
   }
 
   private ValueType<T> where(Constraint<T> newConstraint) {
-    return new ValueType<>(code, range, unit, bounds, parser, newConstraint);
+    return new ValueType<>(code, range, unit, bounds, choices, parser, newConstraint);
+  }
+
+  private ValueType<T> among(Function<T, List<String>> itemsOf, String[] allowed) {
+    Constraint<T> isAllowed = (_, value) -> checkChoices(itemsOf.apply(value), allowed);
+    return new ValueType<>(code, range, unit, bounds, List.of(allowed), parser, isAllowed);
   }
 
   public Code code() {
@@ -202,6 +211,11 @@ public final class ValueType<T> {
   /** Returns the bounds, or empty if this is not an integer type. */
   public Optional<Bounds> bounds() {
     return bounds;
+  }
+
+  /** Returns the allowed strings or list items; empty if the type does not enumerate them. */
+  public List<String> choices() {
+    return choices;
   }
 
   /** Parses and validates the startup value of the given key. */

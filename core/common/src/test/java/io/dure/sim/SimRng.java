@@ -37,6 +37,11 @@ public final class SimRng implements Rng {
     return least + random.nextLong(most - least + 1);
   }
 
+  /** Like {@link #between}, for positive bounds. Each order of magnitude is equally likely. */
+  public long anyMagnitude(long least, long most) {
+    return Math.round(least * StrictMath.pow((double) most / least, random.nextDouble()));
+  }
+
   public boolean chance(int perMille) {
     return random.nextInt(1000) < perMille;
   }
