@@ -156,23 +156,19 @@ build_app() {
     built="$ROOT/$SERVER_MODULE/target"
     if ! is_current "$built/dure.jar" "${PRODUCT_SOURCES[@]}" \
       && ! maven_modules -Dmaven.test.skip=true -pl "$SERVER_MODULE" -am package > "$ROOT/target/build.log" 2>&1; then
-      stop_reporting "$reporter"
-      printf 'the build failed; last lines of %s:\n' "$ROOT/target/build.log" >&2
-      tail -n 40 "$ROOT/target/build.log" >&2
-      exit 1
+      abandon_build "$reporter"
     fi
     # Delete the caches first: with a stale cache the JVM runs the old classes, regardless of the new jar.
     rm -f "$ROOT"/target/app/*.aot
     # A running broker has its jars mapped, so replace them by renaming and never overwrite them in place.
     mkdir -p "$ROOT/target/app/lib"
     for lib in "$built"/lib/*.jar; do
-      [[ -f "$ROOT/target/app/lib/${lib##*/}" ]] || add_library "$lib"
+      [[ -f "$ROOT/target/app/lib/${lib##*/}" ]] || add_library "$lib" >> "$ROOT/target/build.log" 2>&1 || abandon_build "$reporter"
     done
     for lib in "$ROOT"/target/app/lib/*.jar; do
       [[ -f "$built/lib/${lib##*/}" ]] || rm -f "$lib"
     done
-    "$JDK/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$ROOT/scripts/StaticLinks.java" "$built/dure.jar" "$ROOT/target/app/.dure.jar.new" \
-      >> "$ROOT/target/build.log" 2>&1 || cp "$built/dure.jar" "$ROOT/target/app/.dure.jar.new" # which only links more slowly
+    cp "$built/dure.jar" "$ROOT/target/app/.dure.jar.new" || abandon_build "$reporter"
     mv -f "$ROOT/target/app/.dure.jar.new" "$ROOT/target/app/dure.jar"
     printf '%s\n' "$JDK" > "$ROOT/target/app/jdk"
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"
@@ -182,6 +178,14 @@ build_app() {
     $trained || warn_of_missing_caches
     printf 'built in %d s\n' "$((SECONDS - started))" >&2
   ) 9> "$ROOT/target/.build.lock"
+}
+
+# abandon_build REPORTER-PID: exits with the end of the build's log.
+abandon_build() {
+  stop_reporting "$1"
+  printf 'the build failed; last lines of %s:\n' "$ROOT/target/build.log" >&2
+  tail -n 40 "$ROOT/target/build.log" >&2
+  exit 1
 }
 
 # The approximate number of files that Maven downloads for this build into an empty repository.
@@ -212,12 +216,12 @@ stop_reporting() {
   [[ ! -t 2 ]] || printf '\r\033[K' >&2
 }
 
-# Converts picocli's classes to a class file version that the startup cache accepts. The original jar also works, but
-# loads more slowly.
+# Converts picocli's classes to a class file version that the startup cache accepts. The integration tests run the
+# converted jar, so a failure must not fall back to another one.
 add_library() {
   local new="$ROOT/target/app/lib/.${1##*/}"
-  cp "$1" "$new"
-  [[ "$1" != */picocli-* ]] || "$JDK/bin/java" "$ROOT/scripts/ModernClasses.java" "$new" || cp "$1" "$new"
+  cp "$1" "$new" || return
+  [[ "$1" != */picocli-* ]] || "$JDK/bin/java" "$ROOT/scripts/ModernClasses.java" "$new" || return
   mv "$new" "$ROOT/target/app/lib/${1##*/}"
 }
 
