@@ -44,7 +44,7 @@ final class WarmUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (Admin admin = cluster.admin()) {
+    try (Admin admin = cluster.connection().admin()) {
       int brokers = admin.describeCluster().nodes().get().size();
       var topic = new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.of((short) brokers));
       admin.createTopics(List.of(topic)).all().get();
@@ -65,7 +65,7 @@ final class WarmUpCommand implements Callable<Integer> {
 
   private boolean run(String... command) {
     List<String> words = new ArrayList<>(List.of(command));
-    words.addAll(List.of("-b", cluster.bootstrap()));
+    words.addAll(List.of("-b", cluster.settings().bootstrap()));
     var errors = new PrintWriter(System.err, true, UTF_8);
     return DureCommand.run(words.toArray(String[]::new), errors) == 0;
   }
@@ -92,7 +92,7 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private void produce() throws Exception {
-    var settings = new HashMap<>(cluster.client());
+    var settings = new HashMap<>(cluster.connection().client());
     settings.remove("default.api.timeout.ms");
     var bytes = new ByteArraySerializer();
     try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
@@ -108,7 +108,7 @@ final class WarmUpCommand implements Callable<Integer> {
   }
 
   private void produceInTransaction() {
-    var settings = new HashMap<>(cluster.client());
+    var settings = new HashMap<>(cluster.connection().client());
     settings.remove("default.api.timeout.ms");
     settings.put("transactional.id", "exercise");
     var bytes = new ByteArraySerializer();
@@ -122,7 +122,7 @@ final class WarmUpCommand implements Callable<Integer> {
 
   /** Returns the number of records read. */
   private int consume(String protocol) {
-    var settings = new HashMap<>(cluster.client());
+    var settings = new HashMap<>(cluster.connection().client());
     settings.put("group.id", "exercise-" + protocol);
     settings.put("group.protocol", protocol);
     settings.put("auto.offset.reset", "earliest");

@@ -53,7 +53,7 @@ final class AcceptDamageCommand extends BackupClient {
       throw new ParameterException(command.commandLine(), "--partition requires --topic");
     }
     BackupHealth health = health();
-    cluster.announceFallback();
+    cluster.settings().announceFallback();
     List<Damage> selected = select(health);
     selected.forEach(new HealthLines(this::show)::printRange);
     if (health.unlistedRanges() > 0) {
@@ -63,18 +63,25 @@ final class AcceptDamageCommand extends BackupClient {
       show("warning", "consumers will skip the unreadable offsets, even if their objects return");
     }
     if (dryRun || selected.isEmpty()) {
-      cluster.print(
-          object("damage", selected, "accepted", List.of()),
-          selected.isEmpty() ? "the backup has no damage in any topic" : "no changes were made");
+      cluster
+          .format()
+          .print(
+              object("damage", selected, "accepted", List.of()),
+              selected.isEmpty()
+                  ? "the backup has no damage in any topic"
+                  : "no changes were made");
       return 0;
     }
     if (!yes) {
       Confirmation.require("Give up these offsets?");
     }
     List<Accepted> accepted = acceptAll(selected);
-    cluster.print(
-        object("damage", selected, "accepted", accepted),
-        "gave up " + Plural.count(accepted.stream().mapToLong(Accepted::offsets).sum(), "offset"));
+    cluster
+        .format()
+        .print(
+            object("damage", selected, "accepted", accepted),
+            "gave up "
+                + Plural.count(accepted.stream().mapToLong(Accepted::offsets).sum(), "offset"));
     requireNoneLeft(health());
     return 0;
   }

@@ -23,7 +23,7 @@ abstract class BackupClient implements Callable<Integer> {
 
   <R> R send(BackupAdminRequest<R> request) throws ExecutionException, InterruptedException {
     try {
-      return cluster.dureAdmin().call(request);
+      return cluster.connection().dureAdmin().call(request);
     } catch (InvalidRequestException e) {
       throw new InvalidRequestException(cluster.addressCommands(FailureText.message(e)), e);
     }
@@ -32,7 +32,7 @@ abstract class BackupClient implements Callable<Integer> {
   /** Waits briefly, so that a frozen broker does not use up the timeout of an {@link #await}. */
   BackupStatus status() throws ExecutionException, InterruptedException {
     var request = new BackupAdminRequest.DescribeBackup();
-    return cluster.dureAdmin().call(request, Math.min(cluster.timeoutMs, 15_000));
+    return cluster.connection().dureAdmin().call(request, Math.min(cluster.timeoutMs, 15_000));
   }
 
   /** Repeats a step until it has a result, or until it has failed for {@code --timeout}. */

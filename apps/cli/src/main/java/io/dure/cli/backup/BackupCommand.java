@@ -58,7 +58,7 @@ public final class BackupCommand {
       BackupStatus status = status();
       Optional<Long> ageMs = BackupCheck.ageMs(status);
       if (cluster.json()) {
-        cluster.print(new Result(ageMs, BackupCheck.checkAgeMs(status), status), "");
+        cluster.format().print(new Result(ageMs, BackupCheck.checkAgeMs(status), status), "");
         return 0;
       }
       show("backup", status.url().orElse("none; start all brokers with backup.url"));
@@ -108,7 +108,7 @@ public final class BackupCommand {
     public Integer call() throws Exception {
       try (var progress = new ProgressLines(messages(), "the cluster still takes the point")) {
         BackupStatus.Point point = await(progress, () -> poll(progress));
-        cluster.print(point, "stored restore point " + point.name());
+        cluster.format().print(point, "stored restore point " + point.name());
         point.notices().forEach(it -> show("notice", it));
       }
       if (takeOver) {
@@ -168,7 +168,7 @@ public final class BackupCommand {
       if (source.name.isEmpty()) {
         var names = backup.points().stream().map(BackupAdminRequest.ListedPoint::name).toList();
         show("backup", backup.url());
-        cluster.print(backup, String.join("\n", names));
+        cluster.format().print(backup, String.join("\n", names));
         return 0;
       }
       var point = send(new BackupAdminRequest.DescribeRestorePoint(source.point(this, backup)));
@@ -186,7 +186,7 @@ public final class BackupCommand {
             Stream.of(topic.name(), topic.partitions().size(), offsets).map(Cell::of).toList());
       }
       if (cluster.json()) {
-        cluster.print(object("topics", topics, "notices", point.notices()), "");
+        cluster.format().print(object("topics", topics, "notices", point.notices()), "");
       } else {
         messages().table(List.of("TOPIC", "PARTITIONS", "OFFSETS"), rows);
         point.notices().forEach(it -> show("notice", it));

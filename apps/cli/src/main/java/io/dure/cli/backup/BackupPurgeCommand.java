@@ -42,7 +42,7 @@ final class BackupPurgeCommand extends BackupClient {
   @Override
   public Integer call() throws Exception {
     ClusterBackup backup = ownBackup();
-    cluster.announceFallback();
+    cluster.settings().announceFallback();
     show("backup", backup.url());
     List<ErasedTopic> topics = search(pointsOf(backup));
     topics.forEach(
@@ -60,18 +60,20 @@ final class BackupPurgeCommand extends BackupClient {
       }
     }
     List<String> earlier = topics.stream().flatMap(it -> it.earlierLocations().stream()).toList();
-    cluster.print(
-        object(
-            "topic",
-            name,
-            "ids",
-            topics.stream().map(it -> it.id().toString()).toList(),
-            "backup",
-            backup.url(),
-            "earlierLocations",
-            earlier),
-        "purged %s; %s backup status lists it until its objects are deleted%s"
-            .formatted(name, DURE, EarlierLocationsText.of(earlier)));
+    cluster
+        .format()
+        .print(
+            object(
+                "topic",
+                name,
+                "ids",
+                topics.stream().map(it -> it.id().toString()).toList(),
+                "backup",
+                backup.url(),
+                "earlierLocations",
+                earlier),
+            "purged %s; %s backup status lists it until its objects are deleted%s"
+                .formatted(name, DURE, EarlierLocationsText.of(earlier)));
     return 0;
   }
 

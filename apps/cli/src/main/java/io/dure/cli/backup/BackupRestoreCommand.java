@@ -103,7 +103,7 @@ final class BackupRestoreCommand extends BackupClient {
             withMetadata);
     Optional<Restore> last = status().restore();
     Optional<Restore> running = last.filter(it -> it.phase() == Phase.RUNNING);
-    cluster.announceFallback();
+    cluster.settings().announceFallback();
     boolean hasOptions =
         !options.equals(RestoreOptions.CLUSTER) || source.from.or(() -> source.name).isPresent();
     if (cancel) {
@@ -112,7 +112,7 @@ final class BackupRestoreCommand extends BackupClient {
       }
       UUID id = running.orElseThrow(() -> failure("no restore is running")).id();
       send(new BackupAdminRequest.CancelRestore(id));
-      cluster.print(object("canceled", id), "canceled the restore and erased its topics");
+      cluster.format().print(object("canceled", id), "canceled the restore and erased its topics");
       return 0;
     }
     if (running.isPresent() && acceptGaps && !hasOptions && !dryRun) {
@@ -162,19 +162,21 @@ final class BackupRestoreCommand extends BackupClient {
     if (dryRun || obstacle.isPresent()) {
       List<String> notices =
           Stream.concat(plan.notices().stream(), gaps.notices().stream()).toList();
-      cluster.print(
-          object(
-              "point",
-              point,
-              "topics",
-              plan.topics(),
-              "notices",
-              notices,
-              "gaps",
-              gaps.fields(),
-              "changes",
-              plan.changes()),
-          "no changes were made");
+      cluster
+          .format()
+          .print(
+              object(
+                  "point",
+                  point,
+                  "topics",
+                  plan.topics(),
+                  "notices",
+                  notices,
+                  "gaps",
+                  gaps.fields(),
+                  "changes",
+                  plan.changes()),
+              "no changes were made");
       if (obstacle.isPresent()) {
         throw failure(obstacle.get());
       }
@@ -227,7 +229,7 @@ final class BackupRestoreCommand extends BackupClient {
         throw failure("the restore was canceled, and its topics were erased");
       }
       if (!ended.gaps().isEmpty() && status().url().isPresent()) {
-        try (Admin admin = cluster.admin()) {
+        try (Admin admin = cluster.connection().admin()) {
           gaps.acceptBorrowed(ended, admin);
         }
       }
@@ -237,7 +239,7 @@ final class BackupRestoreCommand extends BackupClient {
           .forEach(it -> show("notice", it));
       String omitted =
           ended.gaps().isEmpty() ? "" : " with " + Plural.count(ended.gaps().size(), "gap");
-      cluster.print(ended, "restored point " + ended.from().name() + omitted);
+      cluster.format().print(ended, "restored point " + ended.from().name() + omitted);
     } catch (RetriableException e) {
       throw failure(
           FailureText.message(e) + "\nThe result is unknown; see " + DURE + " backup status");

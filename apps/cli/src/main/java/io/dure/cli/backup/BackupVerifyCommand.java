@@ -57,9 +57,11 @@ final class BackupVerifyCommand extends BackupClient {
     }
     point.notices().forEach(it -> show("notice", it));
     String result = damage.isEmpty() ? " is intact; read " : " is damaged; read ";
-    cluster.print(
-        object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
-        "point " + ref.name() + result + Bytes.text(bytes.get()));
+    cluster
+        .format()
+        .print(
+            object("ok", damage.isEmpty(), "point", ref, "bytes", bytes.get(), "damage", damage),
+            "point " + ref.name() + result + Bytes.text(bytes.get()));
     if (!damage.isEmpty()) {
       throw failure(
           """

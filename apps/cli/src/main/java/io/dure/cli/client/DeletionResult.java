@@ -69,7 +69,7 @@ public final class DeletionResult {
     Map<String, Object> json = object("deleted", deleted);
     json.putAll(details);
     if (!deleted.isEmpty()) {
-      cluster.print(json, "deleted " + String.join(", ", deleted));
+      cluster.format().print(json, "deleted " + String.join(", ", deleted));
     }
     if (!rejected.isEmpty()) {
       throw new CommandException(

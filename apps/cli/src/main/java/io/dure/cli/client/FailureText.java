@@ -35,15 +35,16 @@ public final class FailureText {
     message = PrintableText.escape(message);
     if (cause instanceof LeaderNotAvailableException) {
       // A broker without a majority returns this error for a topic that it does not know.
-      return access.get().cluster().lostMajority().orElse(message);
+      return access.get().cluster().connection().lostMajority().orElse(message);
     }
     if (cause instanceof TimeoutException) {
       RequiredAccess used = access.get();
       Optional<String> reason =
           used.cluster()
+              .connection()
               .lostMajority()
               .or(() -> RestoringTopics.explain(used.cluster(), used.topics()))
-              .or(() -> used.cluster().missingLeaders(used.topics()));
+              .or(() -> used.cluster().connection().missingLeaders(used.topics()));
       if (reason.isPresent()) {
         return reason.get();
       }

@@ -40,7 +40,7 @@ public final class OptionalDetails {
     try {
       return topics.isEmpty()
           ? none
-          : cluster.dureAdmin().call(new DescribeTiers(topics), timeoutMs(cluster));
+          : cluster.connection().dureAdmin().call(new DescribeTiers(topics), timeoutMs(cluster));
     } catch (ExecutionException | KafkaException _) {
       return none;
     }

@@ -91,12 +91,14 @@ public record RequiredAccess(ClusterOptions cluster, List<String> grants, List<S
   public String user() {
     String protocol =
         cluster
-            .connection()
+            .settings()
+            .fromFile()
             .getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
     if (protocol.toUpperCase(Locale.ROOT).equals("PLAINTEXT")) {
       return "ANONYMOUS";
     }
     return cluster
+        .settings()
         .loginName()
         .map(name -> Grant.isPrincipal(name) ? AclSyntax.USER_TYPE + name : name)
         .map(name -> CommandWords.inAcl(name, "USER"))

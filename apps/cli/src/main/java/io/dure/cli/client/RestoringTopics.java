@@ -30,6 +30,7 @@ public final class RestoringTopics {
       return topics.isEmpty()
           ? List.of()
           : cluster
+              .connection()
               .dureAdmin()
               .call(new ListRestoringTopics(topics), OptionalDetails.TIMEOUT_MS)
               .topics();

@@ -58,7 +58,7 @@ final class BalanceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     TerminalOutput terminalOutput = TerminalOutput.standard();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       if (mode.pause || mode.resume) {
         BalanceView.setEnabled(admin, mode.resume);
         String state = mode.resume ? "on" : "paused";
@@ -66,7 +66,7 @@ final class BalanceCommand implements Callable<Integer> {
             cluster.json() ? Json.write(Json.object("balance", state)) : "balancing is " + state);
         return 0;
       }
-      BalanceReport view = BalanceView.read(cluster.dureAdmin());
+      BalanceReport view = BalanceView.read(cluster.connection().dureAdmin());
       if (cluster.json()) {
         terminalOutput.line(Json.write(BalanceView.asMap(view)));
         return 0;
@@ -82,7 +82,7 @@ final class BalanceCommand implements Callable<Integer> {
       Progress.await(
           terminalOutput,
           () -> {
-            BalanceReport now = BalanceView.read(cluster.dureAdmin());
+            BalanceReport now = BalanceView.read(cluster.connection().dureAdmin());
             int left = now.plan().size() + now.moving().size();
             return new Progress.Step(left, Plural.count(left, "partition") + " left to move");
           });

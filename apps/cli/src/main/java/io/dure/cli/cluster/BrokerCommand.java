@@ -61,9 +61,9 @@ public final class BrokerCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         ClusterView view = ClusterView.read(admin, true);
-        BalanceReport balance = BalanceView.read(cluster.dureAdmin());
+        BalanceReport balance = BalanceView.read(cluster.connection().dureAdmin());
         Map<Integer, String> states = balance.brokers();
         List<Integer> voters = voters(admin);
         TerminalOutput terminalOutput = TerminalOutput.standard();
@@ -165,8 +165,8 @@ public final class BrokerCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
-        BalanceReport balance = BalanceView.read(cluster.dureAdmin());
+      try (Admin admin = cluster.connection().majorityAdmin()) {
+        BalanceReport balance = BalanceView.read(cluster.connection().dureAdmin());
         if (!balance.brokers().containsKey(broker)) {
           throw new CommandException(
               "unknown broker ID "
@@ -267,7 +267,7 @@ public final class BrokerCommand {
           terminalOutput,
           () -> {
             // Only the balancer also sees the replicas of deleted topics that can be restored.
-            BalanceReport now = BalanceView.read(cluster.dureAdmin());
+            BalanceReport now = BalanceView.read(cluster.connection().dureAdmin());
             long moves =
                 Stream.concat(now.plan().stream(), now.moving().stream())
                     .filter(move -> move.from().contains(broker) && !move.to().contains(broker))

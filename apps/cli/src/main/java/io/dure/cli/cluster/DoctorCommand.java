@@ -97,15 +97,17 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    fromOutside = !cluster.bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
+    fromOutside = !cluster.settings().bootstrap().matches("(127\\.|localhost:|\\[::1]).*");
     List<String> reached = probeBootstrap();
     if (!reached.isEmpty()) {
       List<Candidate> candidates =
-          probeBrokers(BootstrapBrokers.select(reached, cluster.sockets()));
+          probeBrokers(BootstrapBrokers.select(reached, cluster.connection().sockets()));
       if (!candidates.isEmpty()) {
         // Use only reachable addresses. Otherwise the client would time out on each of the others.
-        cluster.bootstrap =
-            candidates.stream().map(Candidate::address).collect(Collectors.joining(","));
+        cluster
+            .settings()
+            .replaceBootstrap(
+                candidates.stream().map(Candidate::address).collect(Collectors.joining(",")));
         checkCluster(candidates);
         probe.ifPresent(this::probe);
       }
@@ -122,10 +124,10 @@ public final class DoctorCommand implements Callable<Integer> {
   private List<String> probeBootstrap() {
     var reached = new ArrayList<String>();
     if (cluster.selection().isEmpty()) {
-      cluster.probeBootstrap();
+      cluster.connection().probeBootstrap();
     }
-    List<String> addresses = List.of(cluster.bootstrap().split(",", -1));
-    ConnectionProbe connection = cluster.probe();
+    List<String> addresses = List.of(cluster.settings().bootstrap().split(",", -1));
+    ConnectionProbe connection = cluster.connection().probe();
     List<ConnectionProbe.Result> ends =
         Parallel.map(addresses, address -> connection.probe(address, responseTimeoutMs()));
     for (int i = 0; i < addresses.size(); i++) {
@@ -151,7 +153,9 @@ public final class DoctorCommand implements Callable<Integer> {
       try {
         RawMetadata metadata =
             RawMetadata.from(
-                ConnectionProbe.resolve(address), cluster.sockets(), responseTimeoutMs());
+                ConnectionProbe.resolve(address),
+                cluster.connection().sockets(),
+                responseTimeoutMs());
         if (!metadata.brokers().isEmpty()) {
           steps.add(new Step("metadata", true, Plural.count(metadata.brokers().size(), "broker")));
           List<Candidate> reachable = probeAdvertised(metadata);
@@ -219,18 +223,21 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /** Checks whether the expected broker of this cluster responds at the broker's address. */
   private Visit visit(RawMetadata.Member broker, String clusterId) {
-    ConnectionProbe.Result end = cluster.probe().probe(broker.address(), responseTimeoutMs());
+    ConnectionProbe.Result end =
+        cluster.connection().probe().probe(broker.address(), responseTimeoutMs());
     if (!(end instanceof ConnectionProbe.Result.Kafka(Optional<Long> certificateExpiryMs))) {
       return new Visit(ConnectionProbe.reach(end));
     }
     try {
       InetSocketAddress target = ConnectionProbe.resolve(broker.address());
-      RawMetadata there = RawMetadata.from(target, cluster.sockets(), responseTimeoutMs());
+      RawMetadata there =
+          RawMetadata.from(target, cluster.connection().sockets(), responseTimeoutMs());
       if (!there.cluster().equals(clusterId)) {
         return new Visit(
             new Reachability.WrongServer("a broker of a different cluster, " + there.cluster()));
       }
-      try (KafkaExchange exchange = cluster.sockets().open(target, responseTimeoutMs(), "")) {
+      try (KafkaExchange exchange =
+          cluster.connection().sockets().open(target, responseTimeoutMs(), "")) {
         Optional<String> mismatch = exchange.idMismatch(broker.id());
         if (mismatch.isPresent()) {
           return new Visit(new Reachability.WrongServer(mismatch.get()));
@@ -253,7 +260,7 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   private void checkCluster(List<Candidate> candidates) throws InterruptedException {
-    DureAdmin admin = cluster.dureAdmin();
+    DureAdmin admin = cluster.connection().dureAdmin();
     var checkup = new RemoteCheckup(address -> admin.callAt(address, new RunCheckup()));
     RemoteCheckup.Result result = checkup.run(candidates);
     List<Code> codes = result.findings().stream().map(Finding::code).toList();
@@ -281,7 +288,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private void probe(String topic) {
     String user = new RequiredAccess(cluster, List.of()).user();
-    Probe.Result result = new Probe(cluster.client(), topic, user, cluster.timeoutMs).run();
+    Probe.Result result =
+        new Probe(cluster.connection().client(), topic, user, cluster.timeoutMs).run();
     Optional<String> failure = result.failure();
     String partition = result.partition().map(index -> ", partition " + index).orElse("");
     steps.add(

@@ -49,7 +49,7 @@ final class LogLevelCommand implements Callable<Integer>, RequiredAccess.Known {
   @Override
   public Integer call() throws Exception {
     var resource = new ConfigResource(ConfigResource.Type.BROKER_LOGGER, String.valueOf(broker));
-    try (Admin admin = cluster.admin()) {
+    try (Admin admin = cluster.connection().admin()) {
       if (admin.describeCluster().nodes().get().stream().noneMatch(it -> it.id() == broker)) {
         throw new CommandException(
             "broker %d is not running; see: %s broker list".formatted(broker, DURE));

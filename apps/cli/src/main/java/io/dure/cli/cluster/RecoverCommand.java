@@ -83,7 +83,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (!cluster.isGiven("--timeout")) {
       cluster.timeoutMs = TIMEOUT_MS;
     }
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       ClusterView view = awaitControllerView(admin);
       Set<Integer> live =
           view.brokers().stream()
@@ -92,16 +92,20 @@ final class RecoverCommand implements Callable<Integer> {
               .collect(Collectors.toCollection(TreeSet::new));
       List<Partition> leaderless = view.withoutLeader().stream().filter(this::isWanted).toList();
       if (leaderless.isEmpty()) {
-        cluster.print(
-            object("partitions", List.of()),
-            wanted.isEmpty()
-                ? "all partitions have a leader; nothing to recover"
-                : "no matching partition is without a leader; nothing to recover");
+        cluster
+            .format()
+            .print(
+                object("partitions", List.of()),
+                wanted.isEmpty()
+                    ? "all partitions have a leader; nothing to recover"
+                    : "no matching partition is without a leader; nothing to recover");
         return 0;
       }
       Map<Partition, SurvivingReplicas> survivors =
           SurvivingReplicas.read(
-              new NodeReports(cluster.dureAdmin(), cluster.timeoutMs), leaderless, live);
+              new NodeReports(cluster.connection().dureAdmin(), cluster.timeoutMs),
+              leaderless,
+              live);
       if (!cluster.json()) {
         TerminalOutput terminalOutput = TerminalOutput.standard();
         terminalOutput.table(

@@ -57,10 +57,11 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Admin admin = cluster.admin();
+    Admin admin = cluster.connection().admin();
     try {
       // Problems with internal topics are reported even if the topics are not shown.
-      ClusterView view = ClusterView.read(admin, true).without(cluster.unresponsive().ids());
+      ClusterView view =
+          ClusterView.read(admin, true).without(cluster.connection().unresponsive().ids());
       Set<String> shown =
           internal ? view.byTopic().keySet() : Set.copyOf(admin.listTopics().names().get());
       List<Integer> live =
@@ -69,7 +70,7 @@ public final class StatusCommand implements Callable<Integer> {
               .map(ClusterView.Broker::id)
               .toList();
       Map<Integer, NodeStatus> statuses =
-          new NodeReports(cluster.dureAdmin(), LINKS_MS).statuses(live);
+          new NodeReports(cluster.connection().dureAdmin(), LINKS_MS).statuses(live);
       List<BrokenLink> links =
           BrokenLink.among(
               live,
@@ -110,7 +111,7 @@ public final class StatusCommand implements Callable<Integer> {
             + "  controller "
             + view.controller().map(String::valueOf).orElse("none")
             + "  connected to "
-            + cluster.bootstrap()
+            + cluster.settings().bootstrap()
             + cluster.selection().profile().map(name -> " (profile " + name + ")").orElse(""));
     terminalOutput.blank();
     terminalOutput.table(
@@ -237,8 +238,9 @@ public final class StatusCommand implements Callable<Integer> {
                 !offlineIds.containsAll(p.outOfSync()) || p.leader().isEmpty() || p.isReassigning())
             .toList();
     terminalOutput.blank();
-    if (!cluster.unresponsive().isEmpty()) {
-      terminalOutput.line("  " + terminalOutput.style(Style.BAD, cluster.unresponsive().summary()));
+    if (!cluster.connection().unresponsive().isEmpty()) {
+      terminalOutput.line(
+          "  " + terminalOutput.style(Style.BAD, cluster.connection().unresponsive().summary()));
     }
     if (view.controller().isEmpty()) {
       terminalOutput.line(

@@ -60,7 +60,7 @@ public final class UpgradeCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         UpgradeState state = UpgradeState.read(admin, cluster);
         TerminalOutput output = TerminalOutput.standard();
         if (cluster.json()) {
@@ -102,7 +102,7 @@ public final class UpgradeCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         UpgradeState state = UpgradeState.read(admin, cluster);
         if (state.stage() == Stage.FINALIZED) {
           return report(state, false, "Nothing to finalize. " + state.summary());
@@ -141,17 +141,19 @@ public final class UpgradeCommand {
     }
 
     private int report(UpgradeState before, boolean isChanged, String text) {
-      cluster.print(
-          Json.object(
-              "level",
-              isChanged ? before.target() : before.level(),
-              "previousLevel",
-              before.level(),
-              "changed",
-              isChanged,
-              "enables",
-              before.enables()),
-          text);
+      cluster
+          .format()
+          .print(
+              Json.object(
+                  "level",
+                  isChanged ? before.target() : before.level(),
+                  "previousLevel",
+                  before.level(),
+                  "changed",
+                  isChanged,
+                  "enables",
+                  before.enables()),
+              text);
       return 0;
     }
   }
@@ -181,7 +183,7 @@ public final class UpgradeCommand {
       }
       String name = assignment.substring(0, assignment.indexOf('='));
       int level = Integer.parseInt(assignment.substring(name.length() + 1));
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         Integer before = UpgradeState.features(admin).get(name);
         if (before == null) {
           throw new CommandException(
@@ -197,9 +199,11 @@ public final class UpgradeCommand {
               "The level of %s cannot be lowered again. Raise it?".formatted(name));
         }
         update(admin, name, level, type, false);
-        cluster.print(
-            Json.object("feature", name, "level", level, "previousLevel", before),
-            "%s is at level %d".formatted(name, level));
+        cluster
+            .format()
+            .print(
+                Json.object("feature", name, "level", level, "previousLevel", before),
+                "%s is at level %d".formatted(name, level));
         return 0;
       }
     }

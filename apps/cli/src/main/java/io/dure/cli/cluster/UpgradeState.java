@@ -50,7 +50,7 @@ record UpgradeState(Map<String, Integer> features, List<Node> nodes) {
       throws ExecutionException, InterruptedException {
     Map<String, Integer> features = features(admin);
     // Only Dure has this report. It also shows a missing permission, which the nodes' reports hide.
-    BalanceView.read(cluster.dureAdmin());
+    BalanceView.read(cluster.connection().dureAdmin());
     Map<Integer, Optional<String>> addresses = new TreeMap<>();
     QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
     Stream.concat(quorum.voters().stream(), quorum.observers().stream())
@@ -62,7 +62,8 @@ record UpgradeState(Map<String, Integer> features, List<Node> nodes) {
         .forEach(it -> addresses.put(it.id(), Optional.of(it.host() + ":" + it.port())));
     Map<Integer, String> versions =
         NodeReports.each(
-            new NodeReports(cluster.dureAdmin(), cluster.timeoutMs).statuses(addresses.keySet()),
+            new NodeReports(cluster.connection().dureAdmin(), cluster.timeoutMs)
+                .statuses(addresses.keySet()),
             it -> it.version().orElse(EARLY_RELEASE));
     List<Node> nodes = new ArrayList<>();
     addresses.forEach(

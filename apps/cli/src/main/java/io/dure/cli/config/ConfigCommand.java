@@ -84,7 +84,7 @@ public final class ConfigCommand {
       List<ConfigTarget.Kind> kinds =
           kind.map(word -> List.of(ConfigTarget.kind(word)))
               .orElseGet(() -> List.of(ConfigTarget.Kind.values()));
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         Map<String, Object> all = new LinkedHashMap<>();
         TerminalOutput terminalOutput = TerminalOutput.standard();
         for (ConfigTarget.Kind each : kinds) {
@@ -161,7 +161,7 @@ public final class ConfigCommand {
     @Override
     public Integer call() throws Exception {
       ConfigTarget target = ConfigTarget.of(kind, name);
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         List<ConfigView> views =
             ConfigView.read(admin, target).stream()
                 .filter(view -> !setOnly || !view.isDefault())
@@ -228,7 +228,7 @@ public final class ConfigCommand {
       if (topics.isRegex && !isTopic) {
         throw new CommandException("--regex applies only to topics");
       }
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         List<String> names =
             isTopic ? topics.resolve(admin, List.of(name)) : List.of(target.name());
         // Unknown targets and keys are reported before anything is changed.
@@ -251,7 +251,7 @@ public final class ConfigCommand {
         List<String> warnings =
             new ArrayList<>(SettingWarnings.print(RetentionPreview.warnings(losses)));
         if (!losses.isEmpty()) {
-          cluster.announceFallback();
+          cluster.settings().announceFallback();
           if (!yes && StandardStreams.isInteractive()) {
             Confirmation.require("Deleted records cannot be restored. Apply the change?");
           }
@@ -278,7 +278,9 @@ public final class ConfigCommand {
           json.put("topics", names);
         }
         String changed = topics.isRegex ? Plural.count(names.size(), "topic") : target.toString();
-        cluster.print(json, verb() + " for " + changed + ": " + String.join(" ", arguments()));
+        cluster
+            .format()
+            .print(json, verb() + " for " + changed + ": " + String.join(" ", arguments()));
         return 0;
       }
     }

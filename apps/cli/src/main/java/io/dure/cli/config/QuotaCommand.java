@@ -55,7 +55,7 @@ public final class QuotaCommand {
     @Override
     public Integer call() throws Exception {
       TerminalOutput output = TerminalOutput.standard();
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         Map<ClientQuotaEntity, Map<String, Double>> quotas = read(admin);
         if (cluster.json()) {
           List<Object> all = new ArrayList<>();
@@ -154,11 +154,14 @@ public final class QuotaCommand {
             "%s may %s on each broker"
                 .formatted(QuotaTarget.describe(entity), kind.describe(value)));
       });
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         alter(admin, entity, changes);
       }
-      cluster.print(
-          object("for", named(entity), "set", values), String.join(System.lineSeparator(), lines));
+      cluster
+          .format()
+          .print(
+              object("for", named(entity), "set", values),
+              String.join(System.lineSeparator(), lines));
       return 0;
     }
 
@@ -187,7 +190,7 @@ public final class QuotaCommand {
     @Override
     public Integer call() throws Exception {
       ClientQuotaEntity entity = target.entity();
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         Map<String, Double> values = read(admin).getOrDefault(entity, Map.of());
         if (values.isEmpty()) {
           throw new CommandException(
@@ -198,9 +201,11 @@ public final class QuotaCommand {
             admin,
             entity,
             values.keySet().stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
-        cluster.print(
-            object("for", named(entity), "removed", values),
-            "removed the quotas for " + QuotaTarget.describe(entity));
+        cluster
+            .format()
+            .print(
+                object("for", named(entity), "removed", values),
+                "removed the quotas for " + QuotaTarget.describe(entity));
       }
       return 0;
     }

@@ -42,7 +42,10 @@ public final class ClusterWait {
         .parseArgs(call.connection().toArray(String[]::new));
     cluster = options.cluster;
     boolean hasTimeout =
-        cluster.connection().containsKey(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG);
+        cluster
+            .settings()
+            .fromFile()
+            .containsKey(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG);
     Duration timeout =
         call.timeout().orElse(hasTimeout ? Duration.ofMillis(cluster.timeoutMs) : DEFAULT_TIMEOUT);
     cluster.timeoutMs = Math.toIntExact(timeout.toMillis());
@@ -55,11 +58,12 @@ public final class ClusterWait {
   }
 
   public Translation.Cluster await() throws ExecutionException, InterruptedException {
-    while (cluster.probeBootstrap().values().stream().allMatch(ClusterWait::mayBeStarting)
+    while (cluster.connection().probeBootstrap().values().stream()
+            .allMatch(ClusterWait::mayBeStarting)
         && hasTime()) {
       Thread.sleep(RETRY_BACKOFF_MS);
     }
-    try (Admin admin = cluster.admin()) {
+    try (Admin admin = cluster.connection().admin()) {
       while (true) {
         DescribeClusterResult described = admin.describeCluster();
         List<Node> brokers =

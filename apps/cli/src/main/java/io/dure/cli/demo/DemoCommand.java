@@ -1,7 +1,7 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.client.ClusterOptions;
 import io.dure.cli.client.FailureText;
+import io.dure.cli.terminal.OutputFormat;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Style;
 import io.dure.text.Json;
@@ -36,11 +36,11 @@ public final class DemoCommand implements Callable<Integer> {
       defaultValue = "text",
       description =
           "Output format: text or json. With json, progress is printed to standard error.")
-  ClusterOptions.Format format = ClusterOptions.Format.TEXT;
+  OutputFormat format = OutputFormat.TEXT;
 
   @Override
   public Integer call() throws Exception {
-    boolean json = format == ClusterOptions.Format.JSON;
+    boolean json = format == OutputFormat.JSON;
     TerminalOutput terminalOutput =
         json ? TerminalOutput.standardError() : TerminalOutput.standard();
     var demoBrokers = new DemoBrokers();

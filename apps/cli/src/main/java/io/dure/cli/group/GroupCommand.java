@@ -63,7 +63,7 @@ public final class GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         List<GroupView> groups = GroupView.withOffsets(admin, describeAll(admin));
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
@@ -148,7 +148,7 @@ public final class GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         List<GroupView> groups = GroupView.read(admin, names);
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
@@ -228,7 +228,7 @@ public final class GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         new DeletionResult(
                 names,
                 admin.deleteConsumerGroups(Set.copyOf(names)).deletedGroups(),

@@ -72,7 +72,7 @@ record GroupDiagnosis(
     var topics = group.partitionStates().stream().map(it -> it.partition().topic()).distinct();
     try {
       var request = new DescribeLagHistory(group.id(), topics.toList());
-      return cluster.dureAdmin().call(request, OptionalDetails.timeoutMs(cluster));
+      return cluster.connection().dureAdmin().call(request, OptionalDetails.timeoutMs(cluster));
     } catch (KafkaException | ExecutionException unavailable) {
       return new DescribeLagHistory.Response(List.of(), List.of(), 0);
     }

@@ -37,7 +37,7 @@ final class GroupExportCommand implements Callable<Integer>, RequiredAccess.Know
   public Integer call() throws Exception {
     var lines = new ArrayList<String>();
     var objects = new ArrayList<Object>();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       for (String group : names) {
         Optional<String> column = Optional.of(group).filter(_ -> names.size() > 1);
         GroupOffsets.of(admin, group)

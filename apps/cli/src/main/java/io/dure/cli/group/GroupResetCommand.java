@@ -78,7 +78,7 @@ final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known
   public Integer call() throws Exception {
     checkOptions();
     Optional<Position> position = target.to.map(Positions::parse);
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       Optional<DescribedGroup> existing = DescribedGroup.read(admin, List.of(group)).find(group);
       if (existing.isEmpty()) {
         GroupView.requireNoQueue(admin, group);

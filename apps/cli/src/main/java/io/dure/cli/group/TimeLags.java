@@ -95,7 +95,7 @@ record TimeLags(Map<TopicPartition, Long> ageMs) {
   }
 
   private static KafkaConsumer<byte[], byte[]> consumer(ClusterOptions cluster) {
-    Map<String, Object> settings = cluster.client();
+    Map<String, Object> settings = cluster.connection().client();
     settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);

@@ -75,12 +75,14 @@ public final class TransactionCommand {
   static final class ListAll extends Lookup {
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         List<OpenTransaction> all = find(admin);
         if (cluster.json() || all.isEmpty()) {
           List<GroupView> groups = all.isEmpty() ? List.of() : groups(admin);
-          cluster.print(
-              all.stream().map(it -> Details.of(it, groups)).toList(), "no open transactions");
+          cluster
+              .format()
+              .print(
+                  all.stream().map(it -> Details.of(it, groups)).toList(), "no open transactions");
         } else {
           print(TerminalOutput.standard(), all);
         }
@@ -125,7 +127,7 @@ public final class TransactionCommand {
   static final class Describe extends OfOne {
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         OpenTransaction found = selected(admin);
         if (cluster.json()) {
           TerminalOutput.standard().line(Json.write(Details.of(found, groups(admin))));
@@ -147,7 +149,7 @@ public final class TransactionCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         OpenTransaction found = selected(admin);
         if (found.state().equals(OpenTransaction.UNKNOWN)) {
           throw new CommandException(
@@ -168,9 +170,11 @@ public final class TransactionCommand {
           }
         }
         found.abort(admin);
-        cluster.print(
-            object("transactionalId", id, "producerId", found.producerId(), "aborted", true),
-            "aborted the transaction of " + id.orElse("producer " + found.producerId()));
+        cluster
+            .format()
+            .print(
+                object("transactionalId", id, "producerId", found.producerId(), "aborted", true),
+                "aborted the transaction of " + id.orElse("producer " + found.producerId()));
         return 0;
       }
     }

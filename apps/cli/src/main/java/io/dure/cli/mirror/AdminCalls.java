@@ -19,7 +19,7 @@ interface AdminCalls {
 
   /** Connects to the cluster, and waits no longer than {@code maxWaitMs} for each response. */
   static AdminCalls to(ClusterOptions cluster, int maxWaitMs) {
-    DureAdmin admin = cluster.dureAdmin();
+    DureAdmin admin = cluster.connection().dureAdmin();
     TerminalOutput.standard().editWith(it -> cluster.json() ? it : cluster.addressCommands(it));
     int waitMs = Math.min(cluster.timeoutMs, maxWaitMs);
     return new AdminCalls() {

@@ -65,8 +65,10 @@ final class MirrorFailoverCommand implements Callable<Integer> {
     json.putAll(loss.asMap());
     json.put("redeliveredRecords", MirrorJson.redelivered(change.report().remaining()));
     json.put("remaining", MirrorJson.of(change.report().remaining()));
-    target.cluster.print(
-        json, String.join("\n", outcome(change.report(), failedOver, loss, wasComplete)));
+    target
+        .cluster
+        .format()
+        .print(json, String.join("\n", outcome(change.report(), failedOver, loss, wasComplete)));
     return 0;
   }
 

@@ -150,15 +150,18 @@ final class MirrorPromoteCommand implements Callable<Integer> {
             ? "\nThe mirror watches the source for further writes until you run: "
                 + target.command("delete")
             : "";
-    target.cluster.print(
-        json(true, promoted, change.report()),
-        outcome
-            + MirrorTarget.list("topic", promoted)
-            + StatusText.remaining(change.report(), change.topics()).stream()
-                .map(it -> "\n" + it)
-                .collect(Collectors.joining())
-            + "\nRestart the applications with this cluster's address."
-            + next);
+    target
+        .cluster
+        .format()
+        .print(
+            json(true, promoted, change.report()),
+            outcome
+                + MirrorTarget.list("topic", promoted)
+                + StatusText.remaining(change.report(), change.topics()).stream()
+                    .map(it -> "\n" + it)
+                    .collect(Collectors.joining())
+                + "\nRestart the applications with this cluster's address."
+                + next);
     var grown = change.report().sync().map(SyncStatus::grown).orElse(List.of());
     if (grown.stream().anyMatch(it -> promoted.contains(it.topic()))) {
       String text = "warning: the source has records that this cluster lacks; see ";

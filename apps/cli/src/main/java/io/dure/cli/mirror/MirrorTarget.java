@@ -25,7 +25,7 @@ final class MirrorTarget {
   /** Connects to the cluster for a change. */
   AdminCalls connect() {
     AdminCalls admin = AdminCalls.to(cluster);
-    cluster.requireMajority();
+    cluster.connection().requireMajority();
     return admin;
   }
 
@@ -45,7 +45,7 @@ final class MirrorTarget {
   }
 
   void print(MirrorAdminRequest.Changed changed, String text) {
-    cluster.print(object("name", name, "topics", changed.topics()), text);
+    cluster.format().print(object("name", name, "topics", changed.topics()), text);
   }
 
   /** Returns a phrase such as {@code 2 topics (orders, payments)}, with the first few names. */

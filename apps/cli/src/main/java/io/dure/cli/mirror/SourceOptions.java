@@ -47,10 +47,12 @@ final class SourceOptions {
                     "specify the source with --from HOST:PORT, or with bootstrap.servers in --source-config"));
     TerminalOutput errors = TerminalOutput.standardError();
     config.note().ifPresent(note -> errors.line("note: " + note));
-    if (config.hasCredentials() && !cluster.sockets().isTls() && !isLocal(cluster.bootstrap())) {
+    if (config.hasCredentials()
+        && !cluster.connection().sockets().isTls()
+        && !isLocal(cluster.settings().bootstrap())) {
       errors.line(
           "warning: the source's credentials are sent to %s without TLS; use a TLS listener if the network is not trusted"
-              .formatted(cluster.bootstrap()));
+              .formatted(cluster.settings().bootstrap()));
     }
     return new MirrorSource(bootstrap, config.settings());
   }

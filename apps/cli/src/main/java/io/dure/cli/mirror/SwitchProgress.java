@@ -27,7 +27,7 @@ final class SwitchProgress implements TopicSwitch.Observer {
   /** Connects with a timeout for single requests, because {@code --timeout} limits the switch. */
   static AdminCalls connect(ClusterOptions cluster) {
     AdminCalls admin = AdminCalls.to(cluster, REQUEST_TIMEOUT_MS);
-    cluster.requireMajority();
+    cluster.connection().requireMajority();
     return admin;
   }
 

@@ -3,10 +3,10 @@ package io.dure.cli.profile;
 import static io.dure.text.Json.object;
 import static io.dure.text.ProgramName.DURE;
 
-import io.dure.cli.client.ClusterOptions.Format;
 import io.dure.cli.client.Profiles;
 import io.dure.cli.client.UserFiles;
 import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.OutputFormat;
 import io.dure.cli.terminal.SettingWarnings;
 import io.dure.cli.terminal.TerminalOutput;
 import io.dure.cli.terminal.TerminalOutput.Cell;
@@ -48,7 +48,7 @@ public final class ProfileCommand {
         names = {"-o", "--output"},
         paramLabel = "FORMAT",
         description = "Output format: text (default) or json.")
-    Format format = Format.TEXT;
+    OutputFormat format = OutputFormat.TEXT;
 
     @Override
     public Integer call() throws IOException {
@@ -59,7 +59,7 @@ public final class ProfileCommand {
     abstract void run(Profiles profiles) throws IOException;
 
     void print(Object json, String text) {
-      TerminalOutput.standard().line(format == Format.JSON ? Json.write(json) : text);
+      TerminalOutput.standard().line(format == OutputFormat.JSON ? Json.write(json) : text);
     }
   }
 
@@ -139,7 +139,7 @@ public final class ProfileCommand {
                 Cell.of(protocol),
                 Cell.of(isDefault ? "yes" : "-")));
       }
-      if (format == Format.JSON || rows.isEmpty()) {
+      if (format == OutputFormat.JSON || rows.isEmpty()) {
         print(maps, "no profiles; create one with " + DURE + " profile create NAME -b HOST:PORT");
       } else {
         TerminalOutput.standard().table(List.of("PROFILE", "BROKERS", "PROTOCOL", "DEFAULT"), rows);
@@ -160,7 +160,7 @@ public final class ProfileCommand {
       Map<String, String> settings = ProfileSettings.withoutSecrets(profiles.settings(name));
       String file = profiles.file(name).toString();
       print(object("name", name, "file", file, "settings", settings), "# " + file);
-      if (format == Format.TEXT) {
+      if (format == OutputFormat.TEXT) {
         settings.forEach((key, value) -> TerminalOutput.standard().line(key + "=" + value));
       }
     }

@@ -45,7 +45,7 @@ final class DeadLetters implements AutoCloseable {
     this.topic = topic;
     Position start = sinceMs > 0 ? new Position.Since(sinceMs) : new Position.Earliest();
     ranges = Positions.resolve(admin, start, ShareGroups.partitions(admin, List.of(topic)));
-    Map<String, Object> settings = cluster.client();
+    Map<String, Object> settings = cluster.connection().client();
     settings.remove("group.id");
     settings.put("auto.offset.reset", "earliest");
     settings.put("allow.auto.create.topics", false);
@@ -60,6 +60,7 @@ final class DeadLetters implements AutoCloseable {
       throws ExecutionException, InterruptedException {
     ShareGroups.describe(admin, group);
     return cluster
+        .connection()
         .dureAdmin()
         .call(new AdminRequest.DescribeQueue(group))
         .deadLetterTopic()

@@ -60,12 +60,12 @@ public final class QueueCommand {
     @Override
     public Integer call() throws Exception {
       var queues = new ArrayList<QueueView>();
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         for (String name : ShareGroups.names(admin)) {
           // A queue may have been deleted since it was listed.
           Optional<ShareGroupDescription> group = ShareGroups.find(admin, name);
           if (group.isPresent()) {
-            queues.add(QueueView.read(cluster.dureAdmin(), group.get(), false));
+            queues.add(QueueView.read(cluster.connection().dureAdmin(), group.get(), false));
           }
         }
       }
@@ -121,7 +121,7 @@ public final class QueueCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         // The request deletes a group of any type.
         for (String name : names) {
           ShareGroups.requireNoConsumerGroup(admin, name);

@@ -80,7 +80,7 @@ final class QueueCreateCommand implements Callable<Integer>, RequiredAccess.Know
   @Override
   public Integer call() throws Exception {
     options.warnOfMissingUnits(TerminalOutput.standardError()::line);
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       boolean isNew = ShareGroups.find(admin, group).isEmpty();
       if (isNew) {
         ShareGroups.requireNoConsumerGroup(admin, group);

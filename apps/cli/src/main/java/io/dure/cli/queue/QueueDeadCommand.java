@@ -89,12 +89,12 @@ final class QueueDeadCommand implements Callable<Integer>, RequiredAccess.Known 
     }
     long sinceMs = DeadLetters.sinceMs(since);
     var rows = new MostRecent<Row>(last);
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       String name = DeadLetters.topicOf(cluster, admin, group);
       topic = Optional.of(name);
       try (var letters = new DeadLetters(cluster, admin, group, name, sinceMs)) {
         // Dead letters remain readable while the source is unavailable, or hidden from the user.
-        var states = new RecordStates(cluster.dureAdmin(), group, _ -> true);
+        var states = new RecordStates(cluster.connection().dureAdmin(), group, _ -> true);
         letters.forEach(letter -> {
           Row row = row(letter);
           long timeMs = letter.record().timestamp();

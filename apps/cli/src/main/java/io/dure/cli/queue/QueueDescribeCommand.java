@@ -51,9 +51,11 @@ final class QueueDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
   @Override
   public Integer call() throws Exception {
     var queues = new ArrayList<QueueView>();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       for (String name : names) {
-        queues.add(QueueView.read(cluster.dureAdmin(), ShareGroups.describe(admin, name), true));
+        queues.add(
+            QueueView.read(
+                cluster.connection().dureAdmin(), ShareGroups.describe(admin, name), true));
       }
     }
     if (cluster.json()) {

@@ -59,7 +59,10 @@ final class QueuePendingCommand implements Callable<Integer>, RequiredAccess.Kno
       throw new CommandException("--max must be between 1 and " + QueuedRecord.MAX_LISTED);
     }
     ListQueuedRecords.Response found =
-        cluster.dureAdmin().call(new ListQueuedRecords(group, topic, partition, blocking, max));
+        cluster
+            .connection()
+            .dureAdmin()
+            .call(new ListQueuedRecords(group, topic, partition, blocking, max));
     TerminalOutput output = TerminalOutput.standard();
     if (cluster.json()) {
       output.line(Json.write(found.records().stream().map(QueuePendingCommand::json).toList()));

@@ -121,11 +121,13 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
     checkOptions();
     long sinceMs = DeadLetters.sinceMs(since);
     boolean runs = !dryRun && (yes || offset.isPresent());
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       Map<TopicPartition, OffsetAndMetadata> progress = new HashMap<>();
       var states =
           new RecordStates(
-              cluster.dureAdmin(), group, it -> it instanceof UnsupportedVersionException);
+              cluster.connection().dureAdmin(),
+              group,
+              it -> it instanceof UnsupportedVersionException);
       ShareGroups.describe(admin, group);
       if (offset.isPresent()) {
         selectOne(admin, states);
@@ -212,7 +214,8 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
    */
   private QueueReport selectDead(RecordStates states, boolean runs)
       throws ExecutionException, InterruptedException {
-    QueueReport report = cluster.dureAdmin().call(new AdminRequest.DescribeQueue(group));
+    QueueReport report =
+        cluster.connection().dureAdmin().call(new AdminRequest.DescribeQueue(group));
     for (QueueReport.Partition each : report.partitions()) {
       var at = new TopicPartition(each.topic(), each.index());
       if (QueueTotals.of(each).dead() > 0) {
@@ -288,6 +291,7 @@ final class QueueRedriveCommand implements Callable<Integer>, RequiredAccess.Kno
       TopicPartition at, Optional<String> topicId, List<Long> offsets)
       throws ExecutionException, InterruptedException {
     return cluster
+        .connection()
         .dureAdmin()
         .call(new AdminRequest.RedriveRecords(group, at.topic(), at.partition(), offsets, topicId));
   }

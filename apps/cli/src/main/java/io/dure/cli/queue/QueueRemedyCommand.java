@@ -50,7 +50,10 @@ abstract class QueueRemedyCommand implements Callable<Integer>, RequiredAccess.K
     if (partition < 0 || offset < 0) {
       throw new CommandException("--partition and --offset must not be negative");
     }
-    cluster.dureAdmin().call(new RemedyRecord(group, topic, partition, offset, remedy, force));
+    cluster
+        .connection()
+        .dureAdmin()
+        .call(new RemedyRecord(group, topic, partition, offset, remedy, force));
     var json = object("group", group, "topic", topic, "partition", partition, "offset", offset);
     json.put("remedy", remedy.name());
     TerminalOutput.standard()

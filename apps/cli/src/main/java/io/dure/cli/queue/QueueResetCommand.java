@@ -65,7 +65,7 @@ final class QueueResetCommand implements Callable<Integer>, RequiredAccess.Known
   @Override
   public Integer call() throws Exception {
     Position position = Positions.parse(to);
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       boolean isActive = !ShareGroups.describe(admin, group).members().isEmpty();
       Map<TopicPartition, SharePartitionOffsetInfo> previous = ShareGroups.offsets(admin, group);
       List<Position.Resolved<TopicPartition>> plan = plan(admin, position, previous.keySet());

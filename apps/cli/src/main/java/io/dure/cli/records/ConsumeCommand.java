@@ -155,7 +155,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
               + " because it would commit records that were not printed; remove --group");
     }
     ConsumeLoop.Printer printer = printer();
-    var selection = new ConsumeSelection(filters.decoding(cluster.connection()), filter);
+    var selection = new ConsumeSelection(filters.decoding(cluster.settings().fromFile()), filter);
     Map<String, Object> settings = settings();
     try (var consumer = consumer(settings, uncommitted)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
@@ -194,7 +194,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   }
 
   private QueueTask queueTask() {
-    Decoding decoding = filters.decoding(cluster.connection());
+    Decoding decoding = filters.decoding(cluster.settings().fromFile());
     if (exec.isEmpty()) {
       return new QueuePrint(decoding, printer());
     }
@@ -208,7 +208,7 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   }
 
   private Map<String, Object> client() {
-    Map<String, Object> settings = cluster.client();
+    Map<String, Object> settings = cluster.connection().client();
     RestoringTopics.warnLater(cluster, topics);
     clientId.ifPresent(id -> settings.put("client.id", id));
     return settings;
@@ -217,10 +217,10 @@ public final class ConsumeCommand implements Callable<Integer>, RequiredAccess.K
   private Map<String, Object> settings() {
     Map<String, Object> settings = client();
     if (range.hasEnd()) {
-      cluster.requireMajority();
-    } else if (!cluster.unresponsive().isEmpty()) {
+      cluster.connection().requireMajority();
+    } else if (!cluster.connection().unresponsive().isEmpty()) {
       // The consumer waits for the brokers to return.
-      TerminalOutput.standardError().lines(cluster.unresponsive().describe());
+      TerminalOutput.standardError().lines(cluster.connection().unresponsive().describe());
     }
     settings.put("auto.offset.reset", range.onlyNew ? "latest" : "earliest");
     settings.put("allow.auto.create.topics", false);

@@ -134,8 +134,8 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     withDeliveryTime = delay.headers(InstantSource.system());
     partitions.validate(input);
     ProduceInput records = records();
-    var settings = cluster.client();
-    cluster.requireMajority();
+    var settings = cluster.connection().client();
+    cluster.connection().requireMajority();
     Optional<ProducePlacement.Target> existing = Optional.empty();
     try (Admin admin = Admin.create(settings)) {
       var target = new ProduceTopic(admin, topic);
@@ -192,7 +192,7 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
     try {
       return new ProduceInput(
           input,
-          () -> registry.decoder(cluster.connection()),
+          () -> registry.decoder(cluster.settings().fromFile()),
           TerminalOutput.standardError()::line);
     } catch (IllegalArgumentException e) {
       throw new CommandException(String.valueOf(e.getMessage()));
@@ -345,7 +345,8 @@ public final class ProduceCommand implements Callable<Integer>, RequiredAccess.K
           sent.number(),
           " within %d ms: %s"
               .formatted(
-                  deliveryMs, cluster.lostMajority().orElse("too few brokers are reachable")));
+                  deliveryMs,
+                  cluster.connection().lostMajority().orElse("too few brokers are reachable")));
       failed = true;
       resultMs = 0;
       producer.close(Duration.ZERO);

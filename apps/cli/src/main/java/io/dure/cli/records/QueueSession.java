@@ -50,7 +50,7 @@ record QueueSession(
   /** Returns false if output could not be written or an acknowledgement was not confirmed. */
   boolean run(Map<String, Object> settings, QueueTask task, long max)
       throws ExecutionException, InterruptedException {
-    cluster.requireMajority();
+    cluster.connection().requireMajority();
     try (Admin admin = Admin.create(settings)) {
       List<TopicPartition> partitions = ShareGroups.partitions(admin, topics);
       Optional<String> notice = creationNotice(admin);

@@ -57,7 +57,7 @@ final class AclChangeCommand {
         throw new CommandException(ADVICE);
       }
       List<Acl> requested = arguments.rules();
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         List<Acl> before = AclView.all(admin).rules();
         List<Acl> added = add(admin, requested, before);
         List<Acl> existing = requested.stream().filter(rule -> !added.contains(rule)).toList();
@@ -65,9 +65,11 @@ final class AclChangeCommand {
         added.forEach(rule -> lines.add(AclSyntax.describe(rule)));
         existing.forEach(rule -> lines.add(AclSyntax.describe(rule) + " (unchanged)"));
         lines.addAll(warnings(admin, before, added));
-        cluster.print(
-            object("added", AclView.of(added).json(), "existing", AclView.of(existing).json()),
-            String.join(System.lineSeparator(), lines));
+        cluster
+            .format()
+            .print(
+                object("added", AclView.of(added).json(), "existing", AclView.of(existing).json()),
+                String.join(System.lineSeparator(), lines));
         return 0;
       }
     }
@@ -141,7 +143,7 @@ final class AclChangeCommand {
         throw new CommandException(
             all ? "--all cannot be combined with individual permissions" : ADVICE);
       }
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         AclView before = AclView.all(admin);
         List<Acl> requested =
             all ? before.forPrincipal(arguments.principal()).rules() : arguments.rules();
@@ -153,9 +155,11 @@ final class AclChangeCommand {
           List<String> lines = new ArrayList<>();
           removed.forEach(rule -> lines.add("removed: " + AclSyntax.describe(rule)));
           lines.addAll(warnings(AclChange.removing(removed, before.asSet(), rules)));
-          cluster.print(
-              object("removed", AclView.of(removed).json()),
-              String.join(System.lineSeparator(), lines));
+          cluster
+              .format()
+              .print(
+                  object("removed", AclView.of(removed).json()),
+                  String.join(System.lineSeparator(), lines));
         }
         List<Acl> unknown = requested.stream().filter(rule -> !removed.contains(rule)).toList();
         if (!unknown.isEmpty() || removed.isEmpty()) {

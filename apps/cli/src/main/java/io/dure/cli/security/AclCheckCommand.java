@@ -63,7 +63,7 @@ final class AclCheckCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     AclQuery query = query();
-    try (Admin admin = cluster.admin()) {
+    try (Admin admin = cluster.connection().admin()) {
       AclView rules = AclView.read(admin, AclCommand.filterFor(query.resource()));
       AclSet acls = rules.asSet();
       AuthorizerSettings settings = AuthorizerSettings.read(admin);
@@ -92,7 +92,9 @@ final class AclCheckCommand implements Callable<Integer> {
         lines.add(
             "Super users are always allowed, but the brokers do not report who the super users are.");
       }
-      cluster.print(asMap(query, decision, settings), String.join(System.lineSeparator(), lines));
+      cluster
+          .format()
+          .print(asMap(query, decision, settings), String.join(System.lineSeparator(), lines));
       return decision.allowed() ? 0 : 1;
     }
   }

@@ -62,7 +62,7 @@ public final class AclCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         AclView all = AclView.read(admin, filter());
         AclView shown = user.map(name -> all.applyingTo(AclSyntax.principal(name))).orElse(all);
         TerminalOutput output = TerminalOutput.standard();

@@ -62,9 +62,12 @@ public final class AuditCommand implements Callable<Integer>, RequiredAccess.Kno
       throw new CommandException("--since must be before --until");
     }
     ReadAuditLog.Response log =
-        cluster.dureAdmin().call(new ReadAuditLog(time(since), untilMs, user, resource, limit));
+        cluster
+            .connection()
+            .dureAdmin()
+            .call(new ReadAuditLog(time(since), untilMs, user, resource, limit));
     if (cluster.json() || log.entries().isEmpty()) {
-      cluster.print(log, "no matching entries");
+      cluster.format().print(log, "no matching entries");
     } else {
       TerminalOutput.standard()
           .table(

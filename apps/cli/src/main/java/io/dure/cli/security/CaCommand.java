@@ -56,7 +56,7 @@ public final class CaCommand {
   private record Trusted(Map<Integer, List<String>> nodes, String certificates) {
     static Trusted after(AdminRequest<Authorities> request, ClusterOptions cluster)
         throws ExecutionException, InterruptedException {
-      Authorities response = cluster.dureAdmin().call(request);
+      Authorities response = cluster.connection().dureAdmin().call(request);
       return new Trusted(response.nodes(), response.certificates());
     }
 
@@ -142,16 +142,18 @@ public final class CaCommand {
       String certificates =
           Trusted.after(new AdminRequest.DescribeAuthorities(), cluster).certificates();
       if (files.isEmpty()) {
-        cluster.print(object("certificates", certificates), certificates.strip());
+        cluster.format().print(object("certificates", certificates), certificates.strip());
         return 0;
       }
       for (Path file : files) {
         renew(file, certificates);
       }
-      cluster.print(
-          object("changed", files.stream().map(Path::toString).toList()),
-          "updated %s; restart running clients to apply the change"
-              .formatted(Plural.count(files.size(), "file")));
+      cluster
+          .format()
+          .print(
+              object("changed", files.stream().map(Path::toString).toList()),
+              "updated %s; restart running clients to apply the change"
+                  .formatted(Plural.count(files.size(), "file")));
       return 0;
     }
 

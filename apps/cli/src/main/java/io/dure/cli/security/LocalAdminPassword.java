@@ -71,10 +71,12 @@ record LocalAdminPassword(Path data) {
               .formatted(data, FailureText.message(e)));
     }
     Path file = data.resolve(AdminFiles.DIRECTORY).resolve(AdminFiles.PROPERTIES);
-    cluster.print(
-        object("changed", AdminFiles.ADMIN, "client", file.toString()),
-        ("changed the password of admin; existing connections remain open%nclient files"
-                + " (readable only by you): %s, %s")
-            .formatted(file, file.resolveSibling("admin.env")));
+    cluster
+        .format()
+        .print(
+            object("changed", AdminFiles.ADMIN, "client", file.toString()),
+            ("changed the password of admin; existing connections remain open%nclient files"
+                    + " (readable only by you): %s, %s")
+                .formatted(file, file.resolveSibling("admin.env")));
   }
 }

@@ -44,7 +44,7 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
    * @param cluster the command's own connection settings
    */
   ClientLogin login(ClusterOptions cluster, String user, String password) {
-    Map<String, String> own = cluster.connection();
+    Map<String, String> own = cluster.settings().fromFile();
     return new ClientLogin(
         bootstrap,
         protocol,
@@ -72,24 +72,24 @@ record SaslListener(String bootstrap, String protocol, String mechanism, boolean
 
   static SaslListener find(ClusterOptions cluster, Admin admin)
       throws ExecutionException, InterruptedException {
-    boolean isTls = cluster.sockets().isTls();
+    boolean isTls = cluster.connection().sockets().isTls();
     List<String> here =
-        mechanisms(cluster.bootstrap(), isTls, cluster.connection())
+        mechanisms(cluster.settings().bootstrap(), isTls, cluster.settings().fromFile())
             .orElseThrow(() ->
                 new CommandException(
                     ("no broker at %s reported its SASL mechanisms; run "
                             + DURE
                             + " doctor to find the cause")
-                        .formatted(cluster.bootstrap())));
+                        .formatted(cluster.settings().bootstrap())));
     if (!here.isEmpty()) {
-      return of(cluster.bootstrap(), isTls, here);
+      return of(cluster.settings().bootstrap(), isTls, here);
     }
     List<Listener> listeners = listeners(admin);
     for (String protocol : List.of("SASL_SSL", "SASL_PLAINTEXT")) {
       for (Listener listener : listeners) {
         Optional<SaslListener> port =
             listener.protocol().orElse(protocol).equals(protocol)
-                ? listener.port(protocol, cluster.connection())
+                ? listener.port(protocol, cluster.settings().fromFile())
                 : Optional.empty();
         if (port.isPresent()) {
           return port.get();

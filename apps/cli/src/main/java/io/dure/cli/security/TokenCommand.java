@@ -84,13 +84,15 @@ public final class TokenCommand implements Callable<Integer> {
     }
     boolean connects = data.isEmpty() && !cluster.selection().isEmpty();
     JoinToken token = connects ? requestFromBroker() : create(directory());
-    cluster.print(
-        object(
-            "token", token.text(),
-            "until", token.expiry().toString(),
-            "id", token.id(),
-            "maxUses", uses),
-        token.text());
+    cluster
+        .format()
+        .print(
+            object(
+                "token", token.text(),
+                "until", token.expiry().toString(),
+                "id", token.id(),
+                "maxUses", uses),
+            token.text());
     System.err.printf(
         "valid until %s, ID %s; start a new broker with --listen HOST:PORT --join HOST:PORT"
             + " --token TOKEN%n",
@@ -112,7 +114,8 @@ public final class TokenCommand implements Callable<Integer> {
   }
 
   private JoinToken requestFromBroker() throws ExecutionException, InterruptedException {
-    return JoinToken.read(cluster.dureAdmin().call(new CreateJoinToken(minutes, uses)).token())
+    return JoinToken.read(
+            cluster.connection().dureAdmin().call(new CreateJoinToken(minutes, uses)).token())
         .orElseThrow(() -> new CommandException("the brokers do not support join tokens"));
   }
 

@@ -52,13 +52,15 @@ final class TokenListCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     TokenCommand.requireNoParentOptions(Objects.requireNonNull(cluster.command));
     List<Token> rows =
-        cluster.dureAdmin().call(new ListJoinTokens()).tokens().stream()
+        cluster.connection().dureAdmin().call(new ListJoinTokens()).tokens().stream()
             .sorted(Comparator.comparingLong(Token::endMs).thenComparing(Token::id))
             .toList();
     if (cluster.json() || rows.isEmpty()) {
-      cluster.print(
-          object("tokens", rows.stream().map(TokenListCommand::json).toList()),
-          "No join tokens are recorded.");
+      cluster
+          .format()
+          .print(
+              object("tokens", rows.stream().map(TokenListCommand::json).toList()),
+              "No join tokens are recorded.");
     } else {
       TerminalOutput.standard()
           .table(

@@ -37,8 +37,11 @@ final class TokenRevokeCommand implements Callable<Integer> {
               + DURE
               + " token list shows the IDs");
     }
-    cluster.dureAdmin().call(new RevokeJoinToken(id, token.map(it -> it.expiry().toEpochMilli())));
-    cluster.print(object("revoked", id), "revoked join token " + id);
+    cluster
+        .connection()
+        .dureAdmin()
+        .call(new RevokeJoinToken(id, token.map(it -> it.expiry().toEpochMilli())));
+    cluster.format().print(object("revoked", id), "revoked join token " + id);
     return 0;
   }
 }

@@ -49,7 +49,7 @@ public final class UserCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         Map<String, List<String>> users = new ScramUsers(admin).all();
         Optional<AclView> rules = AclView.find(admin);
         TerminalOutput output = TerminalOutput.standard();
@@ -102,7 +102,7 @@ public final class UserCommand {
 
     @Override
     public Integer call() throws Exception {
-      try (Admin admin = cluster.admin()) {
+      try (Admin admin = cluster.connection().admin()) {
         Optional<List<String>> mechanisms = new ScramUsers(admin).find(name);
         Optional<AclView> rules = AclView.find(admin);
         AclView own = rules.orElse(AclView.EMPTY).forPrincipal(AclSyntax.USER_TYPE + name);
@@ -156,13 +156,13 @@ public final class UserCommand {
 
     @Override
     public Integer call() throws Exception {
-      if (cluster.loginName().filter(names::contains).isPresent()) {
+      if (cluster.settings().loginName().filter(names::contains).isPresent()) {
         throw new CommandException(
             ("cannot delete %s, because you are authenticated as that user%nNo users were"
                     + " deleted. Run the command as a different user, so that you are not locked out.")
-                .formatted(cluster.loginName().get()));
+                .formatted(cluster.settings().loginName().get()));
       }
-      try (Admin admin = cluster.majorityAdmin()) {
+      try (Admin admin = cluster.connection().majorityAdmin()) {
         var users = new ScramUsers(admin);
         AclView rules = AclView.find(admin).orElse(AclView.EMPTY);
         List<Object> deleted = new ArrayList<>();
@@ -184,7 +184,9 @@ public final class UserCommand {
         }
         if (!deleted.isEmpty()) {
           lines.add("Existing connections remain open until the clients reconnect.");
-          cluster.print(object("deleted", deleted), String.join(System.lineSeparator(), lines));
+          cluster
+              .format()
+              .print(object("deleted", deleted), String.join(System.lineSeparator(), lines));
         }
         if (!unknown.isEmpty()) {
           throw new CommandException(noSuchUser(String.join(", ", unknown)));

@@ -55,7 +55,7 @@ final class UserCreateCommand implements Callable<Integer> {
             .map(it -> it.acl(AclSyntax.USER_TYPE + name, Acl.ANY_HOST, PermissionType.ALLOW))
             .distinct()
             .toList();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
       if (users.find(name).isPresent()) {
@@ -99,12 +99,14 @@ final class UserCreateCommand implements Callable<Integer> {
         lines.addAll(AclChangeCommand.warnings(admin, before, added));
       }
       lines.addAll(ClientFileOptions.advice(files, login, password.isGenerated(), example()));
-      cluster.print(
-          object(
-              "created", name,
-              "rights", AclView.of(requested).json(),
-              "client", ClientFileOptions.asMap(files, login, password.isGenerated())),
-          String.join(System.lineSeparator(), lines));
+      cluster
+          .format()
+          .print(
+              object(
+                  "created", name,
+                  "rights", AclView.of(requested).json(),
+                  "client", ClientFileOptions.asMap(files, login, password.isGenerated())),
+              String.join(System.lineSeparator(), lines));
       return 0;
     }
   }

@@ -49,14 +49,14 @@ final class UserPasswordCommand implements Callable<Integer> {
       local.get().change(password.password(), cluster);
       return 0;
     }
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       SaslListener port = SaslListener.find(cluster, admin);
       var users = new ScramUsers(admin);
       if (users.find(name).isEmpty()) {
         throw new CommandException(UserCommand.noSuchUser(name));
       }
       ClientLogin login = port.login(cluster, name, password.password());
-      Optional<Path> own = cluster.clientFile().filter(_ -> isCurrentUser());
+      Optional<Path> own = cluster.settings().clientFile().filter(_ -> isCurrentUser());
       // The client file that commands detect automatically must receive the new password.
       Path usual =
           own.filter(_ -> cluster.selection().file().isEmpty())
@@ -73,20 +73,22 @@ final class UserPasswordCommand implements Callable<Integer> {
       own.filter(file -> !files.isPropertiesFile(file))
           .ifPresent(file ->
               lines.add("Your client file %s still contains the old password.".formatted(file)));
-      cluster.print(
-          object(
-              "changed",
-              name,
-              "client",
-              ClientFileOptions.asMap(files, login, password.isGenerated())),
-          String.join(System.lineSeparator(), lines));
+      cluster
+          .format()
+          .print(
+              object(
+                  "changed",
+                  name,
+                  "client",
+                  ClientFileOptions.asMap(files, login, password.isGenerated())),
+              String.join(System.lineSeparator(), lines));
       return 0;
     }
   }
 
   /** Returns whether the command is authenticated as the user whose password it changes. */
   private boolean isCurrentUser() {
-    return cluster.loginName().filter(name::equals).isPresent();
+    return cluster.settings().loginName().filter(name::equals).isPresent();
   }
 
   /** Sets the password and then publishes the files that contain it. */

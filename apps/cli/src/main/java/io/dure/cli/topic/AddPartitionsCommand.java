@@ -44,7 +44,7 @@ final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Kn
 
   @Override
   public Integer call() throws Exception {
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       int previous = Topics.describe(admin, name).partitions().size();
       String current =
           "topic %s already has %s".formatted(name, Plural.count(previous, "partition"));
@@ -55,13 +55,15 @@ final class AddPartitionsCommand implements Callable<Integer>, RequiredAccess.Kn
       if (total > previous) {
         admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all().get();
       }
-      cluster.print(
-          object("name", name, "previous", previous, "partitionCount", total),
-          total == previous
-              ? current
-              : ("topic %s now has %d partitions (previously %d)\nExisting records are not moved,"
-                      + " so new records with the same key may go to a different partition.")
-                  .formatted(name, total, previous));
+      cluster
+          .format()
+          .print(
+              object("name", name, "previous", previous, "partitionCount", total),
+              total == previous
+                  ? current
+                  : ("topic %s now has %d partitions (previously %d)\nExisting records are not moved,"
+                          + " so new records with the same key may go to a different partition.")
+                      .formatted(name, total, previous));
       return 0;
     }
   }

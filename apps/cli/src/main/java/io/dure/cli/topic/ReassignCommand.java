@@ -97,7 +97,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
     if (factor.orElse(1) < 1) {
       throw new CommandException("the replication factor must be at least 1");
     }
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       TopicDescription topic = Topics.describe(admin, name);
       Map<TopicPartition, List<Integer>> plan =
           factor.isPresent()
@@ -129,12 +129,14 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
         change = "%s-%d from %s to %s".formatted(name, index.orElseThrow(), previous, brokers);
       }
       json.put("complete", !noWait);
-      cluster.print(
-          json,
-          noWait
-              ? "reassigning %s; %s topic describe %s shows the progress"
-                  .formatted(change, DURE, CommandWords.last(name))
-              : "reassigned " + change);
+      cluster
+          .format()
+          .print(
+              json,
+              noWait
+                  ? "reassigning %s; %s topic describe %s shows the progress"
+                      .formatted(change, DURE, CommandWords.last(name))
+                  : "reassigned " + change);
       return 0;
     }
   }
@@ -157,7 +159,7 @@ final class ReassignCommand implements Callable<Integer>, RequiredAccess.Known {
           .line(
               "warning: this deletes %s of %s, which then tolerates fewer broker failures"
                   .formatted(Plural.count(removed, "replica"), name));
-      cluster.announceFallback();
+      cluster.settings().announceFallback();
       if (!yes && StandardStreams.isInteractive()) {
         Confirmation.require("Lower the number of replicas?");
       }

@@ -99,7 +99,7 @@ final class TopicCreateCommand implements Callable<Integer>, RequiredAccess.Know
             .distinct()
             .map(name -> new NewTopic(name, partitions, replicas).configs(configs))
             .toList();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       Set<String> before = Topics.names(admin);
       double closedBefore = closedConnections(admin);
       Map<String, KafkaFuture<Void>> results = admin.createTopics(topics).values();

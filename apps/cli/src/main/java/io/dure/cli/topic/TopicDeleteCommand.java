@@ -60,7 +60,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     boolean erases = purge.isRequested();
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       List<String> names = topics.resolve(admin, arguments);
       if (topics.isRegex) {
         String count = Plural.count(names.size(), "topic");
@@ -109,7 +109,12 @@ final class TopicDeleteCommand implements Callable<Integer> {
     try {
       for (int i = 0; i < LIST_ATTEMPTS && until.size() < ids.size(); i++) {
         Thread.sleep(i == 0 ? 0 : RETRY_BACKOFF_MS);
-        cluster.dureAdmin().call(new ListDeletedTopics(Optional.empty())).topics().stream()
+        cluster
+            .connection()
+            .dureAdmin()
+            .call(new ListDeletedTopics(Optional.empty()))
+            .topics()
+            .stream()
             .filter(it -> ids.contains(Uuid.fromString(it.id().toString())))
             .forEach(it -> until.put(it.name(), TopicDeletedCommand.time(it.expiresMs())));
       }

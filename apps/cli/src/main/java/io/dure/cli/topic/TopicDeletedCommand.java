@@ -26,12 +26,14 @@ final class TopicDeletedCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ListDeletedTopics.Response response =
-        cluster.dureAdmin().call(new ListDeletedTopics(Optional.empty()));
+        cluster.connection().dureAdmin().call(new ListDeletedTopics(Optional.empty()));
     List<ListDeletedTopics.Topic> topics = response.topics();
     if (cluster.json() || topics.isEmpty()) {
-      cluster.print(
-          object("topics", topics.stream().map(TopicDeletedCommand::json).toList()),
-          response.disabled().orElse("There are no deleted topics to restore."));
+      cluster
+          .format()
+          .print(
+              object("topics", topics.stream().map(TopicDeletedCommand::json).toList()),
+              response.disabled().orElse("There are no deleted topics to restore."));
     } else {
       TerminalOutput.standard()
           .table(

@@ -79,7 +79,7 @@ final class TopicDescribeCommand implements Callable<Integer>, RequiredAccess.Kn
 
   @Override
   public Integer call() throws Exception {
-    Admin admin = cluster.admin();
+    Admin admin = cluster.connection().admin();
     try {
       names = selection.resolve(admin, names);
       List<TopicView> topics = TopicView.read(cluster, admin, names);

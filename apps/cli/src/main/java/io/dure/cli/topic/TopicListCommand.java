@@ -49,7 +49,7 @@ final class TopicListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Admin admin = cluster.admin();
+    Admin admin = cluster.connection().admin();
     try {
       List<String> names = TopicNames.matching(admin, patterns, internal);
       TerminalOutput output = TerminalOutput.standard();

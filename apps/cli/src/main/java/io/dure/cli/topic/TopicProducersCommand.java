@@ -48,7 +48,8 @@ final class TopicProducersCommand implements Callable<Integer> {
     List<Integer> brokers = brokers();
     for (int broker : brokers) {
       try {
-        var response = cluster.dureAdmin().call(new ListTopicProducers(NodeId.of(broker), topic));
+        var response =
+            cluster.connection().dureAdmin().call(new ListTopicProducers(NodeId.of(broker), topic));
         reports.addAll(response.producers());
         truncated |= response.truncated();
       } catch (TimeoutException | UnsupportedVersionException e) {
@@ -65,7 +66,7 @@ final class TopicProducersCommand implements Callable<Integer> {
   }
 
   private List<Integer> brokers() throws ExecutionException, InterruptedException {
-    try (Admin admin = cluster.admin()) {
+    try (Admin admin = cluster.connection().admin()) {
       Set<String> topics =
           admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
       if (!topics.contains(topic)) {
@@ -77,13 +78,15 @@ final class TopicProducersCommand implements Callable<Integer> {
 
   private void print(List<TopicProducer> producers, List<Integer> missing, boolean truncated) {
     if (cluster.json() || producers.isEmpty()) {
-      cluster.print(
-          object(
-              "topic", topic,
-              "producers", producers.stream().map(TopicProducersCommand::json).toList(),
-              "missingBrokers", missing,
-              "truncated", truncated),
-          "No client has written to " + topic + " since the brokers started.");
+      cluster
+          .format()
+          .print(
+              object(
+                  "topic", topic,
+                  "producers", producers.stream().map(TopicProducersCommand::json).toList(),
+                  "missingBrokers", missing,
+                  "truncated", truncated),
+              "No client has written to " + topic + " since the brokers started.");
     } else {
       TerminalOutput.standard()
           .table(

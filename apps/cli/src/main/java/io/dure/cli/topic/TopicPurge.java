@@ -50,7 +50,7 @@ final class TopicPurge {
 
   int run(ClusterOptions cluster, Admin admin, List<String> names)
       throws ExecutionException, InterruptedException {
-    DureAdmin dure = cluster.dureAdmin();
+    DureAdmin dure = cluster.connection().dureAdmin();
     List<Uuid> live = new ArrayList<>();
     List<TopicId> deleted = new ArrayList<>();
     for (String name : names) {
@@ -89,14 +89,16 @@ final class TopicPurge {
                     .formatted(Units.formatDuration(ms), DURE))
             .orElse(fromBackup ? " from the cluster, and began to purge the backup" : "");
     List<String> earlier = results.stream().flatMap(it -> it.earlierLocations().stream()).toList();
-    cluster.print(
-        object(
-            "deleted", names,
-            "purged", true,
-            "purgedFromBackup", fromBackup,
-            "keptInBackupMs", keptMs,
-            "earlierLocations", earlier),
-        "erased " + String.join(", ", names) + backup + EarlierLocationsText.of(earlier));
+    cluster
+        .format()
+        .print(
+            object(
+                "deleted", names,
+                "purged", true,
+                "purgedFromBackup", fromBackup,
+                "keptInBackupMs", keptMs,
+                "earlierLocations", earlier),
+            "erased " + String.join(", ", names) + backup + EarlierLocationsText.of(earlier));
   }
 
   private static Optional<Uuid> idOf(Admin admin, String name)

@@ -52,7 +52,7 @@ final class TopicRestoreCommand implements Callable<Integer>, RequiredAccess.Kno
 
   @Override
   public Integer call() throws Exception {
-    DureAdmin admin = cluster.dureAdmin();
+    DureAdmin admin = cluster.connection().dureAdmin();
     List<ListDeletedTopics.Topic> found = DeletedTopics.require(admin, name, id);
     ListDeletedTopics.Topic topic = found.getFirst();
     String newName = as.orElse(name);
@@ -63,19 +63,21 @@ final class TopicRestoreCommand implements Callable<Integer>, RequiredAccess.Kno
           "topic %s already exists; delete it, or choose another name: %s topic restore --as NEW %s"
               .formatted(newName, DURE, CommandWords.last(name)));
     }
-    cluster.print(
-        object(
-            "restored", newName,
-            "id", topic.id().toString(),
-            "partitions", topic.partitions()),
-        "restored %s%s with %s%s"
-            .formatted(
-                name,
-                as.map(it -> " as " + it).orElse(""),
-                Plural.count(topic.partitions(), "partition"),
-                found.size() > 1
-                    ? "; " + DURE + " topic deleted shows earlier topics with this name"
-                    : ""));
+    cluster
+        .format()
+        .print(
+            object(
+                "restored", newName,
+                "id", topic.id().toString(),
+                "partitions", topic.partitions()),
+            "restored %s%s with %s%s"
+                .formatted(
+                    name,
+                    as.map(it -> " as " + it).orElse(""),
+                    Plural.count(topic.partitions(), "partition"),
+                    found.size() > 1
+                        ? "; " + DURE + " topic deleted shows earlier topics with this name"
+                        : ""));
     return 0;
   }
 }

@@ -34,7 +34,7 @@ record TopicView(
   /** Returns the topics in the order of their names. */
   static List<TopicView> read(ClusterOptions cluster, Admin admin, Collection<String> names)
       throws ExecutionException, InterruptedException {
-    Set<Integer> silent = cluster.unresponsive().ids();
+    Set<Integer> silent = cluster.connection().unresponsive().ids();
     List<ClusterView.Partition> partitions;
     try {
       partitions =

@@ -87,7 +87,7 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
   @Override
   public Integer call() throws Exception {
     Position position = Positions.parse(to);
-    try (Admin admin = cluster.majorityAdmin()) {
+    try (Admin admin = cluster.connection().majorityAdmin()) {
       List<Resolved<TopicPartition>> plan =
           Positions.resolve(
               admin, position, Topics.partitions(Topics.describe(admin, name), partitions));
@@ -164,7 +164,12 @@ final class TruncateCommand implements Callable<Integer>, RequiredAccess.Known {
         "the topic's settings do not allow it; cleanup.policy must include delete (see %s config describe topic %s)"
             .formatted(DURE, CommandWords.last(name));
     try {
-      return cluster.dureAdmin().call(new DescribeMirrors(Optional.empty())).mirrors().stream()
+      return cluster
+          .connection()
+          .dureAdmin()
+          .call(new DescribeMirrors(Optional.empty()))
+          .mirrors()
+          .stream()
           .filter(mirror ->
               mirror.topics().stream()
                   .anyMatch(it -> it.name().equals(name) && !it.phase().isWritable()))

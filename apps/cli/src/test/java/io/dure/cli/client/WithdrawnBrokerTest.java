@@ -82,7 +82,8 @@ class WithdrawnBrokerTest {
     var options = new ClusterOptions();
     options.bootstrap = withdrawn;
 
-    assertThat(ConnectionProbe.responding(options.probeBootstrap())).containsExactly(healthy);
+    assertThat(ConnectionProbe.responding(options.connection().probeBootstrap()))
+        .containsExactly(healthy);
   }
 
   @Test
@@ -95,7 +96,7 @@ class WithdrawnBrokerTest {
         .setCaseInsensitiveEnumValuesAllowed(true)
         .parseArgs("-b", withdrawn);
 
-    assertThatThrownBy(options::client)
+    assertThatThrownBy(options.connection()::client)
         .hasMessageContaining("closed without a response")
         .hasMessageContaining("Use -b " + healthy);
   }
