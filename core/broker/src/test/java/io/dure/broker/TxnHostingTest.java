@@ -35,7 +35,6 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,8 +77,7 @@ class TxnHostingTest {
         });
   }
 
-  @BeforeEach
-  void setUp() {
+  TxnHostingTest() {
     cluster.topic("t", 1);
     cluster.nodes.put(
         new NodeId(1), (request, done) -> markers.add(() -> completeMarkers(request, done)));
@@ -186,6 +184,22 @@ class TxnHostingTest {
     transactions.submit(ID, command, loop, replies::add);
     advance(2_000);
     return replies.getFirst();
+  }
+
+  @Test
+  void markersAreSentOnlyAfterOutcomeIsCommitted() {
+    ProducerRef producer = initProducer();
+    resultOf(new TxnCommand.Add(ID, producer, Set.of(PART), (short) 0));
+    log.commitsImmediately = false;
+
+    var end = new TxnCommand.End(ID, producer, true, false, OptionalLong.empty());
+    transactions.submit(ID, end, loop, _ -> {});
+    advance(200);
+    assertThat(markers).as("the next coordinator may still abort").isEmpty();
+
+    log.commit();
+    loop.turn();
+    assertThat(markers).hasSize(1);
   }
 
   @Test

@@ -316,6 +316,44 @@ class QuorumTest {
         .containsExactly(vote(TWO, 3, false, false));
   }
 
+  /**
+   * A replica that has joined an epoch has its initial log, even without a record of that epoch.
+   */
+  @Test
+  void candidateWithNewerRecordsButOlderJoinedEpochIsRejected() {
+    Quorum quorum = voter(state(3, 3), LOG);
+    // THREE led epoch 4 with another log, which it replicated to no voter. TWO leads epoch 5.
+    fromLeader(quorum, TWO, new ReplicaMessage.Begin(5, LOG));
+    quorum.step(new QuorumEvent.Persisted(state(5, 3)));
+    assertThat(quorum.step(new QuorumEvent.Persisted(state(5, 5))))
+        .contains(of(new ReplicaEffect.Send(TWO, new ReplicaMessage.FollowerAck(5, true, 10))));
+    // This acknowledgement has committed the records of epoch 3, which THREE would overwrite.
+    quorum.step(new QuorumEvent.PeerGone(TWO));
+
+    assertThat(requestVote(quorum, THREE, 6, false, 4, 12))
+        .contains(vote(THREE, 5, false, false, Assurance.CURRENT));
+    assertThat(tickUntil(quorum, 0, 5_000))
+        .contains(new QuorumEffect.Send(THREE, voteRequest(7, true, 5, 10)));
+  }
+
+  @Test
+  void voterThatWasResetToSnapshotNeedsMajorityOfItsVoters() {
+    var four = new NodeId(4);
+    Quorum quorum = voter(state(3, 3), LOG);
+    connect(quorum, four);
+    // The leader has replaced THREE, and has deleted the records of that change.
+    fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
+    quorum.step(new QuorumEvent.VotersKnown(List.of(SELF, TWO, four), 20));
+    fromLeader(quorum, TWO, new ReplicaMessage.ResetLog(3, 20));
+    quorum.step(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(1, 20)));
+    quorum.step(new QuorumEvent.PeerGone(TWO));
+    tickUntil(quorum, 0, 100);
+
+    var candidacy = new QuorumEffect.Persist(state(4, 3, SELF));
+    assertThat(granted(quorum, THREE, 4, true)).doesNotContain(candidacy);
+    assertThat(granted(quorum, four, 4, true)).contains(candidacy);
+  }
+
   @Test
   void rejoiningNodeDoesNotDisruptActiveLeader() {
     Quorum quorum = voter(state(3, 3), LOG);

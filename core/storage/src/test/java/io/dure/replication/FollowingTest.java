@@ -1,6 +1,8 @@
 package io.dure.replication;
 
 import static io.dure.replication.ReplicaFixture.*;
+import static io.dure.replication.ReplicaFixture.SELF;
+import static io.dure.replication.ReplicaFixture.THIS_INCARNATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.log.format.EpochHistory;
@@ -92,6 +94,28 @@ class FollowingTest {
                 ReplicaEffect.Truncate.class, ReplicaEffect.Persist.class);
       }
     }
+  }
+
+  /** The metadata that precedes the epoch may still delete this replica. */
+  @Test
+  void followerJoinsOnlyAfterItsMetadataHasTheEpoch() {
+    var replica =
+        new Replica(
+            SELF,
+            THIS_INCARNATION,
+            new ReplicaState(1, 1),
+            1,
+            log(1, 10),
+            10,
+            ReplicaSettings.DEFAULT);
+
+    assertThat(receive(replica, TWO, new ReplicaMessage.Begin(3, log(1, 10))))
+        .contains(send(TWO, new ReplicaMessage.FollowerAck(3, false, 10)))
+        .doesNotContain(persist(3, 3));
+    assertThat(replica.step(new ReplicaEvent.EpochPublished(2))).doesNotContain(persist(3, 3));
+    assertThat(replica.step(new ReplicaEvent.EpochPublished(3))).contains(persist(3, 3));
+    assertThat(persisted(replica, 3, 3))
+        .contains(send(TWO, new ReplicaMessage.FollowerAck(3, true, 10)));
   }
 
   @Test

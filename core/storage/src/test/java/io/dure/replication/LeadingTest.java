@@ -92,6 +92,21 @@ class LeadingTest {
     assertThat(appoint(replica, appointed(1, SELF))).contains(new ReplicaEffect.BecameLeader(1));
   }
 
+  @Test
+  void restartedFollowerOpensEpochOnlyAfterAcknowledgingInitialLog() {
+    Replica leader = with(new ReplicaState(1, 1), log(1, 10));
+    appoint(leader, appointed(2, SELF));
+    persisted(leader, 2, 2);
+    // TWO has joined, but restarted before it reported that. It does not know what is flushed.
+    receive(leader, TWO, new ReplicaMessage.Follow(2));
+    receive(leader, TWO, new ReplicaMessage.Began(2, 10));
+
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(2, true, 0)))
+        .doesNotContain(new ReplicaEffect.Opened(2));
+    assertThat(receive(leader, TWO, new ReplicaMessage.FollowerAck(2, true, 10)))
+        .contains(new ReplicaEffect.Committed(10), new ReplicaEffect.Opened(2));
+  }
+
   /**
    * The first acknowledgment refers to a replica that the follower has since deleted; the follower
    * joined with a new replica.
