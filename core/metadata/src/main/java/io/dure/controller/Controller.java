@@ -317,10 +317,9 @@ public final class Controller {
   }
 
   private static boolean advance(ControllerContext context, Job job, Command command) {
-    boolean[] more = new boolean[1];
-    Runnable advance = () -> more[0] = job.advance();
-    cause(command, context.image()).ifPresentOrElse(it -> context.because(it, advance), advance);
-    return more[0];
+    return cause(command, context.image())
+        .map(it -> context.because(it, job::advance))
+        .orElseGet(job::advance);
   }
 
   /**

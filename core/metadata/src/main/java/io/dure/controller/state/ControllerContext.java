@@ -375,12 +375,23 @@ public final class ControllerContext {
 
   /** Runs a decision that no client has requested directly, and audits its changes. */
   public void because(String newCause, Runnable decision) {
+    because(
+        newCause,
+        () -> {
+          decision.run();
+          return true;
+        });
+  }
+
+  /** Like {@link #because(String, Runnable)}, and returns the result of the decision. */
+  public <T> T because(String newCause, Supplier<T> decision) {
     Optional<String> outer = cause;
     flush();
     cause = Optional.of(newCause);
     try {
-      decision.run();
+      T result = decision.get();
       flush();
+      return result;
     } finally {
       cause = outer;
     }
