@@ -13,7 +13,7 @@
 
   <artifactId>dure-structure</artifactId>
   <name>Dure structure</name>
-  <description>Checks of the architecture, the manual, file sizes and the mutation patches</description>
+  <description>Checks of the architecture, the manual and the mutation patches</description>
 
   <dependencies>
     <dependency>
