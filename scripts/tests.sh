@@ -71,6 +71,11 @@ select_named() {
   return 1
 }
 
+# reports_since FILE: prints the lines about test cases in those of Surefire's reports that are newer than FILE.
+reports_since() {
+  find "$ROOT"/*/*/target/surefire-reports -name 'TEST-*.xml' -newer "$1" -exec grep -ahE '<(testcase |skipped)' {} + 2> /dev/null || true
+}
+
 # run_tests COMMAND EVERY [ARGS…]: builds and tests SELECTION. Prints only progress, failures and a summary, as
 # tests.awk describes; test output goes to files. A module's failures do not keep the modules above it from running.
 run_tests() {
@@ -82,8 +87,9 @@ run_tests() {
   maven_modules -Dassembly.skip -Dmaven.test.redirectTestOutputToFile=true -Dmaven.test.failure.ignore=true \
     -Dsurefire.failIfNoSpecifiedTests=false "${SELECTION[@]}" -am package "${@:3}" 2>&1 | tee "$log" \
     | awk -v "tty=$tty" -v "command=$1" -v "every=$2" -f "$ROOT/scripts/tests.awk" || status=$?
-  [[ "$1" == lint ]] || find "$ROOT"/*/*/target/surefire-reports -name 'TEST-*.xml' -newer "$started" -exec grep -h '<testcase ' {} + 2> /dev/null \
-    | awk -f "$ROOT/scripts/slowest.awk" || true
+  [[ "$1" == lint ]] || reports_since "$started" | awk '/<testcase /' | awk -f "$ROOT/scripts/slowest.awk"
+  reports_since "$started" | awk -v "strict=${DURE_FAIL_ON_SKIP:-0}" -v "allowed=$ROOT/scripts/allowed-skips.txt" \
+    -f "$ROOT/scripts/skipped.awk" || status=$?
   rm -f "$started"
   return "$status"
 }

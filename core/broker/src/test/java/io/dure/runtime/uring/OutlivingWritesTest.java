@@ -49,7 +49,7 @@ class OutlivingWritesTest {
   /** Unlike the test above, this one does not require io_uring. */
   @Test
   void directoryOpensOnlyAfterTheLockIsReleased() throws IOException {
-    assumeTrue(LinuxCalls.IF_SUPPORTED.isPresent());
+    assumeTrue(LinuxCalls.IF_SUPPORTED.isPresent(), "the system is Linux");
     LinuxCalls linux = LinuxCalls.IF_SUPPORTED.get();
     Path directory = Files.createTempDirectory("dure");
     Path lock = WritesLock.create(directory).orElseThrow();

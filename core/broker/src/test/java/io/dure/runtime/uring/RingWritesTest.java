@@ -49,7 +49,9 @@ class RingWritesTest {
     writes = new RingWrites(sockets, sockets.selector(), disk, durationsNs::add);
     disk.open("a").close();
     assertThat(writes.open("a")).as("before the ring exists").isEmpty();
-    assumeTrue(LinuxCalls.IF_SUPPORTED.isPresent() && disk.directBlockBytes().isPresent());
+    assumeTrue(
+        LinuxCalls.IF_SUPPORTED.isPresent() && disk.directBlockBytes().isPresent(),
+        "the system is Linux, and the file system supports direct I/O");
     assertThat(SelectorEvent.descriptor(sockets.selector())).as("this JDK's selector").isPresent();
     writes.prepare();
     file = writes.open("a").orElse(null);

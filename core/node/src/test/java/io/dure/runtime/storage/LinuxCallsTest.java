@@ -8,15 +8,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LinuxCallsTest {
   @TempDir private Path directory;
 
-  @BeforeAll
-  static void requireLinux() {
+  @BeforeEach
+  void requireLinux() {
     assumeTrue(LinuxCalls.IF_SUPPORTED.isPresent(), "the system is Linux");
   }
 
